@@ -9,7 +9,7 @@ import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.grpc.call.EndpointContext;
 import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.grpc.call.GrpcRouter;
-import io.sampo.grpc.call.UsageReports;
+import io.sampo.grpc.call.HardwareUsageInterceptor;
 import io.sampo.grpc.reflection.ReflectionService;
 import io.sampo.grpc.services.CollectionsService;
 import io.sampo.grpc.services.HealthService;
@@ -119,7 +119,7 @@ public final class GrpcServer {
     methods.addAll(PointsService.methods(collections, points));
     methods.addAll(QueryService.methods(points));
     if (settings.entrance().reportsUsage()) {
-      methods.replaceAll(UsageReports::of);
+      methods.replaceAll(HardwareUsageInterceptor::of);
     }
     methods.addAll(SnapshotsService.methods(snapshots));
     methods.addAll(QdrantService.methods(settings.title(), settings.version(), settings.commit()));

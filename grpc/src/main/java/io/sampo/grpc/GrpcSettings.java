@@ -1,6 +1,6 @@
 package io.sampo.grpc;
 
-import io.sampo.cluster.data.access.ClientSecurity;
+import io.sampo.cluster.data.access.ClientSecuritySettings;
 import io.sampo.storage.memory.MemoryBudget;
 
 /**
@@ -24,7 +24,7 @@ public record GrpcSettings(
     int maxMessageBytes,
     int maxCalls,
     MemoryBudget memory,
-    ClientSecurity entrance) {
+    ClientSecuritySettings entrance) {
 
   /** Default limit on concurrent unary calls: 256 on each of 64 connections. */
   public static final int DEFAULT_MAX_CALLS = 16_384;
@@ -53,7 +53,7 @@ public record GrpcSettings(
       String commit,
       int maxMessageBytes,
       MemoryBudget memory,
-      ClientSecurity entrance) {
+      ClientSecuritySettings entrance) {
     return new GrpcSettings(
         host, port, title, version, commit, maxMessageBytes, DEFAULT_MAX_CALLS, memory, entrance);
   }

@@ -13,8 +13,8 @@ import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.sampo.cluster.control.membership.ClusterApi;
-import io.sampo.cluster.data.access.ApiKeys;
-import io.sampo.cluster.data.access.ClientSecurity;
+import io.sampo.cluster.data.access.ApiKeyAuthenticator;
+import io.sampo.cluster.data.access.ClientSecuritySettings;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.storage.memory.MemoryBudget;
 import java.io.ByteArrayInputStream;
@@ -67,7 +67,7 @@ class GrpcAccessTest {
   @BeforeAll
   static void start() throws Exception {
     system = ActorSystem.create(Behaviors.empty(), "grpc-access-test");
-    var keys = ApiKeys.of(List.of("full"), Optional.of("reader"), false);
+    var keys = ApiKeyAuthenticator.of(List.of("full"), Optional.of("reader"), false);
     var binding =
         GrpcServer.start(
                 system,
@@ -79,7 +79,7 @@ class GrpcAccessTest {
                     "a",
                     1 << 20,
                     MemoryBudget.unlimited(),
-                    ClientSecurity.of(keys)),
+                    ClientSecuritySettings.of(keys)),
                 System::nanoTime,
                 new NoCollections(),
                 new RecordedPoints(),

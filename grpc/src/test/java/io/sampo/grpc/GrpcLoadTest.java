@@ -19,7 +19,7 @@ import io.qdrant.client.grpc.PointsGrpc;
 import io.qdrant.client.grpc.QdrantGrpc;
 import io.qdrant.client.grpc.QdrantOuterClass;
 import io.sampo.cluster.control.membership.ClusterApi;
-import io.sampo.cluster.data.access.ClientSecurity;
+import io.sampo.cluster.data.access.ClientSecuritySettings;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.storage.memory.MemoryBudget;
@@ -68,7 +68,7 @@ class GrpcLoadTest {
                     MAX_MESSAGE_BYTES,
                     MAX_CALLS,
                     memory,
-                    ClientSecurity.OPEN),
+                    ClientSecuritySettings.OPEN),
                 System::nanoTime,
                 new NoCollections(),
                 fake(PointsApi.class),

@@ -45,7 +45,7 @@ import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.control.membership.CollectionClusterInfo;
 import io.sampo.cluster.control.membership.CollectionClusterInfo.LocalShard;
 import io.sampo.cluster.control.membership.CollectionClusterInfo.RemoteShard;
-import io.sampo.cluster.data.access.ClientSecurity;
+import io.sampo.cluster.data.access.ClientSecuritySettings;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
@@ -107,7 +107,7 @@ class GrpcServerTest {
                     "0".repeat(40),
                     MAX_MESSAGE_BYTES,
                     MemoryBudget.unlimited(),
-                    ClientSecurity.OPEN),
+                    ClientSecuritySettings.OPEN),
                 System::nanoTime,
                 COLLECTIONS,
                 POINTS,

@@ -1,10 +1,10 @@
 package io.sampo.grpc;
 
+import io.sampo.cluster.data.collection.api.CollectionOptimizerReport;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.NewShardKey;
-import io.sampo.cluster.data.collection.api.Optimizations;
+import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
 import io.sampo.cluster.data.collection.api.ReshardingChange;
-import io.sampo.cluster.data.collection.api.ShardChange;
 import io.sampo.storage.model.Alias;
 import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.CollectionInfo;
@@ -46,7 +46,7 @@ final class NoCollections implements CollectionsApi {
   }
 
   @Override
-  public CompletionStage<Optimizations> optimizations(String collection) {
+  public CompletionStage<CollectionOptimizerReport> optimizations(String collection) {
     return missing(collection);
   }
 
@@ -103,7 +103,7 @@ final class NoCollections implements CollectionsApi {
 
   @Override
   public CompletionStage<Boolean> changeShards(
-      String collection, ShardChange change, @Nullable Duration timeout) {
+      String collection, ReplicaChangeRequest change, @Nullable Duration timeout) {
     return missing(collection);
   }
 

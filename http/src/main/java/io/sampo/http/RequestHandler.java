@@ -3,7 +3,7 @@ package io.sampo.http;
 import io.sampo.cluster.data.access.AuthResult;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.access.Rights;
-import io.sampo.cluster.data.response.ResponseMemory;
+import io.sampo.cluster.data.response.ResponseMemoryReleaser;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.http.error.ErrorResponse;
 import io.sampo.http.error.RequestError;
@@ -52,7 +52,7 @@ final class RequestHandler {
   private final ResponseBuilder responses;
   private final Router router;
   private final ResponseRecorder recorder;
-  private final BodyCollector bodies;
+  private final RequestBodyReader bodies;
   private final ActorSystem<?> system;
   private final AtomicInteger inFlight = new AtomicInteger();
 
@@ -60,7 +60,7 @@ final class RequestHandler {
       RestSettings settings,
       Router router,
       ResponseRecorder recorder,
-      BodyCollector bodies,
+      RequestBodyReader bodies,
       ActorSystem<?> system) {
     this.settings = settings;
     this.cors = new Cors(settings.cors());
@@ -337,14 +337,16 @@ final class RequestHandler {
   private static HttpResponse releasing(HttpResponse response, Reservation memory) {
     var entity = response.entity();
     if (entity.isChunked()) {
-      return response.transformEntityDataBytes(ResponseMemory.streaming(memory));
+      return response.transformEntityDataBytes(ResponseMemoryReleaser.streaming(memory));
     }
     if (entity instanceof HttpEntity.Strict strict
-        && strict.getData().length() > ResponseMemory.MAX_UNTRACKED_BYTES) {
+        && strict.getData().length() > ResponseMemoryReleaser.MAX_UNTRACKED_BYTES) {
       var body = strict.getData();
       return response.withEntity(
           HttpEntities.create(
-              entity.getContentType(), body.length(), ResponseMemory.sending(body, memory)));
+              entity.getContentType(),
+              body.length(),
+              ResponseMemoryReleaser.sending(body, memory)));
     }
     memory.close();
     return response;

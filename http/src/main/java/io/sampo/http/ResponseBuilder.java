@@ -2,8 +2,8 @@ package io.sampo.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.http.error.ErrorResponse;
-import io.sampo.http.json.JsonBody;
-import io.sampo.http.json.JsonPage;
+import io.sampo.http.json.JsonPageWriter;
+import io.sampo.http.json.JsonValueWriter;
 import io.sampo.http.routes.RestResponse;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UsageAccount;
@@ -62,7 +62,7 @@ record ResponseBuilder(LongSupplier nanoClock, @Nullable UsageAccount usage) {
                 out.writeNumberField("time", seconds(start));
                 out.writeEndObject();
               });
-      case RestResponse.File(var download) -> DownloadResponses.response(request, download);
+      case RestResponse.File(var download) -> SnapshotDownloadResponder.response(request, download);
       case RestResponse.Unchanged() -> HttpResponse.create().withStatus(StatusCodes.NOT_MODIFIED);
       case RestResponse.Text(var status, var text) ->
           HttpResponse.create()
@@ -72,14 +72,17 @@ record ResponseBuilder(LongSupplier nanoClock, @Nullable UsageAccount usage) {
   }
 
   /** Builds a JSON response from a paged result, streamed if it has more than one page. */
-  private HttpResponse paged(HttpRequest request, JsonPage result, Reservation memory, long start) {
+  private HttpResponse paged(
+      HttpRequest request, JsonPageWriter result, Reservation memory, long start) {
     var begin =
-        JsonPage.of(
+        JsonPageWriter.of(
             out -> {
               out.writeStartObject();
               out.writeFieldName("result");
             });
-    var json = new JsonStream(begin.then(result).then(JsonPage.of(out -> end(start, out))), memory);
+    var json =
+        new PagedJsonSerializer(
+            begin.then(result).then(JsonPageWriter.of(out -> end(start, out))), memory);
     if (!json.isComplete()) {
       return streamed(request, json.source());
     }
@@ -150,7 +153,7 @@ record ResponseBuilder(LongSupplier nanoClock, @Nullable UsageAccount usage) {
     return (nanoClock.getAsLong() - start) / NANOS_PER_SECOND;
   }
 
-  private static HttpResponse json(HttpRequest request, int status, JsonBody body) {
+  private static HttpResponse json(HttpRequest request, int status, JsonValueWriter body) {
     return json(request, status, ByteString.fromArrayUnsafe(body.toBytes()));
   }
 

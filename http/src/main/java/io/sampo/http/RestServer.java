@@ -5,11 +5,11 @@ import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.http.routes.BackupRoutes;
 import io.sampo.http.routes.ClusterRoutes;
 import io.sampo.http.routes.CollectionRoutes;
+import io.sampo.http.routes.HealthAndVersionRoutes;
 import io.sampo.http.routes.PointRoutes;
 import io.sampo.http.routes.QuotaAndIssueRoutes;
 import io.sampo.http.routes.Route;
 import io.sampo.http.routes.Router;
-import io.sampo.http.routes.ServiceRoutes;
 import io.sampo.http.routes.ShardRoutes;
 import io.sampo.http.routes.SnapshotRoutes;
 import io.sampo.http.routes.TelemetryRoutes;
@@ -44,15 +44,16 @@ public final class RestServer {
 
   /** Starts the server. The stage completes when the port is bound, or fails if it cannot be. */
   public static CompletionStage<ServerBinding> start(
-      ActorSystem<?> system, RestSettings settings, ServedApis apis, NodeTelemetry telemetry) {
+      ActorSystem<?> system, RestSettings settings, RestBackendApis apis, NodeTelemetry telemetry) {
     var routes = routes(settings, apis, telemetry);
     return bind(system, settings, routes, telemetry.rest());
   }
 
   /** Returns all routes of the REST API. */
-  static List<Route> routes(RestSettings settings, ServedApis apis, NodeTelemetry telemetry) {
+  static List<Route> routes(RestSettings settings, RestBackendApis apis, NodeTelemetry telemetry) {
     var routes = new ArrayList<Route>();
-    routes.addAll(ServiceRoutes.of(settings.identity(), settings.serving(), apis.cluster()));
+    routes.addAll(
+        HealthAndVersionRoutes.of(settings.identity(), settings.serving(), apis.cluster()));
     routes.addAll(CollectionRoutes.of(apis.collections()));
     routes.addAll(PointRoutes.of(apis.points()));
     routes.addAll(ClusterRoutes.of(apis.cluster()));
@@ -79,7 +80,7 @@ public final class RestServer {
       RestSettings settings,
       List<Route> routes,
       ResponseRecorder responses) {
-    var bodies = new BodyCollector(settings, Materializer.createMaterializer(system));
+    var bodies = new RequestBodyReader(settings, Materializer.createMaterializer(system));
     var handler = new RequestHandler(settings, new Router(routes), responses, bodies, system);
     var builder =
         Http.get(system)

@@ -1,7 +1,7 @@
 package io.sampo.http;
 
-import io.sampo.cluster.data.access.ClientSecurity;
-import io.sampo.http.routes.ServiceRoutes.Identity;
+import io.sampo.cluster.data.access.ClientSecuritySettings;
+import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
 import io.sampo.storage.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -36,7 +36,7 @@ public record RestSettings(
     BooleanSupplier serving,
     LongSupplier nanoClock,
     String metricsPrefix,
-    ClientSecurity entrance) {
+    ClientSecuritySettings entrance) {
 
   /** Default limit on concurrent requests, so that waiting ones cannot fill the heap. */
   public static final int DEFAULT_MAX_REQUESTS = 1024;
@@ -62,7 +62,7 @@ public record RestSettings(
       BooleanSupplier serving,
       LongSupplier nanoClock,
       String metricsPrefix,
-      ClientSecurity entrance) {
+      ClientSecuritySettings entrance) {
     int maxArrayBytes = (int) Math.min(maxBodyBytes, Integer.MAX_VALUE - 8);
     return new RestSettings(
         host,

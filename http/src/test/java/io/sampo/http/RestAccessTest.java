@@ -3,15 +3,15 @@ package io.sampo.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sampo.cluster.data.access.ApiKeys;
-import io.sampo.cluster.data.access.ClientSecurity;
+import io.sampo.cluster.data.access.ApiKeyAuthenticator;
+import io.sampo.cluster.data.access.ClientSecuritySettings;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
+import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
 import io.sampo.http.routes.Route;
-import io.sampo.http.routes.ServiceRoutes.Identity;
 import io.sampo.storage.memory.MemoryBudget;
 import java.lang.reflect.Proxy;
 import java.net.URI;
@@ -66,7 +66,8 @@ class RestAccessTest {
           () -> true,
           System::nanoTime,
           "",
-          ClientSecurity.of(ApiKeys.of(List.of("full", "next"), Optional.of("reader"), false)));
+          ClientSecuritySettings.of(
+              ApiKeyAuthenticator.of(List.of("full", "next"), Optional.of("reader"), false)));
 
   private static ActorSystem<Void> system = start();
   private static int port;
@@ -168,8 +169,8 @@ class RestAccessTest {
     return RestServer.routes(SETTINGS, apis(), telemetry());
   }
 
-  private static ServedApis apis() {
-    return new ServedApis(
+  private static RestBackendApis apis() {
+    return new RestBackendApis(
         nothing(CollectionsApi.class),
         nothing(PointsApi.class),
         CLUSTER,

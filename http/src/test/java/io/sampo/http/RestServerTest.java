@@ -6,13 +6,13 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.data.access.ClientSecurity;
+import io.sampo.cluster.data.access.ClientSecuritySettings;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
-import io.sampo.http.routes.ServiceRoutes.Identity;
+import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
@@ -98,12 +98,12 @@ class RestServerTest {
             SERVING::get,
             System::nanoTime,
             "",
-            ClientSecurity.OPEN);
+            ClientSecuritySettings.OPEN);
     ServerBinding binding =
         RestServer.start(
                 system,
                 settings,
-                new ServedApis(
+                new RestBackendApis(
                     collections(),
                     fakePoints(),
                     CLUSTER,
@@ -463,7 +463,7 @@ class RestServerTest {
             () -> true,
             System::nanoTime,
             "my_",
-            ClientSecurity.OPEN);
+            ClientSecuritySettings.OPEN);
     var binding =
         RestServer.startMetrics(
                 system, settings, TelemetryFixture.telemetry(CLUSTER, RESPONSES, RESPONSES))

@@ -7,7 +7,7 @@ import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
-import io.sampo.http.routes.ServiceRoutes.Identity;
+import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.UpdateResult;
 import java.io.BufferedReader;
@@ -81,8 +81,8 @@ class SlowClientsTest {
                 () -> true,
                 System::nanoTime,
                 "",
-                io.sampo.cluster.data.access.ClientSecurity.OPEN),
-            new ServedApis(
+                io.sampo.cluster.data.access.ClientSecuritySettings.OPEN),
+            new RestBackendApis(
                 fake(CollectionsApi.class),
                 fake(PointsApi.class),
                 cluster,

@@ -9,15 +9,15 @@ import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Remote;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Shard;
 import io.sampo.cluster.operations.telemetry.DurationRecorder;
 import io.sampo.cluster.operations.telemetry.HostTelemetry;
-import io.sampo.cluster.operations.telemetry.NodeFacts;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry.View;
 import io.sampo.cluster.operations.telemetry.ProcessTelemetry;
 import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
+import io.sampo.cluster.operations.telemetry.StaticNodeInfo;
 import io.sampo.cluster.operations.telemetry.TelemetrySource;
+import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.operations.upkeep.QuotaConfig;
-import io.sampo.cluster.operations.upkeep.Quotas;
 import io.sampo.cluster.operations.upkeep.ResourceUsage;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.CollectionInfo;
@@ -79,7 +79,7 @@ public final class TelemetryFixture {
       ClusterApi cluster, ResponseRecorder rest, ResponseRecorder grpc) {
     return new NodeTelemetry(
         new NodeTelemetry.Dependencies(
-            new NodeFacts(
+            new StaticNodeInfo(
                 new UUID(1, 2),
                 NOW,
                 "1.19.0",
@@ -89,7 +89,7 @@ public final class TelemetryFixture {
                 OptionalLong.of(100),
                 2,
                 Optional.of(
-                    new NodeFacts.ClusterFacts(
+                    new StaticNodeInfo.ClusterFacts(
                         Duration.ofSeconds(60),
                         100,
                         Duration.ofMillis(100),
@@ -120,7 +120,7 @@ public final class TelemetryFixture {
                     "avx",
                     true),
             () ->
-                new Quotas.Status(
+                new NodeQuotaEnforcer.Status(
                     new QuotaConfig(true, 80, null, null), ResourceUsage.UNKNOWN, true, null),
             () -> OptionalLong.of(4096),
             (_, _) -> "sampo_own 1\n"));

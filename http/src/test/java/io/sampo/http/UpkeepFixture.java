@@ -2,9 +2,9 @@ package io.sampo.http;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.operations.upkeep.IssueRegistry;
-import io.sampo.cluster.operations.upkeep.PeerQuotas;
+import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
+import io.sampo.cluster.operations.upkeep.PeerQuotaChecker;
 import io.sampo.cluster.operations.upkeep.QuotaConfig;
-import io.sampo.cluster.operations.upkeep.Quotas;
 import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
 import io.sampo.cluster.operations.upkeep.ResourceUsage;
 import java.time.Duration;
@@ -23,7 +23,7 @@ final class UpkeepFixture {
   static QuotasAndIssues upkeep() {
     var kept = new AtomicReference<@Nullable String>();
     var store =
-        new Quotas.Store() {
+        new NodeQuotaEnforcer.Store() {
           @Override
           public Optional<String> read() {
             return Optional.ofNullable(kept.get());
@@ -35,10 +35,13 @@ final class UpkeepFixture {
             return CompletableFuture.completedFuture(true);
           }
         };
-    var quotas = new Quotas(QuotaConfig.NONE, store, () -> ResourceUsage.UNKNOWN, System::nanoTime);
+    var quotas =
+        new NodeQuotaEnforcer(
+            QuotaConfig.NONE, store, () -> ResourceUsage.UNKNOWN, System::nanoTime);
     return new QuotasAndIssues(
         quotas,
-        new PeerQuotas(quotas, () -> CompletableFuture.completedFuture(Map.of()), System::nanoTime),
+        new PeerQuotaChecker(
+            quotas, () -> CompletableFuture.completedFuture(Map.of()), System::nanoTime),
         new IssueRegistry(
             () -> CatalogState.EMPTY,
             _ -> Optional.empty(),

@@ -1,8 +1,8 @@
 package io.sampo.node;
 
-import io.sampo.cluster.wire.FreePorts;
-import io.sampo.node.config.Configuration;
-import io.sampo.node.config.LoadResult;
+import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.node.config.ConfigLoadResult;
+import io.sampo.node.config.ConfigLoader;
 import io.sampo.storage.memory.LargePages;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -69,7 +69,7 @@ public final class AotTrainingRun {
   }
 
   private void cluster() throws Exception {
-    var uri = "http://127.0.0.1:" + FreePorts.next();
+    var uri = "http://127.0.0.1:" + FreePortAllocator.next();
     var first = start("first", peer(URI.create(uri).getPort()), List.of("--uri", uri));
     var second = joining("second", uri);
     var node = node(second);
@@ -95,7 +95,7 @@ public final class AotTrainingRun {
   }
 
   private Start joining(String name, String bootstrap) throws IOException {
-    int port = FreePorts.next();
+    int port = FreePortAllocator.next();
     return prepare(
         name, peer(port), List.of("--uri", "http://127.0.0.1:" + port, "--bootstrap", bootstrap));
   }
@@ -114,7 +114,7 @@ public final class AotTrainingRun {
   }
 
   private Start prepare(String name, String more, List<String> flags) throws IOException {
-    var server = new Server(FreePorts.next(), FreePorts.next());
+    var server = new Server(FreePortAllocator.next(), FreePortAllocator.next());
     var home = Files.createDirectory(folder.resolve(name));
     var settings = home.resolve("rehearsal.yaml");
     Files.writeString(
@@ -140,8 +140,8 @@ public final class AotTrainingRun {
   private Node node(Start start) throws Exception {
     var flags = CommandLineParser.parse(start.arguments().toArray(String[]::new), Map.of());
     if (flags instanceof CommandLineParser.Outcome.Start(var given)
-        && Configuration.load(folder, Map.of(), given.configPath())
-            instanceof LoadResult.Valid usable) {
+        && ConfigLoader.load(folder, Map.of(), given.configPath())
+            instanceof ConfigLoadResult.Valid usable) {
       var node = Node.start(usable.settings(), ClusterArguments.of(given, true));
       probe(start.server());
       return node;
@@ -202,7 +202,7 @@ public final class AotTrainingRun {
     request(server, "GET", "/collections", "");
     request(server, "GET", COLLECTION, "");
     request(server, "GET", "/collections/nowhere", "");
-    AotGrpcCalls.call(server.grpcPort(), ROUNDS, LIMIT);
+    AotTrainingGrpcClient.call(server.grpcPort(), ROUNDS, LIMIT);
     request(server, "DELETE", COLLECTION, "");
   }
 

@@ -46,7 +46,8 @@ record ClusterArguments(
   }
 
   /** Validates the options. If cluster mode is disabled, they are ignored with a warning. */
-  static ClusterArguments of(Arguments given, boolean clusterEnabled) throws StartFailure {
+  static ClusterArguments of(CommandLineArguments given, boolean clusterEnabled)
+      throws StartFailure {
     if (!clusterEnabled) {
       return ignored(given);
     }
@@ -64,7 +65,7 @@ record ClusterArguments(
     return new ClusterArguments(uri, bootstrap, given.reinit(), List.of());
   }
 
-  private static ClusterArguments ignored(Arguments given) {
+  private static ClusterArguments ignored(CommandLineArguments given) {
     var passedOver = new ArrayList<String>();
     given.uri().ifPresent(_ -> passedOver.add("--uri"));
     given.bootstrap().ifPresent(_ -> passedOver.add("--bootstrap"));

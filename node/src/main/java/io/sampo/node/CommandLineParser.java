@@ -19,7 +19,7 @@ final class CommandLineParser {
   /** The result of parsing a command line. */
   sealed interface Outcome {
     /** Start a node. */
-    record Start(Arguments arguments) implements Outcome {}
+    record Start(CommandLineArguments arguments) implements Outcome {}
 
     /** Print the help or version text and exit. */
     record PrintAndExit(String text) implements Outcome {}
@@ -46,7 +46,7 @@ final class CommandLineParser {
                 .formatted(Version.SAMPO, Version.commit().substring(0, 10), Version.WIRE));
       }
       return new Outcome.Start(
-          new Arguments(
+          new CommandLineArguments(
               Optional.ofNullable(
                   parsed.matchedOptionValue("--uri", environment.get("QDRANT_URI"))),
               Optional.ofNullable(

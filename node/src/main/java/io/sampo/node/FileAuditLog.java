@@ -7,8 +7,8 @@ import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.TimeBasedRollingPolicy;
 import com.fasterxml.jackson.core.JsonFactory;
 import io.sampo.cluster.data.access.AuditLog;
-import io.sampo.cluster.data.access.ClientText;
 import io.sampo.cluster.data.access.Credentials;
+import io.sampo.cluster.data.access.ErrorTextTruncator;
 import io.sampo.node.config.ServiceSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -124,7 +124,7 @@ final class FileAuditLog implements AuditLog {
   }
 
   private static String bounded(String field) {
-    return ClientText.abbreviate(field, MAX_FIELD_BYTES);
+    return ErrorTextTruncator.abbreviate(field, MAX_FIELD_BYTES);
   }
 
   /** Returns the client's address. In {@code X-Forwarded-For} it is first, before any proxies. */

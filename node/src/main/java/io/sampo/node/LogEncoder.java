@@ -5,7 +5,7 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.encoder.EncoderBase;
 import com.fasterxml.jackson.core.JsonFactory;
-import io.sampo.cluster.data.access.ClientText;
+import io.sampo.cluster.data.access.ErrorTextTruncator;
 import io.sampo.node.config.LogSettings.Format;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -91,7 +91,8 @@ final class LogEncoder extends EncoderBase<ILoggingEvent> {
   }
 
   private static String message(ILoggingEvent event) {
-    return ClientText.abbreviate(String.valueOf(event.getFormattedMessage()), MAX_TEXT_BYTES);
+    return ErrorTextTruncator.abbreviate(
+        String.valueOf(event.getFormattedMessage()), MAX_TEXT_BYTES);
   }
 
   private static String stackTrace(IThrowableProxy failure) {
@@ -102,7 +103,7 @@ final class LogEncoder extends EncoderBase<ILoggingEvent> {
 
   private static void appendTrace(StringBuilder trace, String prefix, IThrowableProxy failure) {
     var title = failure.getClassName() + ": " + failure.getMessage();
-    trace.append(prefix).append(singleLine(ClientText.abbreviate(title, MAX_TEXT_BYTES)));
+    trace.append(prefix).append(singleLine(ErrorTextTruncator.abbreviate(title, MAX_TEXT_BYTES)));
     trace.append('\n');
     ThrowableProxyUtil.subjoinSTEPArray(trace, 1, failure);
     for (var suppressed : failure.getSuppressed()) {
@@ -134,7 +135,7 @@ final class LogEncoder extends EncoderBase<ILoggingEvent> {
     for (var name : CONTEXT) {
       var value = event.getMDCPropertyMap().get(name);
       if (value != null) {
-        known.put(name, ClientText.abbreviate(value, MAX_TEXT_BYTES));
+        known.put(name, ErrorTextTruncator.abbreviate(value, MAX_TEXT_BYTES));
       }
     }
     return known;

@@ -1,7 +1,7 @@
 package io.sampo.node;
 
-import io.sampo.node.config.Configuration;
-import io.sampo.node.config.LoadResult;
+import io.sampo.node.config.ConfigLoadResult;
+import io.sampo.node.config.ConfigLoader;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
@@ -32,21 +32,22 @@ public final class Main {
     }
   }
 
-  private static void run(Arguments arguments) {
+  private static void run(CommandLineArguments arguments) {
     var workingFolder = Path.of("").toAbsolutePath();
-    switch (Configuration.load(workingFolder, System.getenv(), arguments.configPath())) {
-      case LoadResult.Invalid(var faults) -> {
+    switch (ConfigLoader.load(workingFolder, System.getenv(), arguments.configPath())) {
+      case ConfigLoadResult.Invalid(var faults) -> {
         faults.forEach(fault -> System.err.println("Error: " + fault.text()));
         System.exit(ExitCode.FAILED.number());
       }
-      case LoadResult.Valid usable -> {
+      case ConfigLoadResult.Valid usable -> {
         Logging.configure(usable.settings().log());
         start(arguments, usable, workingFolder);
       }
     }
   }
 
-  private static void start(Arguments arguments, LoadResult.Valid loaded, Path workingFolder) {
+  private static void start(
+      CommandLineArguments arguments, ConfigLoadResult.Valid loaded, Path workingFolder) {
     var log = LoggerFactory.getLogger(Main.class);
     log.info("Sampo {}, built from {}", Version.SAMPO, Version.commit());
     log.info("The JVM's warning about incubator modules is expected: Sampo uses the Vector API");
@@ -59,9 +60,9 @@ public final class Main {
     loaded.warnings().forEach(log::warn);
     loaded.errors().forEach(log::error);
     var shutdown = Shutdown.onSignal();
-    var initFile = new InitFile(workingFolder, System.getenv());
+    var initFile = new ReadyMarkerFile(workingFolder, System.getenv());
     try {
-      var snapshots = StartupSnapshots.of(arguments, workingFolder);
+      var snapshots = StartupSnapshotRestore.of(arguments, workingFolder);
       var cluster = ClusterArguments.of(arguments, loaded.settings().cluster().enabled());
       cluster.warnings().forEach(log::warn);
       initFile.remove();

@@ -2,14 +2,14 @@ package io.sampo.node;
 
 import io.sampo.cluster.data.access.AuditLog;
 import io.sampo.cluster.data.access.ValueExistsLookup;
-import io.sampo.cluster.node.ClusterSetup;
-import io.sampo.cluster.node.JoinFailure;
+import io.sampo.cluster.node.ClusterJoinException;
+import io.sampo.cluster.node.DistributedModeSettings;
 import io.sampo.cluster.node.LocalNode;
 import io.sampo.cluster.node.NodeMetrics;
 import io.sampo.cluster.wire.PeerBindException;
 import io.sampo.grpc.GrpcServer;
+import io.sampo.http.RestBackendApis;
 import io.sampo.http.RestServer;
-import io.sampo.http.ServedApis;
 import io.sampo.node.config.NodeSettings;
 import io.sampo.node.config.PekkoConfig;
 import io.sampo.node.config.StorageSettings;
@@ -67,21 +67,22 @@ final class Node {
 
   /** Starts a node without restoring snapshots. */
   static Node start(NodeSettings settings, ClusterArguments arguments) throws StartFailure {
-    return start(settings, arguments, StartupSnapshots.NONE);
+    return start(settings, arguments, StartupSnapshotRestore.NONE);
   }
 
   /**
    * Starts a node. Health checks succeed as soon as the metadata is loaded. A standalone node
    * returns when all shards serve.
    */
-  static Node start(NodeSettings settings, ClusterArguments arguments, StartupSnapshots snapshots)
+  static Node start(
+      NodeSettings settings, ClusterArguments arguments, StartupSnapshotRestore snapshots)
       throws StartFailure {
     var storageLock = StorageLock.take(settings.storage().storagePath());
     // In parallel, because reading the metadata takes about as long as starting the actor system.
     var system =
         CompletableFuture.supplyAsync(
             () -> dataPlane(settings), task -> new Thread(task, "sampo-start").start());
-    Optional<JoinSettings> peering;
+    Optional<ClusterJoinSettings> peering;
     try {
       peering =
           settings.cluster().enabled()
@@ -96,10 +97,10 @@ final class Node {
       node.open(
           settings,
           peering.isPresent()
-              ? Optional.of(Wiring.cluster(settings, peering.get()))
+              ? Optional.of(ModuleSettingsFactory.cluster(settings, peering.get()))
               : Optional.empty(),
           snapshots);
-      CompilerThreads.lowerPriority();
+      JitThreadPriority.lowerPriority();
       return node;
     } catch (StartFailure | RuntimeException e) {
       node.stop();
@@ -111,30 +112,34 @@ final class Node {
     return ActorSystem.create(Behaviors.empty(), "sampo-data", PekkoConfig.data(settings));
   }
 
-  private static JoinSettings peering(NodeSettings settings, ClusterArguments arguments)
+  private static ClusterJoinSettings peering(NodeSettings settings, ClusterArguments arguments)
       throws StartFailure {
     try {
-      return JoinSettings.of(arguments, settings.cluster(), settings.storage().storagePath());
+      return ClusterJoinSettings.of(
+          arguments, settings.cluster(), settings.storage().storagePath());
     } catch (StorageException e) {
       throw unreadable(settings.storage(), e);
     }
   }
 
   private void open(
-      NodeSettings settings, Optional<ClusterSetup> cluster, StartupSnapshots snapshots)
+      NodeSettings settings,
+      Optional<DistributedModeSettings> cluster,
+      StartupSnapshotRestore snapshots)
       throws StartFailure {
-    PortCheck.check(settings);
+    PortAvailabilityCheck.check(settings);
     var recorded = new NodeMetrics(metrics.instruments());
     metrics.beforeEach(recorded::refresh);
-    var memory = Wiring.memory(settings.service());
-    var opened = opened(system, settings, Wiring.local(settings, cluster, recorded, memory));
+    var memory = ModuleSettingsFactory.memory(settings.service());
+    var opened =
+        opened(system, settings, ModuleSettingsFactory.local(settings, cluster, recorded, memory));
     local = opened;
     var service = settings.service();
     var existence = ValueExistsLookup.among(opened.internalPoints());
     if (service.audit().isPresent()) {
       audit = FileAuditLog.open(service.audit().get(), InstantSource.system());
     }
-    var telemetry = Wiring.telemetry(settings, opened, metrics, audit);
+    var telemetry = ModuleSettingsFactory.telemetry(settings, opened, metrics, audit);
     // gRPC binds first, so that both APIs are available once /healthz responds.
     if (service.grpcPort().isPresent()) {
       var port = service.grpcPort().getAsInt();
@@ -142,7 +147,7 @@ final class Node {
           bound(
               GrpcServer.start(
                   system,
-                  Wiring.grpc(service, memory, existence, audit, port),
+                  ModuleSettingsFactory.grpc(service, memory, existence, audit, port),
                   System::nanoTime,
                   opened.collections(),
                   opened.points(),
@@ -158,8 +163,8 @@ final class Node {
         bound(
             RestServer.start(
                 system,
-                Wiring.rest(service, memory, existence, audit, () -> serving),
-                new ServedApis(
+                ModuleSettingsFactory.rest(service, memory, existence, audit, () -> serving),
+                new RestBackendApis(
                     opened.collections(),
                     opened.points(),
                     opened.cluster(),
@@ -173,7 +178,8 @@ final class Node {
       var port = service.metricsPort().getAsInt();
       var metrics =
           bound(
-              RestServer.startMetrics(system, Wiring.metrics(service, memory, port), telemetry),
+              RestServer.startMetrics(
+                  system, ModuleSettingsFactory.metrics(service, memory, port), telemetry),
               "service.metrics_port",
               port);
       LOG.info("Metrics on {}:{}", service.host(), metrics.localAddress().getPort());
@@ -215,7 +221,7 @@ final class Node {
     } catch (CompletionException e) {
       var cause = cause(e, BindException.class);
       if (cause != null) {
-        throw PortCheck.taken(key, port, cause);
+        throw PortAvailabilityCheck.taken(key, port, cause);
       }
       throw e;
     }
@@ -225,7 +231,7 @@ final class Node {
       ActorSystem<?> system, NodeSettings settings, LocalNode.Settings local) throws StartFailure {
     try {
       return LocalNode.start(system, local).toCompletableFuture().join();
-    } catch (JoinFailure e) {
+    } catch (ClusterJoinException e) {
       throw StartFailure.consensus(String.valueOf(e.getMessage()), e);
     } catch (PeerBindException e) {
       throw StartFailure.consensus(

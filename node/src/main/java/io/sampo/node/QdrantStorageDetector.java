@@ -3,7 +3,7 @@ package io.sampo.node;
 import io.sampo.storage.io.FileNames;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.io.WriteOnceFiles;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -65,7 +65,7 @@ final class QdrantStorageDetector {
 
   private static List<Path> children(Path folder) {
     try {
-      return WholeFiles.isFolder(folder) ? FileNames.children(folder) : List.of();
+      return WriteOnceFiles.isFolder(folder) ? FileNames.children(folder) : List.of();
     } catch (StorageException _) {
       // an unreadable directory such as lost+found; real problems are reported on opening
       return List.of();

@@ -102,9 +102,9 @@ class ClusterArgumentsTest {
     return ClusterArguments.of(arguments(uri, bootstrap, reinit), true);
   }
 
-  private static Arguments arguments(
+  private static CommandLineArguments arguments(
       @Nullable String uri, @Nullable String bootstrap, boolean reinit) {
-    return new Arguments(
+    return new CommandLineArguments(
         Optional.ofNullable(uri),
         Optional.ofNullable(bootstrap),
         Optional.empty(),

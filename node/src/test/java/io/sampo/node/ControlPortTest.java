@@ -3,8 +3,8 @@ package io.sampo.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.wire.PeerAuth;
-import io.sampo.node.config.Configuration;
-import io.sampo.node.config.LoadResult;
+import io.sampo.node.config.ConfigLoadResult;
+import io.sampo.node.config.ConfigLoader;
 import io.sampo.node.config.PeerUri;
 import io.sampo.node.config.PekkoConfig;
 import io.sampo.node.tls.TestCertificates;
@@ -74,8 +74,9 @@ class ControlPortTest {
     environment.put("QDRANT__CLUSTER__ENABLED", "true");
     environment.put("QDRANT__SERVICE__HOST", "127.0.0.1");
     var settings =
-        ((LoadResult.Valid) Configuration.load(folder, environment, Optional.empty())).settings();
-    var network = Wiring.network(settings, PeerUri.parse("http://127.0.0.1:6335"));
+        ((ConfigLoadResult.Valid) ConfigLoader.load(folder, environment, Optional.empty()))
+            .settings();
+    var network = ModuleSettingsFactory.network(settings, PeerUri.parse("http://127.0.0.1:6335"));
     var system =
         ActorSystem.create(
             "sampo-control",

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.sampo.cluster.operations.balance.BalanceSettings;
-import io.sampo.cluster.wire.FreePorts;
-import io.sampo.cluster.wire.PeerKeys;
+import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.cluster.wire.PeerApiKeys;
 import io.sampo.node.config.ClusterSettings;
 import io.sampo.node.config.PeerUri;
 import java.net.InetAddress;
@@ -33,7 +33,7 @@ class LocalAddressProbeTest {
 
   @Test
   void aPeerThatCannotBeReachedInTimeEndsTheStart() {
-    int free = FreePorts.next();
+    int free = FreePortAllocator.next();
 
     var failure =
         catchThrowableOfType(
@@ -63,7 +63,7 @@ class LocalAddressProbeTest {
         0,
         BalanceSettings.DEFAULTS,
         tls,
-        PeerKeys.NONE,
+        PeerApiKeys.NONE,
         true,
         Duration.ofMillis(100),
         128,

@@ -8,9 +8,9 @@ import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRequestException;
-import io.sampo.cluster.wire.Service;
-import io.sampo.node.config.Configuration;
-import io.sampo.node.config.LoadResult;
+import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.node.config.ConfigLoadResult;
+import io.sampo.node.config.ConfigLoader;
 import io.sampo.node.config.NodeSettings;
 import io.sampo.node.config.PeerUri;
 import io.sampo.node.config.PekkoConfig;
@@ -61,7 +61,7 @@ class PeerSecurityTest {
     String ask(Peer other, String request, Duration limit) throws Exception {
       return new String(
           network
-              .ask(other.network.address(), Service.STATUS, request.getBytes(UTF_8), limit)
+              .ask(other.network.address(), PeerRpcService.STATUS, request.getBytes(UTF_8), limit)
               .toCompletableFuture()
               .get(PATIENCE.toSeconds(), TimeUnit.SECONDS),
           UTF_8);
@@ -104,12 +104,12 @@ class PeerSecurityTest {
     var environment = new HashMap<>(variables);
     environment.put("QDRANT__CLUSTER__ENABLED", "true");
     environment.put("QDRANT__SERVICE__HOST", "127.0.0.1");
-    var loaded = Configuration.load(folder, environment, Optional.empty());
-    assertThat(loaded).isInstanceOf(LoadResult.Valid.class);
-    var settings = ((LoadResult.Valid) loaded).settings();
+    var loaded = ConfigLoader.load(folder, environment, Optional.empty());
+    assertThat(loaded).isInstanceOf(ConfigLoadResult.Valid.class);
+    var settings = ((ConfigLoadResult.Valid) loaded).settings();
     var network = PeerNetwork.start(onAnyPort(settings), System::nanoTime);
     network.onRequest(
-        Service.STATUS,
+        PeerRpcService.STATUS,
         request -> {
           heard.add(name + " " + new String(request, UTF_8));
           return CompletableFuture.completedFuture(request);
@@ -120,7 +120,7 @@ class PeerSecurityTest {
   }
 
   private static NetworkSettings onAnyPort(NodeSettings settings) throws StartFailure {
-    var given = Wiring.network(settings, PeerUri.parse("http://127.0.0.1:6335"));
+    var given = ModuleSettingsFactory.network(settings, PeerUri.parse("http://127.0.0.1:6335"));
     return new NetworkSettings(
         new PeerAddress(given.self().host(), 0),
         given.bindHost(),
@@ -137,9 +137,10 @@ class PeerSecurityTest {
             "QDRANT__SERVICE__HOST", "10.0.0.7",
             "QDRANT__CLUSTER__P2P__PORT", "6399",
             "QDRANT__CLUSTER__CONNECTION_TIMEOUT_MS", "700");
-    var loaded = (LoadResult.Valid) Configuration.load(folder, environment, Optional.empty());
+    var loaded = (ConfigLoadResult.Valid) ConfigLoader.load(folder, environment, Optional.empty());
 
-    assertThat(Wiring.network(loaded.settings(), PeerUri.parse("http://node-0:7335")))
+    assertThat(
+            ModuleSettingsFactory.network(loaded.settings(), PeerUri.parse("http://node-0:7335")))
         .isEqualTo(
             new NetworkSettings(
                 new PeerAddress("node-0", 7335),
@@ -153,8 +154,10 @@ class PeerSecurityTest {
   void peersMayHaveAnInterfaceOfTheirOwn() throws Exception {
     var environment = Map.of("QDRANT__CLUSTER__P2P__HOST", "10.0.0.8");
     var settings =
-        ((LoadResult.Valid) Configuration.load(folder, environment, Optional.empty())).settings();
-    assertThat(Wiring.network(settings, PeerUri.parse("http://node-0:7335")).bindHost())
+        ((ConfigLoadResult.Valid) ConfigLoader.load(folder, environment, Optional.empty()))
+            .settings();
+    assertThat(
+            ModuleSettingsFactory.network(settings, PeerUri.parse("http://node-0:7335")).bindHost())
         .isEqualTo("10.0.0.8");
     assertThat(
             PekkoConfig.control(settings, "node-0", 0)

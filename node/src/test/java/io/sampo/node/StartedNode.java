@@ -2,9 +2,9 @@ package io.sampo.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.wire.FreePorts;
-import io.sampo.node.config.Configuration;
-import io.sampo.node.config.LoadResult;
+import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.node.config.ConfigLoadResult;
+import io.sampo.node.config.ConfigLoader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -17,16 +17,16 @@ record StartedNode(Node node, int restPort, int grpcPort) implements AutoCloseab
 
   static StartedNode start(Path folder, Map<String, String> variables)
       throws IOException, StartFailure {
-    int rest = FreePorts.next();
-    int grpc = FreePorts.next();
+    int rest = FreePortAllocator.next();
+    int grpc = FreePortAllocator.next();
     var environment = new HashMap<>(variables);
     environment.put("QDRANT__SERVICE__HOST", "127.0.0.1");
     environment.put("QDRANT__SERVICE__HTTP_PORT", Integer.toString(rest));
     environment.put("QDRANT__SERVICE__GRPC_PORT", Integer.toString(grpc));
-    var loaded = Configuration.load(folder, environment, Optional.empty());
-    assertThat(loaded).isInstanceOf(LoadResult.Valid.class);
+    var loaded = ConfigLoader.load(folder, environment, Optional.empty());
+    assertThat(loaded).isInstanceOf(ConfigLoadResult.Valid.class);
     var nothing =
-        new Arguments(
+        new CommandLineArguments(
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
@@ -35,7 +35,8 @@ record StartedNode(Node node, int restPort, int grpcPort) implements AutoCloseab
             false,
             false);
     var node =
-        Node.start(((LoadResult.Valid) loaded).settings(), ClusterArguments.of(nothing, false));
+        Node.start(
+            ((ConfigLoadResult.Valid) loaded).settings(), ClusterArguments.of(nothing, false));
     return new StartedNode(node, rest, grpc);
   }
 

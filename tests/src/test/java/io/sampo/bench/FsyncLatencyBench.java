@@ -1,8 +1,8 @@
 package io.sampo.bench;
 
+import io.sampo.storage.io.IncrementalFsync;
 import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.io.WholeFiles;
-import io.sampo.storage.io.WriteBehind;
+import io.sampo.storage.io.WriteOnceFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -34,10 +34,10 @@ final class FsyncLatencyBench {
     var file = folder.resolve("large");
     var small = new SmallWriter(folder.resolve("small"));
     var writer = Thread.ofPlatform().start(small);
-    var behind = new WriteBehind(LocalDisk.INSTANCE);
+    var behind = new IncrementalFsync(LocalDisk.INSTANCE);
     var chunk = new byte[1_000_000];
     long start = System.nanoTime();
-    try (var out = inSteps ? behind.write(file) : WholeFiles.write(file)) {
+    try (var out = inSteps ? behind.write(file) : WriteOnceFiles.write(file)) {
       for (int i = 0; i < MEGABYTES; i++) {
         out.write(chunk, 0, chunk.length);
       }

@@ -2,7 +2,7 @@ package io.sampo.bench;
 
 import io.sampo.storage.index.graph.BuildWorkers;
 import io.sampo.storage.index.graph.GraphIndex;
-import io.sampo.storage.index.graph.GraphSearchScope;
+import io.sampo.storage.index.graph.GraphSearchFilter;
 import io.sampo.storage.index.graph.GraphSettings;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.truth.DataSet;
@@ -50,7 +50,7 @@ final class IndexBench {
   private static int[] find(GraphIndex index, float[] query, int ef) {
     var ids = new int[InProcessComparison.LIMIT];
     var count = new int[1];
-    index.search(query, ef, GraphSearchScope.ALL, ids.length, (row, _) -> ids[count[0]++] = row);
+    index.search(query, ef, GraphSearchFilter.ALL, ids.length, (row, _) -> ids[count[0]++] = row);
     return ids;
   }
 }

@@ -2,7 +2,7 @@ package io.sampo.bench;
 
 import io.sampo.storage.index.graph.BuildWorkers;
 import io.sampo.storage.index.graph.GraphIndex;
-import io.sampo.storage.index.graph.GraphSearchScope;
+import io.sampo.storage.index.graph.GraphSearchFilter;
 import io.sampo.storage.index.graph.GraphSettings;
 import io.sampo.storage.index.graph.ReusableGraph;
 import io.sampo.storage.io.LocalDisk;
@@ -87,7 +87,7 @@ final class QuantizationBench {
   private static int[] find(GraphIndex index, float[] query, int ef) {
     var ids = new ArrayList<Integer>(InProcessComparison.LIMIT);
     index.search(
-        query, ef, GraphSearchScope.ALL, InProcessComparison.LIMIT, (row, _) -> ids.add(row));
+        query, ef, GraphSearchFilter.ALL, InProcessComparison.LIMIT, (row, _) -> ids.add(row));
     return ids.stream().mapToInt(Integer::intValue).toArray();
   }
 
@@ -99,7 +99,7 @@ final class QuantizationBench {
     index.estimate(
         query,
         ef,
-        GraphSearchScope.ALL,
+        GraphSearchFilter.ALL,
         wanted,
         (row, _) -> hits.add(new Hit(row, rows.score(query, row))));
     hits.sort(Comparator.comparingDouble(Hit::score).reversed());

@@ -1,6 +1,6 @@
 package io.sampo.bench;
 
-import io.sampo.cluster.wire.FreePorts;
+import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.contract.RawHttpClient;
 import io.sampo.contract.SampoProcess;
 import java.io.File;
@@ -93,7 +93,7 @@ final class StartBench {
   /** Returns the seconds from process launch to the first response. */
   private double measure(String name, Start start) throws IOException {
     var own = Files.createDirectory(folder.resolve(name));
-    var port = FreePorts.next();
+    var port = FreePortAllocator.next();
     var from = System.nanoTime();
     var process = start.start(port, own);
     try {
@@ -110,7 +110,7 @@ final class StartBench {
     var from = System.nanoTime();
     try {
       for (var i = 0; i < AT_ONCE; i++) {
-        ports.add(FreePorts.next());
+        ports.add(FreePortAllocator.next());
         processes.add(
             sampo(ports.getLast(), Files.createDirectory(folder.resolve("at-once-" + i))));
       }
@@ -179,7 +179,7 @@ final class StartBench {
 
   private void rehearse(Path cache) throws IOException {
     var own = Files.createDirectory(folder.resolve("rehearsal"));
-    var port = FreePorts.next();
+    var port = FreePortAllocator.next();
     var process = hello(List.of("-XX:AOTCacheOutput=" + cache), port, own);
     awaitReady(process, port);
     end(process);

@@ -1,6 +1,6 @@
 package io.sampo.contract;
 
-import io.sampo.cluster.wire.FreePorts;
+import io.sampo.cluster.wire.FreePortAllocator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -35,8 +35,8 @@ public final class SampoProcess implements AutoCloseable {
 
   private SampoProcess(Path folder, Map<String, String> environment) {
     this.folder = folder;
-    this.httpPort = FreePorts.next();
-    this.grpcPort = FreePorts.next();
+    this.httpPort = FreePortAllocator.next();
+    this.grpcPort = FreePortAllocator.next();
     this.environment = Map.copyOf(environment);
   }
 

@@ -2,7 +2,7 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.wire.FreePorts;
+import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.peers.Clusters;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
@@ -216,7 +216,7 @@ class MembershipClusterTest {
   @Tag("long")
   void aPeerThatCannotReachItsBootstrapPeerExits() {
     var cluster = clusters.direct(1);
-    isRejected(cluster.addJoining("http://127.0.0.1:" + FreePorts.next()));
+    isRejected(cluster.addJoining("http://127.0.0.1:" + FreePortAllocator.next()));
   }
 
   private static void isRejected(Peer peer) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import io.sampo.cluster.wire.FreePorts;
+import io.sampo.cluster.wire.FreePortAllocator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +45,7 @@ class CutNetworkArteryTest {
     Clusters.requireLoopbackNetwork();
     network = PartitionProxy.create();
     for (int peer = 0; peer < PEERS; peer++) {
-      int port = FreePorts.next();
+      int port = FreePortAllocator.next();
       ports.add(port);
       network.serve(peer, port);
       var system =

@@ -3,7 +3,7 @@ package io.sampo.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.wire.FreePorts;
+import io.sampo.cluster.wire.FreePortAllocator;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -29,10 +29,10 @@ class PartitionProxyTest {
   void open() throws IOException {
     Clusters.requireLoopbackNetwork();
     network = PartitionProxy.create();
-    server = new ServerSocket(FreePorts.next(), 8, InetAddress.ofLiteral("127.0.0.1"));
+    server = new ServerSocket(FreePortAllocator.next(), 8, InetAddress.ofLiteral("127.0.0.1"));
     network.serve(CALLED, server.getLocalPort());
-    network.serve(0, FreePorts.next());
-    network.serve(2, FreePorts.next());
+    network.serve(0, FreePortAllocator.next());
+    network.serve(2, FreePortAllocator.next());
   }
 
   @AfterEach
@@ -164,7 +164,7 @@ class PartitionProxyTest {
 
   @Test
   void anAddressIsNotTakenForAnotherThatBeginsLikeIt() throws IOException {
-    network.serve(9, FreePorts.next()); // its address is peer 0's with a trailing zero
+    network.serve(9, FreePortAllocator.next()); // its address is peer 0's with a trailing zero
     try (var pair = call(9)) {
       network.isolateOut(0);
       send(pair.caller, "not cut");

@@ -1,7 +1,7 @@
 package io.sampo.peers;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.cluster.wire.FreePorts;
+import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.contract.SampoProcess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,8 +39,8 @@ public final class Peer implements AutoCloseable {
     this.number = number;
     this.host = host;
     this.bootstrap = bootstrap;
-    this.p2pPort = FreePorts.next();
-    this.controlPort = FreePorts.next();
+    this.p2pPort = FreePortAllocator.next();
+    this.controlPort = FreePortAllocator.next();
     this.process = SampoProcess.prepared(folder, Map.of());
   }
 
@@ -64,8 +64,8 @@ public final class Peer implements AutoCloseable {
 
   /** Picks new peer-to-peer ports for the next start. */
   void move() {
-    p2pPort = FreePorts.next();
-    controlPort = FreePorts.next();
+    p2pPort = FreePortAllocator.next();
+    controlPort = FreePortAllocator.next();
   }
 
   public SampoProcess process() {

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.index.graph.BuildWorkers;
 import io.sampo.storage.index.graph.GraphIndex;
-import io.sampo.storage.index.graph.GraphSearchScope;
+import io.sampo.storage.index.graph.GraphSearchFilter;
 import io.sampo.storage.index.graph.GraphSettings;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.schema.Distance;
-import io.sampo.storage.vector.Cosine;
-import io.sampo.storage.vector.Scores;
+import io.sampo.storage.vector.CosineNormalizer;
+import io.sampo.storage.vector.ScoreConversion;
 import io.sampo.storage.vector.VectorRows;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -66,7 +66,9 @@ class SubsetRecallTest {
       Map<Metric, GraphIndex> graphs, DataSet data, GroundTruthQuery request, int wanted) {
     var distance = Distance.valueOf(request.metric().name());
     var query =
-        distance == Distance.COSINE ? Cosine.normalised(request.vector()) : request.vector();
+        distance == Distance.COSINE
+            ? CosineNormalizer.normalised(request.vector())
+            : request.vector();
     IntPredicate accepted =
         row -> request.filter().map(one -> Filters.matches(one, data.payload(row))).orElse(true);
     double last = request.scores()[wanted - 1];
@@ -77,10 +79,10 @@ class SubsetRecallTest {
         .search(
             query,
             ef,
-            GraphSearchScope.of(accepted),
+            GraphSearchFilter.of(accepted),
             wanted,
             (_, score) -> {
-              double gap = Scores.displayed(distance, score) - last;
+              double gap = ScoreConversion.displayed(distance, score) - last;
               right[0] += (distance.largerIsBetter() ? gap : -gap) > -ROUNDING ? 1 : 0;
             });
     return right[0];
@@ -91,7 +93,7 @@ class SubsetRecallTest {
     var memory = arena.allocate((long) data.size() * columns * Float.BYTES, Float.BYTES);
     for (int row = 0; row < data.size(); row++) {
       var vector = data.vectors().row(row);
-      var kept = distance == Distance.COSINE ? Cosine.normalised(vector) : vector;
+      var kept = distance == Distance.COSINE ? CosineNormalizer.normalised(vector) : vector;
       MemorySegment.copy(
           kept, 0, memory, ValueLayout.JAVA_FLOAT, (long) row * columns * Float.BYTES, columns);
     }

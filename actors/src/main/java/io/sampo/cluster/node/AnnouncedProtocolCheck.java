@@ -1,13 +1,13 @@
 package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.coordinator.PeerProtocolCheck;
-import io.sampo.cluster.control.metadata.Metadata;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.storage.model.PeerId;
 import java.util.Optional;
 
 /** Checks the protocol version that each registered peer has announced. */
-record AnnouncedProtocolCheck(PeerId self, Metadata metadata, PeerNetwork network)
+record AnnouncedProtocolCheck(PeerId self, ClusterStateHolder metadata, PeerNetwork network)
     implements PeerProtocolCheck {
   @Override
   public Optional<String> unsupportedBy(int protocol) {

@@ -12,43 +12,43 @@ import io.sampo.cluster.control.coordinator.PeerProtocolCheck;
 import io.sampo.cluster.control.formation.ControlPlane;
 import io.sampo.cluster.control.formation.Heartbeat;
 import io.sampo.cluster.control.formation.HeartbeatSender;
-import io.sampo.cluster.control.formation.Liveness;
-import io.sampo.cluster.control.journal.LogClient;
+import io.sampo.cluster.control.formation.PeerLivenessTracker;
+import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.control.membership.CollectionClusterReporter;
-import io.sampo.cluster.control.membership.DistributedCluster;
-import io.sampo.cluster.control.membership.Membership;
-import io.sampo.cluster.control.membership.Readiness;
-import io.sampo.cluster.control.membership.RemovalWatch;
-import io.sampo.cluster.control.membership.StatusService;
+import io.sampo.cluster.control.membership.DistributedClusterApi;
+import io.sampo.cluster.control.membership.MembershipService;
+import io.sampo.cluster.control.membership.PeerStatusService;
+import io.sampo.cluster.control.membership.ReadinessCheck;
+import io.sampo.cluster.control.membership.SelfRemovalDetector;
 import io.sampo.cluster.control.membership.TransferProgressTracker;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.LogOperation;
-import io.sampo.cluster.control.metadata.Metadata;
-import io.sampo.cluster.control.metadata.PeerTransport;
-import io.sampo.cluster.control.metadata.Peers;
+import io.sampo.cluster.control.metadata.PeerRaftTransport;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.control.metadata.PeerRemovalMarker;
 import io.sampo.cluster.control.metadata.ProposalForwarding;
-import io.sampo.cluster.control.metadata.RemovalMarker;
-import io.sampo.cluster.data.collection.routing.RemoteReplicas;
-import io.sampo.cluster.data.collection.write.LocalUpdates;
+import io.sampo.cluster.data.collection.routing.RemoteShardClient;
+import io.sampo.cluster.data.collection.write.InternalWriteService;
 import io.sampo.cluster.data.remote.client.PeerFileClient;
-import io.sampo.cluster.data.remote.client.PeerReplicaClient;
-import io.sampo.cluster.data.remote.client.PeerReplicas;
+import io.sampo.cluster.data.remote.client.PeerReplicationClient;
+import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
 import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
 import io.sampo.cluster.operations.upkeep.IssueRegistry;
-import io.sampo.cluster.operations.upkeep.PeerQuotas;
-import io.sampo.cluster.operations.upkeep.Quotas;
+import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
+import io.sampo.cluster.operations.upkeep.PeerQuotaChecker;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.Service;
+import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.SystemScheduler;
-import io.sampo.shard.replication.PeerView;
+import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
-import io.sampo.shard.replication.Replication;
+import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.storage.model.PeerId;
-import io.sampo.transfer.files.LocalFiles;
-import io.sampo.transfer.files.RemoteFiles;
-import io.sampo.transfer.files.Throttle;
+import io.sampo.transfer.files.LocalReplicaFiles;
+import io.sampo.transfer.files.RemoteFileDownloader;
+import io.sampo.transfer.files.TransferRateLimiter;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -70,26 +70,26 @@ final class ClusterMetadataPlane implements MetadataPlane {
   private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(5);
 
   private final RaftGroup group;
-  private final Metadata metadata;
+  private final ClusterStateHolder metadata;
   private final MetadataGateway gateway;
-  private final Liveness liveness;
+  private final PeerLivenessTracker liveness;
   private final ControlPlane<Coordinator.Command> control;
   private final HeartbeatSender heartbeatSender;
-  private final Membership membership;
+  private final MembershipService membership;
   private final LocalNode.Settings settings;
   private final PeerId self;
-  private final ClusterSetup setup;
+  private final DistributedModeSettings setup;
   private final PeerNetwork network;
-  private final PeerTransport transport;
-  private final LogClient log;
+  private final PeerRaftTransport transport;
+  private final RaftProposalClient log;
   private final boolean joined;
-  private final RemovalMarker removal;
+  private final PeerRemovalMarker removal;
   private final RemoteCallRecorder calls;
   private final PeerProtocolCheck readers;
-  private final Throttle throttle;
-  private final PeerView peers;
-  private final PeerReplicas remote;
-  private final SelfHealing care;
+  private final TransferRateLimiter throttle;
+  private final ClusterMembershipView peers;
+  private final PeerShardRequestClient remote;
+  private final RecoveryAndBalancerWiring care;
   private volatile boolean removed;
 
   /**
@@ -98,16 +98,16 @@ final class ClusterMetadataPlane implements MetadataPlane {
    * @param joins the executor for join requests, which block for seconds
    */
   ClusterMetadataPlane(
-      ClusterSetup setup,
+      DistributedModeSettings setup,
       LocalNode.Settings settings,
       PeerId self,
       UUID cluster,
       RaftGroup group,
-      Metadata metadata,
+      ClusterStateHolder metadata,
       PeerNetwork network,
-      Liveness liveness,
-      PeerTransport transport,
-      RemovalMarker removal,
+      PeerLivenessTracker liveness,
+      PeerRaftTransport transport,
+      PeerRemovalMarker removal,
       boolean joined,
       Executor joins) {
     this.group = group;
@@ -119,25 +119,25 @@ final class ClusterMetadataPlane implements MetadataPlane {
     this.transport = transport;
     this.setup = setup;
     this.joined = joined;
-    this.throttle = new Throttle(setup.transferBytesPerSecond(), settings.nanoTime());
+    this.throttle = new TransferRateLimiter(setup.transferBytesPerSecond(), settings.nanoTime());
     this.readers = new AnnouncedProtocolCheck(self, metadata, network);
     this.calls = new RemoteCallRecorder(settings.clock(), settings.nanoTime());
     this.peers =
         new HeartbeatPeerView(
             self, group, metadata, liveness, () -> removed, settings.clock(), settings.nanoTime());
-    this.remote = new PeerReplicas(network, metadata, calls);
+    this.remote = new PeerShardRequestClient(network, metadata, calls);
     this.care =
-        new SelfHealing(
+        new RecoveryAndBalancerWiring(
             self,
             settings,
             metadata,
             liveness,
             peers,
             command -> gateway().execute(command, PROPOSAL_TIMEOUT));
-    network.onMessage(Service.RAFT, group::receive);
-    network.onRequest(Service.PROPOSE, body -> ProposalForwarding.serve(group, body));
+    network.onMessage(PeerRpcService.RAFT, group::receive);
+    network.onRequest(PeerRpcService.PROPOSE, body -> ProposalForwarding.serve(group, body));
     this.log =
-        new LogClient(
+        new RaftProposalClient(
             group,
             (leader, operation, limit) -> propose(network, leader, operation, limit),
             settings.nanoTime(),
@@ -179,8 +179,8 @@ final class ClusterMetadataPlane implements MetadataPlane {
     // Creating a collection waits until every peer's heartbeat confirms it.
     metadata.catalog().listenToCollections(_ -> heartbeatSender.soon());
     this.membership =
-        Membership.start(
-            new Membership.Dependencies(
+        MembershipService.start(
+            new MembershipService.Dependencies(
                 group,
                 log,
                 gateway,
@@ -195,7 +195,7 @@ final class ClusterMetadataPlane implements MetadataPlane {
   }
 
   /** Registers this peer in the log, retrying until it is committed. */
-  void announce(Peers.Peer peer) {
+  void announce(PeerRegistry.Peer peer) {
     log.submit(new LogOperation.Announce(peer), PROPOSAL_TIMEOUT)
         .whenComplete(
             (_, failure) -> {
@@ -206,7 +206,7 @@ final class ClusterMetadataPlane implements MetadataPlane {
   }
 
   @Override
-  public RemoteReplicas replicas() {
+  public RemoteShardClient replicas() {
     return remote;
   }
 
@@ -217,18 +217,18 @@ final class ClusterMetadataPlane implements MetadataPlane {
 
   @Override
   public ReplicaClient client(PeerId self, Executor executor) {
-    return new PeerReplicaClient(network, metadata, self, executor, calls);
+    return new PeerReplicationClient(network, metadata, self, executor, calls);
   }
 
   @Override
-  public Optional<RemoteFiles> files() {
-    return Optional.of(new RemoteFiles(new PeerFileClient(remote), throttle));
+  public Optional<RemoteFileDownloader> files() {
+    return Optional.of(new RemoteFileDownloader(new PeerFileClient(remote), throttle));
   }
 
   @Override
-  public Supplier<CompletionStage<Map<PeerId, PeerQuotas.PeerUsage>>> share(
-      Quotas own, Executor executor) {
-    var exchange = new QuotaExchange(network, metadata, peers);
+  public Supplier<CompletionStage<Map<PeerId, PeerQuotaChecker.PeerUsage>>> share(
+      NodeQuotaEnforcer own, Executor executor) {
+    var exchange = new QuotaUsageExchange(network, metadata, peers);
     exchange.serve(own, executor);
     return exchange::askAll;
   }
@@ -236,12 +236,12 @@ final class ClusterMetadataPlane implements MetadataPlane {
   @Override
   public void serve(
       ReplicaRegistry replicas,
-      Replication replication,
-      LocalFiles files,
-      LocalUpdates updates,
+      ReplicationComponents replication,
+      LocalReplicaFiles files,
+      InternalWriteService updates,
       IssueRegistry issues,
-      PeerServices.Threads executors) {
-    new PeerServices(
+      PeerRequestHandlers.Threads executors) {
+    new PeerRequestHandlers(
             network,
             metadata.catalog(),
             remote,
@@ -271,8 +271,8 @@ final class ClusterMetadataPlane implements MetadataPlane {
       CompletionStage<Void> loaded,
       Executor management) {
     var status =
-        StatusService.start(
-            new StatusService.Dependencies(
+        PeerStatusService.start(
+            new PeerStatusService.Dependencies(
                 group,
                 metadata,
                 replicas,
@@ -284,13 +284,13 @@ final class ClusterMetadataPlane implements MetadataPlane {
                 management));
     var balancing =
         care.start(setup.balance(), () -> status.replicaUses(PROPOSAL_TIMEOUT), management);
-    RemovalWatch.start(group, metadata, status, settings.nanoTime(), this::leave);
+    SelfRemovalDetector.start(group, metadata, status, settings.nanoTime(), this::leave);
     var readiness =
-        Readiness.start(
-            new Readiness.Dependencies(group, metadata, status, self, replicas, joined));
+        ReadinessCheck.start(
+            new ReadinessCheck.Dependencies(group, metadata, status, self, replicas, joined));
     return Optional.of(
-        new DistributedCluster(
-            new DistributedCluster.Dependencies(
+        new DistributedClusterApi(
+            new DistributedClusterApi.Dependencies(
                 self,
                 group,
                 metadata,
@@ -353,7 +353,7 @@ final class ClusterMetadataPlane implements MetadataPlane {
   }
 
   private ActorRef<Coordinator.Command> singleton(ActorSystem<Void> system) {
-    return new ControlSingletons(
+    return new ControlClusterActors(
             metadata,
             log,
             remote,
@@ -372,7 +372,7 @@ final class ClusterMetadataPlane implements MetadataPlane {
   }
 
   @Override
-  public Metadata metadata() {
+  public ClusterStateHolder metadata() {
     return metadata;
   }
 
@@ -382,7 +382,7 @@ final class ClusterMetadataPlane implements MetadataPlane {
   }
 
   @Override
-  public PeerView peers() {
+  public ClusterMembershipView peers() {
     return peers;
   }
 

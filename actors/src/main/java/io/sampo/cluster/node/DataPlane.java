@@ -1,17 +1,17 @@
 package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.catalog.CatalogReplicas;
-import io.sampo.cluster.data.hosting.DepartingReplicas;
-import io.sampo.cluster.data.hosting.DesiredReplicas;
+import io.sampo.cluster.control.catalog.CatalogReplicaStates;
+import io.sampo.cluster.data.hosting.CollectionInfoFileWriter;
 import io.sampo.cluster.data.hosting.FolderMigration;
-import io.sampo.cluster.data.hosting.HostedFiles;
-import io.sampo.cluster.data.hosting.InfoFileWriter;
-import io.sampo.cluster.data.hosting.JournalHistory;
+import io.sampo.cluster.data.hosting.HostedReplicaFileAccess;
 import io.sampo.cluster.data.hosting.JournalTruncation;
-import io.sampo.cluster.data.hosting.LocalEngines;
-import io.sampo.cluster.data.hosting.ReplicaReporter;
+import io.sampo.cluster.data.hosting.LocalShardEngineFactory;
+import io.sampo.cluster.data.hosting.RemovedReplicaDrainer;
+import io.sampo.cluster.data.hosting.ReplicaAssignmentPublisher;
+import io.sampo.cluster.data.hosting.ReplicaStateReporter;
 import io.sampo.cluster.data.hosting.ShardFolders;
+import io.sampo.cluster.data.hosting.WalOperationReader;
 import io.sampo.shard.actor.ReplicaHost;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.ReplicaSettings;
@@ -19,12 +19,12 @@ import io.sampo.shard.actor.SystemScheduler;
 import io.sampo.shard.port.DiskSpace;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.shard.replication.ReplicaSetReplicator;
-import io.sampo.shard.replication.ReplicaSets;
-import io.sampo.shard.replication.Replication;
+import io.sampo.shard.replication.ReplicaSetTracker;
+import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.shard.replication.TombstoneRetention;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FreeSpace;
-import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.segment.EngineSettings;
 import java.time.Duration;
@@ -54,11 +54,11 @@ final class DataPlane {
   private final Catalog catalog;
   private final ReplicaRegistry registry;
   private final ShardFolders folders;
-  private final InfoFileWriter copies;
+  private final CollectionInfoFileWriter copies;
   private final ReplicaClient client;
-  private final Replication replication;
+  private final ReplicationComponents replication;
   private final ActorRef<ReplicaHost.Command> host;
-  private final HostedFiles files;
+  private final HostedReplicaFileAccess files;
 
   /** Starts the actor that hosts replicas. No shard is opened before {@link #openShards}. */
   DataPlane(ActorSystem<?> system, NodeContext node, Disk disk, ReshardingMergeThrottle moving) {
@@ -71,11 +71,11 @@ final class DataPlane {
     folders = new ShardFolders(settings.storagePath());
     FolderMigration.run(folders, catalog.state());
     copies =
-        new InfoFileWriter(
+        new CollectionInfoFileWriter(
             disk, folders, self, settings.configJson(), catalog::state, executors.chores());
     client = plane.client(self, executors.gathers());
-    var committed = new CatalogReplicas(catalog);
-    var sets = new ReplicaSets(committed, self);
+    var committed = new CatalogReplicaStates(catalog);
+    var sets = new ReplicaSetTracker(committed, self);
     replication = newReplication(sets, committed);
     var space = diskSpace();
     var idle = new IdleCpuExecutor(executors.background(), executors.spare(), settings.nanoTime());
@@ -89,15 +89,16 @@ final class DataPlane {
             idle.watching(executors.applies()));
     host = system.systemActorOf(ReplicaHost.create(setup), "replica-host", Props.empty());
     files =
-        new HostedFiles(
+        new HostedReplicaFileAccess(
             settings.storagePath().resolve("frozen"), catalog, folders, self, space, host::tell);
     disk.delete(files.frozen());
   }
 
-  private Replication newReplication(ReplicaSets sets, CatalogReplicas committed) {
-    return Replication.of(
+  private ReplicationComponents newReplication(
+      ReplicaSetTracker sets, CatalogReplicaStates committed) {
+    return ReplicationComponents.of(
         sets,
-        new Replication.Dependencies(
+        new ReplicationComponents.Dependencies(
             self,
             committed,
             plane.gateway()::declareDead,
@@ -110,8 +111,8 @@ final class DataPlane {
             executors.gathers()));
   }
 
-  private LocalEngines engines(IdleCpuExecutor idle, ReshardingMergeThrottle moving) {
-    return new LocalEngines(
+  private LocalShardEngineFactory engines(IdleCpuExecutor idle, ReshardingMergeThrottle moving) {
+    return new LocalShardEngineFactory(
         EngineSettings.of(
             idle.watching(executors.reads()),
             settings.readThreads(),
@@ -126,7 +127,7 @@ final class DataPlane {
   }
 
   private ReplicaSettings replicaSettings(
-      ActorSystem<?> system, ReplicaSets sets, DiskSpace space) {
+      ActorSystem<?> system, ReplicaSetTracker sets, DiskSpace space) {
     var optimizers = settings.mode().optimizers().over(settings.defaults().optimizers());
     long flushSeconds =
         Objects.requireNonNullElse(optimizers.flushIntervalSec(), DEFAULT_FLUSH_INTERVAL_SECONDS);
@@ -135,7 +136,7 @@ final class DataPlane {
         FLUSH_AFTER_BYTES,
         space,
         new JournalTruncation(system),
-        new JournalHistory(system),
+        new WalOperationReader(system),
         new ReplicaSetReplicator(sets, client),
         new TombstoneRetention(sets, plane.peers()),
         self,
@@ -155,19 +156,19 @@ final class DataPlane {
    */
   void openShards(CompletableFuture<Void> loaded) {
     var departing =
-        new DepartingReplicas(
+        new RemovedReplicaDrainer(
             registry, client, plane.peers(), self, SystemScheduler.INSTANCE, executors.chores());
     var desired =
-        new DesiredReplicas(
+        new ReplicaAssignmentPublisher(
             catalog,
             folders,
             self,
             settings.mode().optimizers(),
             host::tell,
             departing,
-            replica -> WholeFiles.isFolder(replica.folder()));
+            replica -> WriteOnceFiles.isFolder(replica.folder()));
     var reporter =
-        new ReplicaReporter(
+        new ReplicaStateReporter(
             catalog,
             plane.gateway(),
             host,
@@ -197,7 +198,7 @@ final class DataPlane {
     return registry;
   }
 
-  Replication replication() {
+  ReplicationComponents replication() {
     return replication;
   }
 
@@ -205,7 +206,7 @@ final class DataPlane {
     return host;
   }
 
-  HostedFiles files() {
+  HostedReplicaFileAccess files() {
     return files;
   }
 }

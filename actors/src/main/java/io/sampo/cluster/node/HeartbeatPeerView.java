@@ -4,11 +4,11 @@ import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.consensus.RaftView;
 import io.sampo.cluster.control.formation.Heartbeat;
-import io.sampo.cluster.control.formation.Liveness;
-import io.sampo.cluster.control.metadata.Metadata;
-import io.sampo.cluster.control.metadata.Peers;
+import io.sampo.cluster.control.formation.PeerLivenessTracker;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.operations.balance.Balancer;
-import io.sampo.shard.replication.PeerView;
+import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,12 +32,12 @@ import java.util.stream.Stream;
 record HeartbeatPeerView(
     PeerId self,
     RaftGroup group,
-    Metadata metadata,
-    Liveness liveness,
+    ClusterStateHolder metadata,
+    PeerLivenessTracker liveness,
     BooleanSupplier removed,
     InstantSource clock,
     LongSupplier nanoTime)
-    implements PeerView {
+    implements ClusterMembershipView {
   private static final Duration CATALOG_POLL = Duration.ofMillis(20);
 
   @Override
@@ -45,7 +45,7 @@ record HeartbeatPeerView(
     long now = nanoTime.getAsLong();
     var others =
         metadata.state().peers().known().values().stream()
-            .map(Peers.Peer::memberId)
+            .map(PeerRegistry.Peer::memberId)
             .filter(member -> !member.peer().equals(self) && liveness.isAlive(member, now))
             .map(MemberId::peer);
     return Stream.concat(Stream.of(self), others).toList();
@@ -70,7 +70,7 @@ record HeartbeatPeerView(
 
   @Override
   public List<PeerId> known() {
-    var all = metadata.state().peers().known().values().stream().map(Peers.Peer::memberId);
+    var all = metadata.state().peers().known().values().stream().map(PeerRegistry.Peer::memberId);
     return Stream.concat(Stream.of(self), all.map(MemberId::peer)).distinct().toList();
   }
 
@@ -128,7 +128,7 @@ record HeartbeatPeerView(
   private Stream<Heartbeat> heartbeats() {
     long now = nanoTime.getAsLong();
     return metadata.state().peers().known().values().stream()
-        .map(Peers.Peer::memberId)
+        .map(PeerRegistry.Peer::memberId)
         .filter(member -> !member.peer().equals(self))
         .map(member -> liveness.heartbeat(member, now))
         .flatMap(Optional::stream);

@@ -2,7 +2,7 @@ package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.membership.ClusterApi;
-import io.sampo.cluster.data.collection.LocalApis;
+import io.sampo.cluster.data.collection.NodeDataApis;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
@@ -11,7 +11,7 @@ import io.sampo.cluster.data.hosting.RaftStateFileWriter;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.CollectionLoadTimes;
-import io.sampo.cluster.operations.telemetry.LocalTelemetry;
+import io.sampo.cluster.operations.telemetry.CollectionTelemetryCollector;
 import io.sampo.cluster.operations.telemetry.SnapshotCounts;
 import io.sampo.cluster.operations.telemetry.TelemetrySource;
 import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
@@ -19,7 +19,7 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
-import io.sampo.storage.journal.ReplicaLog;
+import io.sampo.storage.journal.JournalExtension;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.CollectionConfig;
@@ -75,7 +75,7 @@ public final class LocalNode {
       NodeMode mode,
       NodeMetrics metrics,
       MemoryBudget memory,
-      Optional<ClusterSetup> cluster) {}
+      Optional<DistributedModeSettings> cluster) {}
 
   private static final Disk DISK = LocalDisk.INSTANCE;
 
@@ -84,16 +84,16 @@ public final class LocalNode {
   private final CompletableFuture<Void> loaded = new CompletableFuture<>();
   private final CollectionLoadTimes openings;
   private final QuotasAndIssues upkeep;
-  private final LocalApis apis;
+  private final NodeDataApis apis;
   private final ClusterApi cluster;
-  private final LocalTelemetry telemetry;
+  private final CollectionTelemetryCollector telemetry;
   private final SnapshotsApi snapshots;
 
   private LocalNode(ActorSystem<?> system, NodeContext context) {
     this.context = context;
     var moving = new ReshardingMergeThrottle(context.settings().nanoTime());
     data = new DataPlane(system, context, DISK, moving);
-    var factory = new NodeApis(context, data);
+    var factory = new NodeApiFactory(context, data);
     upkeep = factory.upkeep();
     apis = factory.collectionsAndPoints(upkeep);
     servePeers(moving);
@@ -115,7 +115,7 @@ public final class LocalNode {
         NodeExecutors.start(
             settings.readThreads(), settings.backgroundThreads(), settings.buildThreads());
     settings.metrics().watch(executors, settings.memory());
-    ReplicaLog.get(system).listen(settings.metrics().journal());
+    JournalExtension.get(system).listen(settings.metrics().journal());
     var plane = MetadataBootstrap.start(system, settings, self, DISK, executors.joins());
     var node = new LocalNode(system, new NodeContext(settings, self, executors, plane));
     return plane
@@ -139,7 +139,7 @@ public final class LocalNode {
             data.files(),
             apis.updates(),
             upkeep.issues(),
-            new PeerServices.Threads(
+            new PeerRequestHandlers.Threads(
                 executors.reads(),
                 executors.management(),
                 executors.gathers(),
@@ -174,7 +174,7 @@ public final class LocalNode {
   private static CompletionStage<Void> journal(ActorSystem<?> system, CatalogState state) {
     return state.collections().isEmpty()
         ? CompletableFuture.completedStage(null)
-        : ReplicaLog.start(system);
+        : JournalExtension.start(system);
   }
 
   /** The stored Raft state, with this peer's previous URI (empty if it was standalone). */

@@ -5,18 +5,18 @@ import io.sampo.cluster.control.consensus.RaftBootstrap;
 import io.sampo.cluster.control.consensus.RaftSettings;
 import io.sampo.cluster.control.consensus.RaftStartMode;
 import io.sampo.cluster.control.consensus.RaftTransport;
-import io.sampo.cluster.control.formation.Liveness;
+import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.control.membership.JoinClient;
 import io.sampo.cluster.control.metadata.ClusterState;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.JoinAdmission;
-import io.sampo.cluster.control.metadata.Metadata;
-import io.sampo.cluster.control.metadata.MetadataRaftGroups;
-import io.sampo.cluster.control.metadata.MetadataState;
+import io.sampo.cluster.control.metadata.MetadataRaftGroupFactory;
+import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.cluster.control.metadata.MetadataStore;
-import io.sampo.cluster.control.metadata.PeerTransport;
-import io.sampo.cluster.control.metadata.Peers;
-import io.sampo.cluster.control.metadata.RemovalMarker;
-import io.sampo.cluster.control.metadata.RetiredGroup;
+import io.sampo.cluster.control.metadata.PeerRaftTransport;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.control.metadata.PeerRemovalMarker;
+import io.sampo.cluster.control.metadata.RemovedPeerRaftGroup;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.storage.io.Disk;
@@ -54,9 +54,9 @@ final class MetadataBootstrap {
   private final PeerId self;
   private final Path folder;
   private final Disk disk;
-  private final RemovalMarker removal;
-  private final FormerDataArchiver formerData;
-  private final Metadata metadata = new Metadata(ClusterState.EMPTY);
+  private final PeerRemovalMarker removal;
+  private final StaleShardArchiver formerData;
+  private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
 
   private MetadataBootstrap(
       ActorSystem<?> system, LocalNode.Settings settings, PeerId self, Disk disk) {
@@ -65,8 +65,8 @@ final class MetadataBootstrap {
     this.self = self;
     this.folder = folder(settings.storagePath());
     this.disk = disk;
-    this.removal = new RemovalMarker(disk, settings.storagePath().resolve("removed"));
-    this.formerData = new FormerDataArchiver(disk, settings.storagePath());
+    this.removal = new PeerRemovalMarker(disk, settings.storagePath().resolve("removed"));
+    this.formerData = new StaleShardArchiver(disk, settings.storagePath());
   }
 
   private static Path folder(Path storagePath) {
@@ -88,7 +88,7 @@ final class MetadataBootstrap {
   }
 
   /**
-   * Starts Raft and access to the coordinator. Throws a {@link JoinFailure}, or a {@code
+   * Starts Raft and access to the coordinator. Throws a {@link ClusterJoinException}, or a {@code
    * StorageException} if the log is corrupt.
    */
   static MetadataPlane start(
@@ -106,7 +106,7 @@ final class MetadataBootstrap {
     RaftStartMode start = held().<RaftStartMode>map(held -> held).orElseGet(this::first);
     stored();
     var group =
-        MetadataRaftGroups.start(
+        MetadataRaftGroupFactory.start(
             folder, start, SINGLE, new NoTransport(), metadata, settings.metrics().raft());
     return StandaloneMetadataPlane.start(system, settings, self, group, metadata);
   }
@@ -114,7 +114,7 @@ final class MetadataBootstrap {
   /** Turns a clustered peer started standalone into a single-member group, keeping metadata. */
   private void onlyMember() {
     try (var store = LevelDbStore.open(folder)) {
-      var state = new MetadataState(store, metadata);
+      var state = new MetadataStateMachine(store, metadata);
       var peers = metadata.state().peers();
       if (peers.known().size() > 1) {
         LOG.warn(
@@ -124,13 +124,13 @@ final class MetadataBootstrap {
     }
   }
 
-  private void startEmpty(LevelDbStore store, MetadataState state, Peers peers) {
+  private void startEmpty(LevelDbStore store, MetadataStateMachine state, PeerRegistry peers) {
     var next = MemberId.of(self, peers.nextIncarnation(self));
     state.replace(metadata.state().with(peers.only(next)));
     RaftBootstrap.reinit(store, next, settings.uuids().get(), state);
   }
 
-  private MetadataPlane clustered(ClusterSetup setup, Executor joins) {
+  private MetadataPlane clustered(DistributedModeSettings setup, Executor joins) {
     PeerAuthEnforcement.start(
         setup.network().auth(), self, metadata, disk, settings.storagePath(), joins);
     var network = PeerNetwork.start(setup.network(), settings.nanoTime());
@@ -142,9 +142,10 @@ final class MetadataBootstrap {
     }
   }
 
-  private MetadataPlane clustered(ClusterSetup setup, PeerNetwork network, Executor joins) {
-    var liveness = new Liveness(setup.failureTimeout());
-    liveness.onBeat(new ClockWatch(liveness.clocks(), settings.clock(), settings.nanoTime()));
+  private MetadataPlane clustered(
+      DistributedModeSettings setup, PeerNetwork network, Executor joins) {
+    var liveness = new PeerLivenessTracker(setup.failureTimeout());
+    liveness.onBeat(new ClockSkewLogger(liveness.clocks(), settings.clock(), settings.nanoTime()));
     var admitted =
         setup.bootstrap().flatMap(at -> joinIfNeeded(setup, PeerAddress.of(at), network));
     var joined = admitted.isPresent();
@@ -155,11 +156,11 @@ final class MetadataBootstrap {
     RaftStartMode start = admitted.or(this::held).orElseGet(this::first);
     stored();
     var transport =
-        new PeerTransport(network, metadata, liveness, settings.clock(), settings.nanoTime());
+        new PeerRaftTransport(network, metadata, liveness, settings.clock(), settings.nanoTime());
     var group =
         removal.isSet()
-            ? new RetiredGroup(start.self(), settings.nanoTime().getAsLong())
-            : MetadataRaftGroups.start(
+            ? new RemovedPeerRaftGroup(start.self(), settings.nanoTime().getAsLong())
+            : MetadataRaftGroupFactory.start(
                 folder,
                 start,
                 new RaftSettings(setup.failureTimeout(), Math.toIntExact(setup.compactEntries())),
@@ -193,7 +194,7 @@ final class MetadataBootstrap {
   /** Publishes the stored metadata before Raft starts. */
   private void stored() {
     try (var store = LevelDbStore.open(folder)) {
-      var state = new MetadataState(store, metadata);
+      var state = new MetadataStateMachine(store, metadata);
       LOG.info("Loaded metadata up to Raft log index {}", state.applied());
     } catch (UncheckedIOException e) {
       throw new StorageException(new StorageFailure.Corrupt(folder, 0, e.toString()), e);
@@ -218,7 +219,7 @@ final class MetadataBootstrap {
     try (var store = LevelDbStore.open(folder)) {
       if (RaftBootstrap.storedMember(store).isPresent()) {
         LOG.warn("Reinitializing as a single-peer cluster with the local metadata");
-        var state = new MetadataState(store, metadata);
+        var state = new MetadataStateMachine(store, metadata);
         startEmpty(store, state, metadata.state().peers());
       }
     }
@@ -229,7 +230,7 @@ final class MetadataBootstrap {
    * returns empty then. The disk is changed only after the cluster has accepted the peer.
    */
   private Optional<RaftStartMode> joinIfNeeded(
-      ClusterSetup setup, PeerAddress bootstrap, PeerNetwork network) {
+      DistributedModeSettings setup, PeerAddress bootstrap, PeerNetwork network) {
     var joining = new JoinClient(network, settings.nanoTime());
     var held = held();
     var removed = held.filter(before -> wasRemoved(before.self(), bootstrap, joining));
@@ -258,7 +259,7 @@ final class MetadataBootstrap {
   }
 
   private boolean wasRemoved(MemberId member, PeerAddress bootstrap, JoinClient joining) {
-    Peers peers;
+    PeerRegistry peers;
     try (var store = LevelDbStore.open(folder)) {
       peers = new MetadataStore(store).peers();
     }
@@ -267,7 +268,8 @@ final class MetadataBootstrap {
     return removal.isSet() || peers.wasRemoved(member) || joining.wasRemoved(member, asked);
   }
 
-  private JoinClient.Admitted join(ClusterSetup setup, PeerAddress bootstrap, JoinClient joining) {
+  private JoinClient.Admitted join(
+      DistributedModeSettings setup, PeerAddress bootstrap, JoinClient joining) {
     LOG.info(
         "Joining the cluster through bootstrap peer {}, with a timeout of {} s",
         bootstrap,
@@ -282,11 +284,11 @@ final class MetadataBootstrap {
           List.of(bootstrap),
           setup.bootstrapTimeout());
     } catch (JoinClient.JoinFailedException e) {
-      throw new JoinFailure(String.valueOf(e.getMessage()));
+      throw new ClusterJoinException(String.valueOf(e.getMessage()));
     }
   }
 
-  private List<PeerAddress> others(Peers peers) {
+  private List<PeerAddress> others(PeerRegistry peers) {
     return peers.known().values().stream()
         .filter(peer -> !peer.memberId().peer().equals(self))
         .map(peer -> PeerAddress.of(peer.uri()))
@@ -295,7 +297,10 @@ final class MetadataBootstrap {
 
   /** Announces this peer's address to the others if it has changed. */
   private void move(
-      ClusterSetup setup, MemberId member, PeerNetwork network, ClusterMetadataPlane plane) {
+      DistributedModeSettings setup,
+      MemberId member,
+      PeerNetwork network,
+      ClusterMetadataPlane plane) {
     var peers = metadata.state().peers();
     var known = peers.of(self);
     if (removal.isSet()
@@ -307,7 +312,8 @@ final class MetadataBootstrap {
     var others = others(peers);
     if (others.isEmpty()) {
       plane.announce(
-          new Peers.Peer(member.value(), setup.uri(), setup.version(), settings.uuids().get()));
+          new PeerRegistry.Peer(
+              member.value(), setup.uri(), setup.version(), settings.uuids().get()));
       return;
     }
     if (known.isPresent() && known.get().uri().equals(setup.uri())) {
@@ -320,7 +326,7 @@ final class MetadataBootstrap {
       if (metadata.state().peers().wasRemoved(member)) {
         removal.set(); // the previous run stopped before writing the marker
       }
-      throw new JoinFailure(String.valueOf(e.getMessage()));
+      throw new ClusterJoinException(String.valueOf(e.getMessage()));
     }
   }
 

@@ -4,20 +4,20 @@ import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.coordinator.MetadataGateway;
 import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.control.membership.CollectionClusterReporter;
-import io.sampo.cluster.control.metadata.Metadata;
-import io.sampo.cluster.data.collection.routing.RemoteReplicas;
-import io.sampo.cluster.data.collection.write.LocalUpdates;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.data.collection.routing.RemoteShardClient;
+import io.sampo.cluster.data.collection.write.InternalWriteService;
 import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
 import io.sampo.cluster.operations.upkeep.IssueRegistry;
-import io.sampo.cluster.operations.upkeep.PeerQuotas;
-import io.sampo.cluster.operations.upkeep.Quotas;
+import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
+import io.sampo.cluster.operations.upkeep.PeerQuotaChecker;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.replication.PeerView;
+import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
-import io.sampo.shard.replication.Replication;
+import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.storage.model.PeerId;
-import io.sampo.transfer.files.LocalFiles;
-import io.sampo.transfer.files.RemoteFiles;
+import io.sampo.transfer.files.LocalReplicaFiles;
+import io.sampo.transfer.files.RemoteFileDownloader;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,14 +32,14 @@ import java.util.function.Supplier;
 interface MetadataPlane {
   RaftGroup group();
 
-  Metadata metadata();
+  ClusterStateHolder metadata();
 
   MetadataGateway gateway();
 
-  PeerView peers();
+  ClusterMembershipView peers();
 
   /** Returns the client for reading and writing remote replicas. */
-  RemoteReplicas replicas();
+  RemoteShardClient replicas();
 
   /** Returns the statistics of calls to remote replicas. */
   RemoteCallRecorder calls();
@@ -55,20 +55,20 @@ interface MetadataPlane {
    */
   void serve(
       ReplicaRegistry replicas,
-      Replication replication,
-      LocalFiles files,
-      LocalUpdates updates,
+      ReplicationComponents replication,
+      LocalReplicaFiles files,
+      InternalWriteService updates,
       IssueRegistry issues,
-      PeerServices.Threads executors);
+      PeerRequestHandlers.Threads executors);
 
   /** Starts serving this peer's quota usage and returns a function that polls all peers. */
-  default Supplier<CompletionStage<Map<PeerId, PeerQuotas.PeerUsage>>> share(
-      Quotas own, Executor executor) {
+  default Supplier<CompletionStage<Map<PeerId, PeerQuotaChecker.PeerUsage>>> share(
+      NodeQuotaEnforcer own, Executor executor) {
     return () -> CompletableFuture.completedFuture(Map.of());
   }
 
   /** Returns access to the files of remote replicas, or empty on a standalone node. */
-  Optional<RemoteFiles> files();
+  Optional<RemoteFileDownloader> files();
 
   /** Completes when all previously acknowledged metadata changes are readable. */
   CompletionStage<Void> recovered();

@@ -2,8 +2,8 @@ package io.sampo.cluster.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sampo.cluster.control.metadata.Metadata;
-import io.sampo.cluster.control.metadata.Peers;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerAuth;
 import io.sampo.storage.io.Disk;
@@ -32,7 +32,12 @@ final class PeerAuthEnforcement {
    * @param writes the executor for the blocking write of the marker file
    */
   static void start(
-      PeerAuth auth, PeerId self, Metadata metadata, Disk disk, Path storage, Executor writes) {
+      PeerAuth auth,
+      PeerId self,
+      ClusterStateHolder metadata,
+      Disk disk,
+      Path storage,
+      Executor writes) {
     var mark = storage.resolve("peer_auth");
     if (!auth.isEnabled()) {
       disk.delete(mark);
@@ -52,7 +57,7 @@ final class PeerAuthEnforcement {
     }
   }
 
-  private static void notifyMembers(PeerAuth auth, PeerId self, Peers peers) {
+  private static void notifyMembers(PeerAuth auth, PeerId self, PeerRegistry peers) {
     if (peers.of(self).isPresent()) {
       auth.members(
           peers.known().values().stream()

@@ -3,16 +3,16 @@ package io.sampo.cluster.node;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.formation.ControlClusterLog;
-import io.sampo.cluster.control.journal.LogClient;
+import io.sampo.cluster.control.journal.RaftProposalClient;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.ControlClusterGeneration;
 import io.sampo.cluster.control.metadata.LogOperation;
 import io.sampo.cluster.control.metadata.LogResult;
-import io.sampo.cluster.control.metadata.Metadata;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /** Commits through Raft that the coordinator's Pekko cluster is re-formed or has lost a member. */
-record RaftControlClusterLog(RaftGroup group, Metadata metadata, LogClient log)
+record RaftControlClusterLog(RaftGroup group, ClusterStateHolder metadata, RaftProposalClient log)
     implements ControlClusterLog {
   @Override
   public long latest() {

@@ -6,24 +6,24 @@ import io.sampo.cluster.control.coordinator.CoordinatorLocator;
 import io.sampo.cluster.control.coordinator.CoordinatorRequest;
 import io.sampo.cluster.control.coordinator.MetadataGateway;
 import io.sampo.cluster.control.coordinator.PeerProtocolCheck;
-import io.sampo.cluster.control.journal.JournalAccess;
-import io.sampo.cluster.control.journal.LeaderLink;
-import io.sampo.cluster.control.journal.LogClient;
+import io.sampo.cluster.control.journal.RaftJournalExtension;
+import io.sampo.cluster.control.journal.RaftLeaderClient;
+import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.control.membership.CollectionClusterReporter;
-import io.sampo.cluster.control.metadata.Metadata;
-import io.sampo.cluster.data.collection.routing.RemoteReplicas;
-import io.sampo.cluster.data.collection.write.LocalUpdates;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.data.collection.routing.RemoteShardClient;
+import io.sampo.cluster.data.collection.write.InternalWriteService;
 import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
 import io.sampo.cluster.operations.upkeep.IssueRegistry;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.SystemScheduler;
-import io.sampo.shard.replication.PeerView;
+import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
-import io.sampo.shard.replication.Replication;
+import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.storage.model.PeerId;
-import io.sampo.transfer.files.LocalFiles;
-import io.sampo.transfer.files.RemoteFiles;
+import io.sampo.transfer.files.LocalReplicaFiles;
+import io.sampo.transfer.files.RemoteFileDownloader;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,9 +37,9 @@ import org.apache.pekko.actor.typed.Props;
 /** The standalone metadata plane: single-member Raft and a coordinator in the main actor system. */
 record StandaloneMetadataPlane(
     RaftGroup group,
-    Metadata metadata,
+    ClusterStateHolder metadata,
     MetadataGateway gateway,
-    PeerView peers,
+    ClusterMembershipView peers,
     RemoteCallRecorder calls,
     CompletionStage<Void> recovered)
     implements MetadataPlane {
@@ -50,12 +50,12 @@ record StandaloneMetadataPlane(
       LocalNode.Settings settings,
       PeerId self,
       RaftGroup group,
-      Metadata metadata) {
-    LeaderLink nobody =
+      ClusterStateHolder metadata) {
+    RaftLeaderClient nobody =
         (_, _, _) -> CompletableFuture.failedFuture(new IllegalStateException("no other peer"));
-    JournalAccess.of(system)
+    RaftJournalExtension.of(system)
         .connect(
-            new LogClient(group, nobody, settings.nanoTime(), settings.metrics().raft()),
+            new RaftProposalClient(group, nobody, settings.nanoTime(), settings.metrics().raft()),
             metadata,
             settings.uuids().get());
     var coordinator =
@@ -81,7 +81,7 @@ record StandaloneMetadataPlane(
             settings.nanoTime(),
             settings.uuids(),
             SystemScheduler.INSTANCE),
-        PeerView.alone(self),
+        ClusterMembershipView.alone(self),
         new RemoteCallRecorder(settings.clock(), settings.nanoTime()),
         recovery(group));
   }
@@ -109,8 +109,8 @@ record StandaloneMetadataPlane(
   }
 
   @Override
-  public RemoteReplicas replicas() {
-    return RemoteReplicas.none();
+  public RemoteShardClient replicas() {
+    return RemoteShardClient.none();
   }
 
   @Override
@@ -119,18 +119,18 @@ record StandaloneMetadataPlane(
   }
 
   @Override
-  public Optional<RemoteFiles> files() {
+  public Optional<RemoteFileDownloader> files() {
     return Optional.empty();
   }
 
   @Override
   public void serve(
       ReplicaRegistry replicas,
-      Replication replication,
-      LocalFiles files,
-      LocalUpdates updates,
+      ReplicationComponents replication,
+      LocalReplicaFiles files,
+      InternalWriteService updates,
       IssueRegistry issues,
-      PeerServices.Threads executors) {}
+      PeerRequestHandlers.Threads executors) {}
 
   @Override
   public Optional<ClusterApi> operations(

@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The Netty handler for one end of a peer connection. It runs the handshake, reassembles incoming
- * messages and sends through an {@link Outbox}. It closes a connection that receives nothing,
- * because the network may have dropped it silently. Any thread may call {@link #send} and {@link
- * #close}; all else runs on the event loop.
+ * messages and sends through an {@link ConnectionSendQueue}. It closes a connection that receives
+ * nothing, because the network may have dropped it silently. Any thread may call {@link #send} and
+ * {@link #close}; all else runs on the event loop.
  */
 final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
@@ -57,7 +57,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   private final Channel channel;
   private final Optional<PeerAddress> self;
   private final MessageAssembler assembly;
-  private final Outbox outbox;
+  private final ConnectionSendQueue outbox;
   private final PeerAuth auth;
   private final Handshake handshake;
   private @Nullable PeerAddress peer;
@@ -82,7 +82,8 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     this.peer = peer;
     this.handshake = new Handshake(auth, self.isPresent());
     this.assembly = new MessageAssembler(maxBytes);
-    this.outbox = new Outbox(channel, DirectChannel.unencrypted(channel), maxBytes);
+    this.outbox =
+        new ConnectionSendQueue(channel, DirectWriteChannel.unencrypted(channel), maxBytes);
   }
 
   /**

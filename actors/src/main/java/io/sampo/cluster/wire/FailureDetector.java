@@ -79,7 +79,8 @@ final class FailureDetector {
   private void later(
       PeerAddress peer, CompletableFuture<?> request, long askedNanos, Duration pause) {
     long dueNanos = nanoTime.getAsLong() + pause.toNanos();
-    Timers.later(pause, () -> !request.isDone(), () -> check(peer, request, askedNanos, dueNanos));
+    CoarseTimeoutScheduler.later(
+        pause, () -> !request.isDone(), () -> check(peer, request, askedNanos, dueNanos));
   }
 
   private void check(

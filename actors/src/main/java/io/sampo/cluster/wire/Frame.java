@@ -9,7 +9,8 @@ import java.util.stream.IntStream;
 /**
  * The unit of transmission between peers: a message, or one part of a large message.
  *
- * @param service the code of the {@link Service}; in a greeting, the version of the frame layout
+ * @param service the code of the {@link PeerRpcService}; in a greeting, the version of the frame
+ *     layout
  * @param number the correlation id, which the response and all parts repeat; in a greeting and its
  *     reply, the sender's {@link Protocol} version
  * @param part the zero-based index of this part
@@ -156,7 +157,7 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
 
   /** Splits a message into frames of the maximum size for its traffic class ({@code lane}). */
   static List<Frame> parts(
-      Frame.Kind kind, byte service, Service.Lane lane, long number, ByteBuffer body) {
+      Frame.Kind kind, byte service, PeerRpcService.Lane lane, long number, ByteBuffer body) {
     int size = lane.partBytes();
     int parts = Math.max(1, Math.ceilDiv(body.remaining(), size));
     if (parts == 1) {

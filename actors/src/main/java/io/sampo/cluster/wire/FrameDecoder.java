@@ -60,7 +60,7 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
       readOn(in).ifPresent(context::fireChannelRead);
     }
     if (frame != null && rest.isDirect()) {
-      var plain = DirectChannel.unencrypted(context.channel());
+      var plain = DirectWriteChannel.unencrypted(context.channel());
       if (plain != null) {
         plain.readNow(rest); // saves a copy of a file chunk through Netty's buffers
         whole(frame).ifPresent(context::fireChannelRead);

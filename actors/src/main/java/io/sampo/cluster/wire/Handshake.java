@@ -1,7 +1,7 @@
 package io.sampo.cluster.wire;
 
+import io.sampo.cluster.wire.PeerApiKeys.Purpose;
 import io.sampo.cluster.wire.PeerAuth.Outcome;
-import io.sampo.cluster.wire.PeerKeys.Purpose;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -38,7 +38,7 @@ final class Handshake {
   Handshake(PeerAuth auth, boolean initiates) {
     this.auth = auth;
     this.initiates = initiates;
-    this.ownNonce = auth.keys().isEmpty() ? NOTHING : PeerKeys.nonce();
+    this.ownNonce = auth.keys().isEmpty() ? NOTHING : PeerApiKeys.nonce();
   }
 
   /** Returns whether the other end may send messages. Turns false if enforcement begins later. */
@@ -72,7 +72,7 @@ final class Handshake {
     if (!initiates || stage != Stage.BEGUN) {
       return Optional.empty();
     }
-    boolean challenged = body.length == 1 + PeerKeys.NONCE_BYTES;
+    boolean challenged = body.length == 1 + PeerApiKeys.NONCE_BYTES;
     otherEnforces = challenged && body[0] != 0;
     if (challenged && !auth.keys().isEmpty()) {
       stage = Stage.AWAITING_PROOF;
@@ -110,11 +110,11 @@ final class Handshake {
   }
 
   private boolean accepts(byte[] body) {
-    if (body.length != PeerKeys.NONCE_BYTES + PeerKeys.PROOF_BYTES) {
+    if (body.length != PeerApiKeys.NONCE_BYTES + PeerApiKeys.PROOF_BYTES) {
       return false;
     }
-    nonces = concat(ownNonce, Arrays.copyOf(body, PeerKeys.NONCE_BYTES));
-    var proof = Arrays.copyOfRange(body, PeerKeys.NONCE_BYTES, body.length);
+    nonces = concat(ownNonce, Arrays.copyOf(body, PeerApiKeys.NONCE_BYTES));
+    var proof = Arrays.copyOfRange(body, PeerApiKeys.NONCE_BYTES, body.length);
     return auth.keys().verify(Purpose.CONNECT, nonces, proof);
   }
 

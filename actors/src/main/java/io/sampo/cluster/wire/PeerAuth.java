@@ -28,7 +28,7 @@ public final class PeerAuth {
   private static final int MAX_WARNINGS_PER_PERIOD = 32;
 
   /** The instance for a peer without keys, which accepts every connection. */
-  public static final PeerAuth NONE = new PeerAuth(PeerKeys.NONE, false, System::nanoTime);
+  public static final PeerAuth NONE = new PeerAuth(PeerApiKeys.NONE, false, System::nanoTime);
 
   /** The result of the last handshake on an outgoing connection to a peer. */
   enum Outcome {
@@ -38,7 +38,7 @@ public final class PeerAuth {
     ENFORCING
   }
 
-  private final PeerKeys keys;
+  private final PeerApiKeys keys;
   private final boolean enabled;
   private final LongSupplier nanoTime;
   private final CompletableFuture<Void> enforced = new CompletableFuture<>();
@@ -54,14 +54,14 @@ public final class PeerAuth {
    *
    * @param enabled {@code service.enforce_internal_auth}; if false, this peer still authenticates
    */
-  public PeerAuth(PeerKeys keys, boolean enabled, LongSupplier nanoTime) {
+  public PeerAuth(PeerApiKeys keys, boolean enabled, LongSupplier nanoTime) {
     this.keys = keys;
     this.enabled = enabled && !keys.isEmpty();
     this.nanoTime = nanoTime;
     this.warningsSinceNanos = nanoTime.getAsLong();
   }
 
-  public PeerKeys keys() {
+  public PeerApiKeys keys() {
     return keys;
   }
 

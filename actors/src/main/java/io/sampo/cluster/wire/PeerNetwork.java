@@ -40,24 +40,24 @@ public final class PeerNetwork implements AutoCloseable {
   private final LongSupplier nanoTime;
   private final Inbound inbound = new Inbound();
   private final PeerAuth auth;
-  private final Sockets sockets;
+  private final PeerSocketManager sockets;
   private final PeerAddress self;
   private final ServiceRegistry services = new ServiceRegistry();
   private final FailureDetector failureDetector;
-  private final Map<Destination, PeerLink> links = new ConcurrentHashMap<>();
+  private final Map<Destination, OutboundPeerConnection> links = new ConcurrentHashMap<>();
   private final Map<String, PeerAddress> addresses = new ConcurrentHashMap<>();
   private final Map<PeerAddress, Integer> protocols = new ConcurrentHashMap<>();
   private final Map<Long, CompletableFuture<ByteBuffer>> waiting = new ConcurrentHashMap<>();
   private final Map<Long, ByteBuffer> places = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
 
-  private record Destination(PeerAddress address, Service.Lane lane) {}
+  private record Destination(PeerAddress address, PeerRpcService.Lane lane) {}
 
   private PeerNetwork(NetworkSettings settings, LongSupplier nanoTime) {
     this.failureDetector = new FailureDetector(nanoTime, Thread::startVirtualThread);
     this.auth = settings.auth();
     this.sockets =
-        new Sockets(
+        new PeerSocketManager(
             settings,
             channel -> ConnectionHandler.incoming(inbound, auth, channel, MAX_PENDING_BYTES),
             number -> Optional.ofNullable(places.remove(number)));
@@ -95,12 +95,12 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /** Registers a service's one-way receiver, which runs serially per lane and must not block. */
-  public void onMessage(Service service, Consumer<byte[]> receiver) {
+  public void onMessage(PeerRpcService service, Consumer<byte[]> receiver) {
     onMessage(service, (_, body) -> receiver.accept(body));
   }
 
   /** Registers a receiver of one-way messages that also gets the sender's address. */
-  public void onMessage(Service service, BiConsumer<PeerAddress, byte[]> receiver) {
+  public void onMessage(PeerRpcService service, BiConsumer<PeerAddress, byte[]> receiver) {
     services.serve(
         service,
         (from, body) -> {
@@ -110,23 +110,24 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /** Registers the handler of a service's requests. It must not block. */
-  public void onRequest(Service service, Function<byte[], CompletionStage<byte[]>> response) {
+  public void onRequest(
+      PeerRpcService service, Function<byte[], CompletionStage<byte[]>> response) {
     services.serve(service, (_, body) -> Responses.once(response.apply(body)));
   }
 
   /** Registers a handler whose responses are slices of mapped files, sent without a copy. */
   public void onFileRequest(
-      Service service, Function<byte[], CompletionStage<ByteBuffer>> response) {
+      PeerRpcService service, Function<byte[], CompletionStage<ByteBuffer>> response) {
     services.serve(service, (_, body) -> new Responses(response.apply(body), Optional.empty()));
   }
 
   /** Registers a request handler that sends two responses per request. It must not block. */
-  public void onSteps(Service service, Function<byte[], TwoPhaseResponse> responses) {
+  public void onSteps(PeerRpcService service, Function<byte[], TwoPhaseResponse> responses) {
     services.serve(service, (_, body) -> Responses.twice(responses.apply(body)));
   }
 
   /** Sends a one-way message, which may be lost. */
-  public void tell(PeerAddress to, Service service, byte[] body) {
+  public void tell(PeerAddress to, PeerRpcService service, byte[] body) {
     if (to.equals(self)) {
       Thread.startVirtualThread(() -> services.respond(Optional.of(service), self, body));
       return;
@@ -147,7 +148,8 @@ public final class PeerNetwork implements AutoCloseable {
    * if the peer or the connection fails. For services that the failure detector watches, it fails
    * early if the peer is dead.
    */
-  public CompletionStage<byte[]> ask(PeerAddress to, Service service, byte[] body, Duration limit) {
+  public CompletionStage<byte[]> ask(
+      PeerAddress to, PeerRpcService service, byte[] body, Duration limit) {
     if (to.equals(self)) {
       return own(service, body, limit).first();
     }
@@ -162,7 +164,7 @@ public final class PeerNetwork implements AutoCloseable {
    * fits. The buffer may still be written to after a failure.
    */
   public CompletionStage<ByteBuffer> askInto(
-      ByteBuffer place, PeerAddress to, Service service, byte[] body, Duration limit) {
+      ByteBuffer place, PeerAddress to, PeerRpcService service, byte[] body, Duration limit) {
     long number = nextNumber();
     places.put(number, place);
     var response = expect(number, to, service, limit);
@@ -176,7 +178,7 @@ public final class PeerNetwork implements AutoCloseable {
    * @param both whether to wait for the second response; if false, that stage never completes
    */
   public TwoPhaseResponse askInSteps(
-      PeerAddress to, Service service, byte[] body, boolean both, Duration limit) {
+      PeerAddress to, PeerRpcService service, byte[] body, boolean both, Duration limit) {
     if (to.equals(self)) {
       return own(service, body, limit);
     }
@@ -192,11 +194,11 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /** Serves a request to this peer itself, without a connection. */
-  private TwoPhaseResponse own(Service service, byte[] body, Duration limit) {
+  private TwoPhaseResponse own(PeerRpcService service, byte[] body, Duration limit) {
     var first = new CompletableFuture<byte[]>();
     var last = new CompletableFuture<byte[]>();
-    Timers.limit(first, limit);
-    Timers.limit(last, limit);
+    CoarseTimeoutScheduler.limit(first, limit);
+    CoarseTimeoutScheduler.limit(last, limit);
     Thread.startVirtualThread(
         () ->
             services
@@ -221,7 +223,7 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   private void ask(
-      PeerAddress to, Service service, byte[] body, long number, List<Long> responses) {
+      PeerAddress to, PeerRpcService service, byte[] body, long number, List<Long> responses) {
     link(to, service.lane())
         .send(
             Frame.parts(
@@ -230,18 +232,18 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   private CompletableFuture<byte[]> wait(
-      long number, PeerAddress to, Service service, Duration limit) {
+      long number, PeerAddress to, PeerRpcService service, Duration limit) {
     return expect(number, to, service, limit).thenApply(Frame::array);
   }
 
   private CompletableFuture<ByteBuffer> expect(
-      long number, PeerAddress to, Service service, Duration limit) {
+      long number, PeerAddress to, PeerRpcService service, Duration limit) {
     var response = new CompletableFuture<ByteBuffer>();
     waiting.put(number, response);
     if (service.isWatched()) {
       failureDetector.watch(to, response);
     }
-    Timers.limit(response, limit);
+    CoarseTimeoutScheduler.limit(response, limit);
     return response.whenComplete(
         (_, _) -> {
           waiting.remove(number);
@@ -264,13 +266,13 @@ public final class PeerNetwork implements AutoCloseable {
     return numbers.incrementAndGet();
   }
 
-  private PeerLink link(PeerAddress to, Service.Lane lane) {
+  private OutboundPeerConnection link(PeerAddress to, PeerRpcService.Lane lane) {
     return links.computeIfAbsent(
         new Destination(to, lane),
         _ ->
-            new PeerLink(
+            new OutboundPeerConnection(
                 to,
-                new PeerLink.Dependencies(
+                new OutboundPeerConnection.Dependencies(
                     sockets,
                     MAX_PENDING_BYTES,
                     channel ->
@@ -303,10 +305,11 @@ public final class PeerNetwork implements AutoCloseable {
     @Override
     public void received(Frame frame, ByteBuffer body, PeerAddress sender, ConnectionHandler from) {
       switch (frame.kind()) {
-        case MESSAGE -> services.respond(Service.of(frame.service()), sender, Frame.array(body));
+        case MESSAGE ->
+            services.respond(PeerRpcService.of(frame.service()), sender, Frame.array(body));
         case QUESTION ->
             services
-                .respond(Service.of(frame.service()), sender, Frame.array(body))
+                .respond(PeerRpcService.of(frame.service()), sender, Frame.array(body))
                 .ifPresent(
                     steps -> {
                       replyTo(from, frame, frame.number(), steps.first());
@@ -345,7 +348,10 @@ public final class PeerNetwork implements AutoCloseable {
                 good
                     ? response
                     : UTF_8.encode(failure == null ? "the response is too large" : reason(failure));
-            var lane = Service.of(request.service()).map(Service::lane).orElse(Service.Lane.SMALL);
+            var lane =
+                PeerRpcService.of(request.service())
+                    .map(PeerRpcService::lane)
+                    .orElse(PeerRpcService.Lane.SMALL);
             asker.send(
                 Frame.parts(
                     good ? Frame.Kind.ANSWER : Frame.Kind.FAILURE,
@@ -360,7 +366,7 @@ public final class PeerNetwork implements AutoCloseable {
   /** Closes all connections and the listening socket, and waits for that. */
   @Override
   public void close() {
-    links.values().forEach(PeerLink::close);
+    links.values().forEach(OutboundPeerConnection::close);
     sockets.close();
   }
 }

@@ -8,12 +8,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The registry of this peer's handlers, one per {@link Service}. Thread-safe. */
+/** The registry of this peer's handlers, one per {@link PeerRpcService}. Thread-safe. */
 final class ServiceRegistry {
   /** The limit on requests that wait for this peer to finish starting. */
   private static final int MAX_STARTUP_REQUESTS = 256;
 
-  private final Map<Service, Server> servers = new ConcurrentHashMap<>();
+  private final Map<PeerRpcService, Server> servers = new ConcurrentHashMap<>();
   private final StartupRequestQueue early =
       new StartupRequestQueue(MAX_STARTUP_REQUESTS, PeerNetwork.MAX_MESSAGE_BYTES);
 
@@ -36,13 +36,13 @@ final class ServiceRegistry {
     }
   }
 
-  void serve(Service service, Server server) {
+  void serve(PeerRpcService service, Server server) {
     servers.put(service, server);
     early.begin(service);
   }
 
   /** Passes a request or message to its handler; returns empty for an unknown service. */
-  Optional<Responses> respond(Optional<Service> asked, PeerAddress from, byte[] body) {
+  Optional<Responses> respond(Optional<PeerRpcService> asked, PeerAddress from, byte[] body) {
     return asked.map(
         service -> {
           var known = servers.get(service);
@@ -54,7 +54,7 @@ final class ServiceRegistry {
    * Fails a request for a service that is not registered yet, since most callers retry. Requests
    * for replicas wait instead, because an error would make the caller treat the replica as failed.
    */
-  private Responses notYet(Service asked, PeerAddress from, byte[] body) {
+  private Responses notYet(PeerRpcService asked, PeerAddress from, byte[] body) {
     if (!asked.isWatched()) {
       return Responses.once(
           CompletableFuture.failedFuture(new IllegalStateException(asked + " is not served yet")));

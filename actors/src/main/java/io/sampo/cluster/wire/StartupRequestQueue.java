@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class StartupRequestQueue {
   private final int maxRequests;
   private final long maxBytes;
-  private final Map<Service, CompletableFuture<Void>> begun = new ConcurrentHashMap<>();
+  private final Map<PeerRpcService, CompletableFuture<Void>> begun = new ConcurrentHashMap<>();
   private int requests;
   private long bytes;
 
@@ -22,7 +22,7 @@ final class StartupRequestQueue {
   }
 
   /** Marks a service as registered, and resumes its waiting requests on another thread. */
-  void begin(Service service) {
+  void begin(PeerRpcService service) {
     of(service).completeAsync(() -> null, Thread::startVirtualThread);
   }
 
@@ -33,7 +33,7 @@ final class StartupRequestQueue {
    * @return a stage that fails at once with an {@code IllegalStateException} if too many requests
    *     wait
    */
-  CompletionStage<Void> await(Service service, int size) {
+  CompletionStage<Void> await(PeerRpcService service, int size) {
     if (!room(size)) {
       return CompletableFuture.failedFuture(
           new IllegalStateException(service + " is not served yet"));
@@ -41,7 +41,7 @@ final class StartupRequestQueue {
     return of(service).whenComplete((_, _) -> left(size));
   }
 
-  private CompletableFuture<Void> of(Service service) {
+  private CompletableFuture<Void> of(PeerRpcService service) {
     return begun.computeIfAbsent(service, _ -> new CompletableFuture<>());
   }
 

@@ -4,8 +4,8 @@ import static io.sampo.cluster.node.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.membership.CollectionClusterInfo;
+import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
 import io.sampo.cluster.data.collection.api.ReshardingChange;
-import io.sampo.cluster.data.collection.api.ShardChange;
 import io.sampo.cluster.node.ActorChaos.Fault;
 import io.sampo.cluster.node.ActorChaos.Victim;
 import io.sampo.storage.model.ShardId;
@@ -104,12 +104,12 @@ class ActorChaosTest {
   private void move() {
     var from = peers.stream().filter(ActorChaosTest::holdsFirstShard).findFirst().orElseThrow();
     var to = peers.stream().filter(peer -> !holdsFirstShard(peer)).findFirst().orElseThrow();
-    var way = new ShardChange.TransferRoute(new ShardId(0), null, from.id(), to.id());
+    var way = new ReplicaChangeRequest.TransferRoute(new ShardId(0), null, from.id(), to.id());
     var method = random.nextBoolean() ? TransferMethod.SNAPSHOT : TransferMethod.STREAM_RECORDS;
     get(
         from.node()
             .collections()
-            .changeShards("c", new ShardChange.Transfer(way, false, method), LIMIT));
+            .changeShards("c", new ReplicaChangeRequest.Transfer(way, false, method), LIMIT));
   }
 
   private void reshard() {

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.metadata.ClusterState;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.LogCodec;
 import io.sampo.cluster.control.metadata.LogOperation.Announce;
 import io.sampo.cluster.control.metadata.MemoryStore;
-import io.sampo.cluster.control.metadata.Metadata;
-import io.sampo.cluster.control.metadata.MetadataState;
-import io.sampo.cluster.control.metadata.Peers;
+import io.sampo.cluster.control.metadata.MetadataStateMachine;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.Protocol;
-import io.sampo.cluster.wire.Service;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -27,8 +27,8 @@ class AnnouncedProtocolCheckTest {
 
   private final TestPeer here = TestPeer.start();
   private final TestPeer there = TestPeer.start();
-  private final Metadata metadata = new Metadata(ClusterState.EMPTY);
-  private final MetadataState state = new MetadataState(new MemoryStore(), metadata);
+  private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
+  private final MetadataStateMachine state = new MetadataStateMachine(new MemoryStore(), metadata);
   private final AnnouncedProtocolCheck readers =
       new AnnouncedProtocolCheck(new PeerId(1), metadata, here.network());
 
@@ -39,7 +39,7 @@ class AnnouncedProtocolCheckTest {
   }
 
   private void announce(int index, MemberId member, String uri) {
-    var peer = new Peers.Peer(member.value(), uri, "1.20.0", new UUID(1, index));
+    var peer = new PeerRegistry.Peer(member.value(), uri, "1.20.0", new UUID(1, index));
     state.apply(index, LogCodec.write(new Announce(peer)));
   }
 
@@ -51,9 +51,9 @@ class AnnouncedProtocolCheckTest {
     announce(2, member(2), there.uri());
     assertThat(readers.unsupportedBy(Protocol.CURRENT)).contains("2 at " + there.uri());
 
-    there.network().onRequest(Service.JOIN, CompletableFuture::completedFuture);
+    there.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
     here.network()
-        .ask(there.network().address(), Service.JOIN, new byte[0], PATIENCE)
+        .ask(there.network().address(), PeerRpcService.JOIN, new byte[0], PATIENCE)
         .toCompletableFuture()
         .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     assertThat(readers.unsupportedBy(Protocol.CURRENT)).isEmpty();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.operations.snapshot.BackupsApi.Backup;
-import io.sampo.cluster.wire.FreePorts;
+import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.Filter;
@@ -48,8 +48,9 @@ class BackupsTest {
 
   @Test
   void oneCallBacksUpWhatAllPeersHaveAndAnyOtherClusterTakesIt() throws IOException {
-    try (var first = TestNode.start(folder, 1, FreePorts.next(), Optional.empty(), 0);
-        var second = TestNode.start(folder, 2, FreePorts.next(), Optional.of(first.uri()), 0)) {
+    try (var first = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0);
+        var second =
+            TestNode.start(folder, 2, FreePortAllocator.next(), Optional.of(first.uri()), 0)) {
       create(first, "c");
       create(first, "d");
       write(second, "c", 0, POINTS, 1);
@@ -79,7 +80,7 @@ class BackupsTest {
       assertThatThrownBy(() -> restore(first, again, "d")).hasMessageContaining("no collection d");
       copy(folder.resolve("peer-1/snapshots"), folder.resolve("peer-3/snapshots"));
 
-      try (var other = TestNode.start(folder, 3, FreePorts.next(), Optional.empty(), 0)) {
+      try (var other = TestNode.start(folder, 3, FreePortAllocator.next(), Optional.empty(), 0)) {
         restore(other, again);
         assertThat(points(other, "also")).isEqualTo(before);
         assertThat(other.node().collections().list()).containsExactly("c");
@@ -95,7 +96,7 @@ class BackupsTest {
 
   @Test
   void aBackupOfEverythingToleratesCollectionsThatComeAndGo() {
-    try (var node = TestNode.start(folder, 1, FreePorts.next(), Optional.empty(), 0)) {
+    try (var node = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0)) {
       create(node, "stays");
       var changes =
           CompletableFuture.runAsync(

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.data.collection.api.NewShardKey;
-import io.sampo.cluster.data.collection.api.ShardChange;
-import io.sampo.cluster.wire.FreePorts;
+import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
+import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
@@ -103,14 +103,15 @@ class CopiedPointsTest {
   }
 
   private static void copy(TestNode peer, ShardKey from, ShardKey to) {
-    var change = new ShardChange.CopyPoints(from, to, ofTenant());
+    var change = new ReplicaChangeRequest.CopyPoints(from, to, ofTenant());
     get(peer.node().collections().changeShards("c", change, null));
   }
 
   @Test
   void noWriteIsLostWhenATenantGetsItsOwnShard() throws IOException {
-    try (var first = TestNode.start(folder, 1, FreePorts.next(), Optional.empty(), 0);
-        var second = TestNode.start(folder, 2, FreePorts.next(), Optional.of(first.uri()), 0)) {
+    try (var first = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0);
+        var second =
+            TestNode.start(folder, 2, FreePortAllocator.next(), Optional.of(first.uri()), 0)) {
       create(first);
       var shared = new ShardKeySelector(List.of(SHARED), null);
       var tenant = new ShardKeySelector(List.of(TENANT), null);

@@ -5,19 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.metadata.ClusterState;
-import io.sampo.cluster.control.metadata.Metadata;
-import io.sampo.cluster.control.metadata.Peers;
-import io.sampo.cluster.data.remote.client.PeerReplicaClient;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.data.remote.client.PeerReplicationClient;
 import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
 import io.sampo.cluster.operations.upkeep.Issue;
-import io.sampo.cluster.wire.FreePorts;
+import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointStamps;
-import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
@@ -46,8 +46,9 @@ class DivergenceReporterTest {
 
   @Test
   void divergentReplicasAreDetectedAndRepaired() throws IOException {
-    try (var first = TestNode.start(folder, 1, FreePorts.next(), Optional.empty(), 0);
-        var second = TestNode.start(folder, 2, FreePorts.next(), Optional.of(first.uri()), 0);
+    try (var first = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0);
+        var second =
+            TestNode.start(folder, 2, FreePortAllocator.next(), Optional.of(first.uri()), 0);
         var stranger = TestPeer.start()) {
       first.create(1, 2, null);
       var toFirst = line(stranger, second, first);
@@ -83,12 +84,13 @@ class DivergenceReporterTest {
   /**
    * Creates a replica client that sends to peer {@code to} over the network of {@code stranger}.
    */
-  private static PeerReplicaClient line(TestPeer stranger, TestNode from, TestNode to) {
-    var peer = new Peers.Peer(MemberId.of(to.id(), 0).value(), to.uri(), "1", new UUID(0, 0));
+  private static PeerReplicationClient line(TestPeer stranger, TestNode from, TestNode to) {
+    var peer =
+        new PeerRegistry.Peer(MemberId.of(to.id(), 0).value(), to.uri(), "1", new UUID(0, 0));
     var known = new TreeMap<>(Map.of(to.id().value(), peer));
-    return new PeerReplicaClient(
+    return new PeerReplicationClient(
         stranger.network(),
-        new Metadata(ClusterState.of(new Peers(known, new TreeMap<>()))),
+        new ClusterStateHolder(ClusterState.of(new PeerRegistry(known, new TreeMap<>()))),
         from.id(),
         Runnable::run,
         new RemoteCallRecorder(InstantSource.system(), System::nanoTime));
@@ -99,10 +101,10 @@ class DivergenceReporterTest {
    * replication.
    */
   private static List<CompletionStage<?>> tell(
-      PeerReplicaClient line, TestNode node, String value, long tick, long hlt) {
+      PeerReplicationClient line, TestNode node, String value, long tick, long hlt) {
     var replica = node.node().catalog().resolve("c").orElseThrow().replica(new ShardId(0));
     var point =
-        new PointState(
+        new ReplicatedPoint(
             PointId.num(1),
             PointStamps.put(new Stamp(STRANGER, 1, 1, hlt)),
             Payloads.encode(Map.of("value", value)),

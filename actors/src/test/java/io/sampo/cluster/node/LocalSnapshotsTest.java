@@ -9,8 +9,8 @@ import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
-import io.sampo.cluster.operations.snapshot.BucketSettings;
 import io.sampo.cluster.operations.snapshot.RestoreOptions;
+import io.sampo.cluster.operations.snapshot.S3BucketSettings;
 import io.sampo.cluster.operations.snapshot.ShardManifest;
 import io.sampo.cluster.operations.snapshot.SnapshotEntry;
 import io.sampo.cluster.operations.snapshot.SnapshotScope;
@@ -91,11 +91,11 @@ class LocalSnapshotsTest {
     write("c", LongStream.range(0, POINTS).mapToObj(id -> point(id, 1)).toList());
   }
 
-  private void open(Optional<BucketSettings> bucket) {
+  private void open(Optional<S3BucketSettings> bucket) {
     open(bucket, false);
   }
 
-  private void open(Optional<BucketSettings> bucket, boolean linked) {
+  private void open(Optional<S3BucketSettings> bucket, boolean linked) {
     kit.shutdownTestKit();
     kit =
         ActorTestKit.create(

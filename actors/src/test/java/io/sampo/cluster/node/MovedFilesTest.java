@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.membership.CollectionClusterInfo;
 import io.sampo.cluster.control.membership.TransferProgress;
-import io.sampo.cluster.data.collection.api.ShardChange;
-import io.sampo.cluster.wire.FreePorts;
+import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
+import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Filter;
@@ -71,15 +71,16 @@ class MovedFilesTest {
   }
 
   private static void transfer(TestNode asked, TestNode from, TestNode to, boolean keepsSource) {
-    var way = new ShardChange.TransferRoute(new ShardId(0), null, from.id(), to.id());
-    var change = new ShardChange.Transfer(way, keepsSource, null);
+    var way = new ReplicaChangeRequest.TransferRoute(new ShardId(0), null, from.id(), to.id());
+    var change = new ReplicaChangeRequest.Transfer(way, keepsSource, null);
     TestNode.get(asked.node().collections().changeShards("c", change, null));
   }
 
   @Test
   void aShardMovesThereAndBackWhileItIsWrittenTo() throws IOException {
-    try (var first = TestNode.start(folder, 1, FreePorts.next(), Optional.empty(), 0);
-        var second = TestNode.start(folder, 2, FreePorts.next(), Optional.of(first.uri()), 0)) {
+    try (var first = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0);
+        var second =
+            TestNode.start(folder, 2, FreePortAllocator.next(), Optional.of(first.uri()), 0)) {
       first.create(1, null, null);
       write(first, 0, 5000);
       long written = 5000;
@@ -108,8 +109,9 @@ class MovedFilesTest {
   @Test
   void neitherAMoveNorAReportWaitsForSearches() throws IOException {
     var searched = new CompletableFuture<Void>();
-    try (var first = TestNode.start(folder, 1, FreePorts.next(), Optional.empty(), 0);
-        var second = TestNode.start(folder, 2, FreePorts.next(), Optional.of(first.uri()), 0)) {
+    try (var first = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0);
+        var second =
+            TestNode.start(folder, 2, FreePortAllocator.next(), Optional.of(first.uri()), 0)) {
       first.create(1, null, null);
       write(first, 0, 5000);
       var from = holder(first).equals(first.id()) ? first : second;
@@ -164,7 +166,7 @@ class MovedFilesTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aCopyGoesOnWhenTheSourceOrTheTargetRestarts(boolean isSource) throws IOException {
-    int[] ports = {FreePorts.next(), FreePorts.next()};
+    int[] ports = {FreePortAllocator.next(), FreePortAllocator.next()};
     try (var running = new Peers()) {
       running.start(1, ports[0], Optional.empty());
       running.start(2, ports[1], Optional.of(running.of(1).uri()));

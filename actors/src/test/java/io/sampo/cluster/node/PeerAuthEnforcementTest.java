@@ -3,14 +3,14 @@ package io.sampo.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.metadata.ClusterState;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.LogCodec;
 import io.sampo.cluster.control.metadata.LogOperation;
 import io.sampo.cluster.control.metadata.MemoryStore;
-import io.sampo.cluster.control.metadata.Metadata;
-import io.sampo.cluster.control.metadata.MetadataState;
-import io.sampo.cluster.control.metadata.Peers;
+import io.sampo.cluster.control.metadata.MetadataStateMachine;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.wire.PeerApiKeys;
 import io.sampo.cluster.wire.PeerAuth;
-import io.sampo.cluster.wire.PeerKeys;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.PeerId;
 import java.nio.file.Path;
@@ -27,13 +27,14 @@ class PeerAuthEnforcementTest {
 
   /** Starts a peer's authentication, then announces the given members to it one by one. */
   private PeerAuth start(boolean enabled, long... members) {
-    var auth = new PeerAuth(new PeerKeys(List.of("key")), enabled, System::nanoTime);
-    var metadata = new Metadata(ClusterState.EMPTY);
+    var auth = new PeerAuth(new PeerApiKeys(List.of("key")), enabled, System::nanoTime);
+    var metadata = new ClusterStateHolder(ClusterState.EMPTY);
     PeerAuthEnforcement.start(
         auth, new PeerId(SELF), metadata, LocalDisk.INSTANCE, storage, Runnable::run);
-    var state = new MetadataState(new MemoryStore(), metadata);
+    var state = new MetadataStateMachine(new MemoryStore(), metadata);
     for (long member : members) {
-      var peer = new Peers.Peer(member, "http://peer-" + member + ":6335", "1", new UUID(0, 0));
+      var peer =
+          new PeerRegistry.Peer(member, "http://peer-" + member + ":6335", "1", new UUID(0, 0));
       state.apply(state.applied() + 1, LogCodec.write(new LogOperation.Announce(peer)));
     }
     return auth;

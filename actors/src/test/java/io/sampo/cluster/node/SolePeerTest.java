@@ -59,7 +59,7 @@ class SolePeerTest {
                     "sampo.journal.dir",
                     storage.resolve("journal").toString())));
     var setup =
-        new ClusterSetup(
+        new DistributedModeSettings(
             URI,
             Optional.empty(),
             reinit,

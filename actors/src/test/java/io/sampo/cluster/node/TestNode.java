@@ -5,7 +5,7 @@ import io.sampo.cluster.data.collection.change.CollectionDefaults;
 import io.sampo.cluster.operations.balance.BalanceSettings;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.telemetry.TestInstruments;
-import io.sampo.cluster.wire.FreePorts;
+import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
@@ -80,7 +80,12 @@ record TestNode(
   static void startAll(Path folder, int number, List<TestNode> peers) throws IOException {
     for (int id = 1; id <= number; id++) {
       peers.add(
-          start(folder, id, FreePorts.next(), peers.stream().findFirst().map(TestNode::uri), 0));
+          start(
+              folder,
+              id,
+              FreePortAllocator.next(),
+              peers.stream().findFirst().map(TestNode::uri),
+              0));
     }
   }
 
@@ -104,7 +109,7 @@ record TestNode(
                     storage.resolve("journal").toString())));
     var control = new AtomicReference<ActorSystem<Void>>();
     var setup =
-        new ClusterSetup(
+        new DistributedModeSettings(
             uri,
             bootstrap,
             false,

@@ -1,8 +1,8 @@
 package io.sampo.cluster.replication;
 
-import io.sampo.cluster.data.collection.read.ReshardingAwareReads;
-import io.sampo.cluster.data.collection.routing.ReadShard;
-import io.sampo.cluster.data.collection.write.ShardedUpdates;
+import io.sampo.cluster.data.collection.read.ReshardingReadRetrier;
+import io.sampo.cluster.data.collection.routing.ShardReadTarget;
+import io.sampo.cluster.data.collection.write.ShardUpdateDispatcher;
 import io.sampo.shard.core.ReplicaSetRules;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -118,7 +118,7 @@ final class CollectionClients {
     clients.byAnyPeer(
         entry -> {
           var target = entry.life().routes.of("c");
-          new ShardedUpdates(entry.life().routes, entry.process())
+          new ShardUpdateDispatcher(entry.life().routes, entry.process())
               .write(target, target.writers(null), request, options)
               .thenRun(acknowledged);
         });
@@ -141,7 +141,7 @@ final class CollectionClients {
           var found =
               cluster.lacks(SafetyMechanism.REREAD)
                   ? scan(entry)
-                  : new ReshardingAwareReads(life.routes, life.view, life.process)
+                  : new ReshardingReadRetrier(life.routes, life.view, life.process)
                       .read("c", () -> scan(entry));
           found.thenAccept(
               points -> {
@@ -172,7 +172,7 @@ final class CollectionClients {
     return all;
   }
 
-  private CompletionStage<List<PointRecord>> scan(SimulatedPeer entry, ReadShard shard) {
+  private CompletionStage<List<PointRecord>> scan(SimulatedPeer entry, ShardReadTarget shard) {
     var id = cluster.consensus().collection().replica(shard.shard());
     var set = entry.life().sets.of(id);
     var peers =

@@ -4,10 +4,10 @@ import io.sampo.cluster.control.catalog.CatalogChange;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogDecision;
 import io.sampo.cluster.control.catalog.CatalogEvent;
-import io.sampo.cluster.control.catalog.CatalogMachine;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.catalog.ReshardingStates;
+import io.sampo.cluster.control.catalog.ReshardingReplicaStateRules;
 import io.sampo.cluster.control.catalog.TransferPolicy;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.coordinator.Coordinator;
@@ -162,14 +162,14 @@ final class SimulatedConsensus {
 
   /** Commits the command that creates the collection, before the simulation starts. */
   void begin(CatalogCommand command) {
-    agree(CatalogMachine.decide(latest, command, MAX_COLLECTIONS).change(new UUID(0, 0)));
+    agree(CatalogStateMachine.decide(latest, command, MAX_COLLECTIONS).change(new UUID(0, 0)));
     cluster.peers().forEach(peer -> peer.learn(latest));
   }
 
   private void agree(CatalogChange change) {
     var before = latest;
     cluster.trace(change.events(), change.outcome());
-    latest = CatalogMachine.evolve(before, change);
+    latest = CatalogStateMachine.evolve(before, change);
     for (var event : change.events()) {
       transfers += event instanceof CatalogEvent.TransferStarted ? 1 : 0;
     }
@@ -247,8 +247,8 @@ final class SimulatedConsensus {
           return new CatalogDecision(List.of(event), true, Optional.empty());
         }
       }
-      var decision = CatalogMachine.decide(latest, command, MAX_COLLECTIONS);
-      return ReshardingStates.align(latest, decision, supportsReshardingStates);
+      var decision = CatalogStateMachine.decide(latest, command, MAX_COLLECTIONS);
+      return ReshardingReplicaStateRules.align(latest, decision, supportsReshardingStates);
     }
 
     private void follow() {

@@ -1,24 +1,24 @@
 package io.sampo.cluster.replication;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.catalog.CatalogReplicas;
+import io.sampo.cluster.control.catalog.CatalogReplicaStates;
 import io.sampo.cluster.control.consensus.FakeGroup;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.coordinator.MetadataGateway;
 import io.sampo.cluster.control.coordinator.PeerProtocolCheck;
 import io.sampo.cluster.control.formation.Heartbeat;
-import io.sampo.cluster.control.formation.Liveness;
+import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.data.collection.routing.ReshardingWriteFence;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.collection.routing.ShardRouter;
-import io.sampo.cluster.data.collection.write.LocalUpdates;
-import io.sampo.cluster.data.hosting.DepartingReplicas;
-import io.sampo.cluster.data.hosting.DesiredReplicas;
-import io.sampo.cluster.data.hosting.HostedFiles;
+import io.sampo.cluster.data.collection.write.InternalWriteService;
+import io.sampo.cluster.data.hosting.HostedReplicaFileAccess;
+import io.sampo.cluster.data.hosting.RemovedReplicaDrainer;
+import io.sampo.cluster.data.hosting.ReplicaAssignmentPublisher;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.cluster.data.remote.client.SimulatedShardTransport;
 import io.sampo.cluster.data.remote.server.SimulatedShardServer;
-import io.sampo.cluster.data.transfer.PointMover;
+import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.cluster.operations.resharding.ReshardingPort;
 import io.sampo.shard.actor.ModelledDisk;
 import io.sampo.shard.actor.ReplicaHandle;
@@ -31,16 +31,16 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.RemoteWrite;
 import io.sampo.shard.port.Replicator;
 import io.sampo.shard.port.TombstonePolicy;
+import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.DigestAntiEntropy;
-import io.sampo.shard.replication.PeerView;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.shard.replication.ReplicaSetReplicator;
-import io.sampo.shard.replication.ReplicaSets;
-import io.sampo.shard.replication.Replication;
+import io.sampo.shard.replication.ReplicaSetTracker;
+import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.shard.replication.TombstoneRetention;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.OptimizersConfig;
-import io.sampo.transfer.points.PointFeed;
+import io.sampo.transfer.points.ReplicaPointStreamer;
 import io.sampo.transfer.port.TransferPort;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,7 +67,7 @@ final class SimulatedPeerProcess {
   final Catalog catalog;
   final ReplicaRegistry registry;
   final SimulatedPeerView view;
-  final ReplicaSets sets;
+  final ReplicaSetTracker sets;
   final MetadataGateway gateway;
   final TransferPort transfers;
   final ReshardingPort reshardings;
@@ -76,12 +76,12 @@ final class SimulatedPeerProcess {
   private final SimulatedPeer peer;
   private final SimulatedCluster cluster;
   private final SplittableRandom random;
-  private final Liveness liveness = new Liveness(SILENCE);
+  private final PeerLivenessTracker liveness = new PeerLivenessTracker(SILENCE);
   private final SimulatedShardTransport line = new SimulatedShardTransport(new Network());
-  private final Replication replication;
+  private final ReplicationComponents replication;
   private final SimulatedShardServer end;
-  private final DesiredReplicas desired;
-  private final HostedFiles files;
+  private final ReplicaAssignmentPublisher desired;
+  private final HostedReplicaFileAccess files;
 
   /** Replica snapshots downloaded from other peers, by local path. */
   private final Map<Path, ModelledDisk.ReplicaImage> come = new HashMap<>();
@@ -94,14 +94,14 @@ final class SimulatedPeerProcess {
     catalog = new Catalog(peer.knows(), process);
     registry = new ReplicaRegistry(process);
     view = new SimulatedPeerView(peer, cluster, liveness);
-    var committed = new CatalogReplicas(catalog);
-    sets = new ReplicaSets(committed, peer.id());
+    var committed = new CatalogReplicaStates(catalog);
+    sets = new ReplicaSetTracker(committed, peer.id());
     var client = client();
     gateway = gateway();
     replication =
-        Replication.of(
+        ReplicationComponents.of(
             sets,
-            new Replication.Dependencies(
+            new ReplicationComponents.Dependencies(
                 peer.id(),
                 committed,
                 gateway::declareDead,
@@ -134,7 +134,7 @@ final class SimulatedPeerProcess {
     end = end();
     var folders = new ShardFolders(Path.of("p" + peer.id()));
     files =
-        new HostedFiles(
+        new HostedReplicaFileAccess(
             Path.of("frozen"),
             catalog,
             folders,
@@ -142,20 +142,20 @@ final class SimulatedPeerProcess {
             () -> Long.MAX_VALUE,
             adopt -> replicas.adopt(adopt, come.get(adopt.frozen())));
     desired =
-        new DesiredReplicas(
+        new ReplicaAssignmentPublisher(
             catalog,
             folders,
             peer.id(),
             OptimizersConfig.UNSET,
             replicas::want,
-            new DepartingReplicas(registry, client, departed(), peer.id(), process, process),
+            new RemovedReplicaDrainer(registry, client, departed(), peer.id(), process, process),
             replica -> peer.disk().logged(replica.id()).isPresent());
   }
 
   private SimulatedShardServer end() {
-    var updates = new LocalUpdates(routes, registry);
-    var feed = new PointFeed(registry, process::nanoTime, process);
-    var mover = new PointMover(catalog, feed, updates::merge, process::nanoTime);
+    var updates = new InternalWriteService(routes, registry);
+    var feed = new ReplicaPointStreamer(registry, process::nanoTime, process);
+    var mover = new ReshardingPointMigrator(catalog, feed, updates::merge, process::nanoTime);
     return new SimulatedShardServer(
         registry,
         catalog,
@@ -221,9 +221,9 @@ final class SimulatedPeerProcess {
    * Returns a view in which deadlines set by other peers never expire, so a forwarded write can
    * start arbitrarily late.
    */
-  private PeerView endless() {
+  private ClusterMembershipView endless() {
     return SafetyMechanism.change(
-        PeerView.class,
+        ClusterMembershipView.class,
         view,
         "hasPassed",
         (ask, arguments) -> arguments.getLast().equals(peer.id()) && (boolean) ask.get());
@@ -251,9 +251,9 @@ final class SimulatedPeerProcess {
    * Returns the view used for dropped replicas. To disable their retention, it reports peers as
    * removed, since a removed peer retains nothing.
    */
-  private PeerView departed() {
+  private ClusterMembershipView departed() {
     return lacks(SafetyMechanism.DEPARTURE)
-        ? SafetyMechanism.change(PeerView.class, view, "isRemoved", (_, _) -> true)
+        ? SafetyMechanism.change(ClusterMembershipView.class, view, "isRemoved", (_, _) -> true)
         : view;
   }
 
@@ -336,7 +336,10 @@ final class SimulatedPeerProcess {
     return lacks(SafetyMechanism.FILLED) || files.isTransferTarget(replica);
   }
 
-  /** Copies a replica from the source peer, modelling {@link io.sampo.transfer.files.FileCopy}. */
+  /**
+   * Copies a replica from the source peer, modelling {@link
+   * io.sampo.transfer.files.ReplicaFileCopier}.
+   */
   CompletionStage<Void> takeFiles(PeerId source, ReplicaId replica) {
     if (!isFilled(replica)) {
       return CompletableFuture.failedFuture(new IllegalStateException("it is not filled"));

@@ -2,8 +2,8 @@ package io.sampo.cluster.replication;
 
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.formation.Heartbeat;
-import io.sampo.cluster.control.formation.Liveness;
-import io.sampo.shard.replication.PeerView;
+import io.sampo.cluster.control.formation.PeerLivenessTracker;
+import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,14 +14,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** One simulated peer's view of the other peers, based on their heartbeats. */
-final class SimulatedPeerView implements PeerView {
+final class SimulatedPeerView implements ClusterMembershipView {
   private static final Duration POLL = Duration.ofMillis(20);
 
   private final SimulatedPeer self;
   private final SimulatedCluster cluster;
-  private final Liveness liveness;
+  private final PeerLivenessTracker liveness;
 
-  SimulatedPeerView(SimulatedPeer self, SimulatedCluster cluster, Liveness liveness) {
+  SimulatedPeerView(SimulatedPeer self, SimulatedCluster cluster, PeerLivenessTracker liveness) {
     this.self = self;
     this.cluster = cluster;
     this.liveness = liveness;

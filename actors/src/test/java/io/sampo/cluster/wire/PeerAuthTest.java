@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.wire.PeerKeys.Purpose;
+import io.sampo.cluster.wire.PeerApiKeys.Purpose;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
@@ -34,7 +34,7 @@ class PeerAuthTest {
 
     byte[] ask(Peer other, int bytes) {
       return network
-          .ask(other.network.address(), Service.STATUS, new byte[bytes], PATIENCE)
+          .ask(other.network.address(), PeerRpcService.STATUS, new byte[bytes], PATIENCE)
           .toCompletableFuture()
           .join();
     }
@@ -46,7 +46,7 @@ class PeerAuthTest {
   }
 
   private Peer peer(String... keys) {
-    return start(new PeerAuth(new PeerKeys(List.of(keys)), true, System::nanoTime));
+    return start(new PeerAuth(new PeerApiKeys(List.of(keys)), true, System::nanoTime));
   }
 
   private Peer start(PeerAuth auth) {
@@ -55,7 +55,7 @@ class PeerAuthTest {
     var peer = new Peer(PeerNetwork.start(settings, System::nanoTime), auth, new AtomicInteger());
     peer.network()
         .onRequest(
-            Service.STATUS,
+            PeerRpcService.STATUS,
             body -> {
               peer.served().incrementAndGet();
               return CompletableFuture.completedFuture(body);
@@ -128,7 +128,7 @@ class PeerAuthTest {
 
   @Test
   void aPeerThatIsToldNotToEnforceStillAuthenticates() {
-    var lenient = start(new PeerAuth(new PeerKeys(List.of("key")), false, System::nanoTime));
+    var lenient = start(new PeerAuth(new PeerApiKeys(List.of("key")), false, System::nanoTime));
     var member = peer("key").enforcing();
     lenient.auth().members(addresses(member));
 
@@ -139,13 +139,13 @@ class PeerAuthTest {
 
   @Test
   void aProofIsValidForOneChallengeAndPurpose() {
-    var keys = new PeerKeys(List.of("secret"));
-    var nonce = PeerKeys.nonce();
+    var keys = new PeerApiKeys(List.of("secret"));
+    var nonce = PeerApiKeys.nonce();
     var proof = keys.prove(Purpose.CONNECT, nonce);
 
     assertThat(keys.verify(Purpose.CONNECT, nonce, proof)).isTrue();
     assertThat(keys.verify(Purpose.ACCEPT, nonce, proof)).isFalse();
-    assertThat(keys.verify(Purpose.CONNECT, PeerKeys.nonce(), proof)).isFalse();
+    assertThat(keys.verify(Purpose.CONNECT, PeerApiKeys.nonce(), proof)).isFalse();
     assertThat(keys.toString()).doesNotContain("secret");
   }
 
@@ -165,7 +165,7 @@ class PeerAuthTest {
       chatty.getOutputStream().write(probes.array());
 
       // An idle connection would get a probe, and each probe an echo, before the end.
-      int challengeBytes = Frame.START_BYTES + 1 + PeerKeys.NONCE_BYTES;
+      int challengeBytes = Frame.START_BYTES + 1 + PeerApiKeys.NONCE_BYTES;
       assertThat(bytesUntilClosed(large)).isLessThanOrEqualTo(challengeBytes);
       assertThat(bytesUntilClosed(chatty)).isLessThan(challengeBytes + 5 * Frame.START_BYTES);
       assertThat(bytesUntilClosed(silent)).isLessThanOrEqualTo(Frame.START_BYTES);

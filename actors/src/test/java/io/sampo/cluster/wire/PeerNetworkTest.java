@@ -57,7 +57,7 @@ class PeerNetworkTest {
     other.close();
   }
 
-  private CompletionStage<byte[]> ask(Service service, byte[] body, Duration limit) {
+  private CompletionStage<byte[]> ask(PeerRpcService service, byte[] body, Duration limit) {
     return one.network().ask(other.address(), service, body, limit);
   }
 
@@ -81,22 +81,26 @@ class PeerNetworkTest {
   @Test
   void aMessageArrives() throws Exception {
     BlockingQueue<byte[]> received = new ArrayBlockingQueue<>(1);
-    other.network().onMessage(Service.HEARTBEAT, received::add);
+    other.network().onMessage(PeerRpcService.HEARTBEAT, received::add);
 
-    one.network().tell(other.address(), Service.HEARTBEAT, "hello".getBytes(UTF_8));
+    one.network().tell(other.address(), PeerRpcService.HEARTBEAT, "hello".getBytes(UTF_8));
 
     assertThat(received.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).asString().isEqualTo("hello");
   }
 
   @Test
   void aRequestIsAnsweredByTheServiceItIsFor() throws Exception {
-    other.network().onRequest(Service.STATUS, body -> respond("status " + new String(body, UTF_8)));
-    other.network().onRequest(Service.JOIN, body -> respond("join " + new String(body, UTF_8)));
+    other
+        .network()
+        .onRequest(PeerRpcService.STATUS, body -> respond("status " + new String(body, UTF_8)));
+    other
+        .network()
+        .onRequest(PeerRpcService.JOIN, body -> respond("join " + new String(body, UTF_8)));
 
-    assertThat(get(ask(Service.JOIN, "a".getBytes(UTF_8), PATIENCE)))
+    assertThat(get(ask(PeerRpcService.JOIN, "a".getBytes(UTF_8), PATIENCE)))
         .asString()
         .isEqualTo("join a");
-    assertThat(get(ask(Service.STATUS, "b".getBytes(UTF_8), PATIENCE)))
+    assertThat(get(ask(PeerRpcService.STATUS, "b".getBytes(UTF_8), PATIENCE)))
         .asString()
         .isEqualTo("status b");
   }
@@ -107,19 +111,19 @@ class PeerNetworkTest {
 
   @Test
   void bodiesOfAllSizesArriveAsTheyAre() throws Exception {
-    other.network().onRequest(Service.PROPOSE, CompletableFuture::completedFuture);
+    other.network().onRequest(PeerRpcService.PROPOSE, CompletableFuture::completedFuture);
     BlockingQueue<byte[]> received = new ArrayBlockingQueue<>(1);
-    other.network().onMessage(Service.RAFT, received::add);
+    other.network().onMessage(PeerRpcService.RAFT, received::add);
     var random = new Random(1);
     for (int size : new int[] {0, 1, 1000, 512 << 10, (512 << 10) + 1, 7 << 20}) {
       var body = new byte[size];
       random.nextBytes(body);
-      assertThat(get(ask(Service.PROPOSE, body, PATIENCE))).isEqualTo(body);
+      assertThat(get(ask(PeerRpcService.PROPOSE, body, PATIENCE))).isEqualTo(body);
     }
     var large = new byte[3 << 20];
     random.nextBytes(large);
 
-    one.network().tell(other.address(), Service.RAFT, large);
+    one.network().tell(other.address(), PeerRpcService.RAFT, large);
 
     assertThat(received.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(large);
   }
@@ -129,18 +133,18 @@ class PeerNetworkTest {
     other
         .network()
         .onRequest(
-            Service.JOIN,
+            PeerRpcService.JOIN,
             _ -> CompletableFuture.failedFuture(new IllegalStateException("not now")));
-    assertFails(ask(Service.JOIN, new byte[0], PATIENCE), "not now");
+    assertFails(ask(PeerRpcService.JOIN, new byte[0], PATIENCE), "not now");
 
     other
         .network()
         .onRequest(
-            Service.JOIN,
+            PeerRpcService.JOIN,
             _ -> {
               throw new IllegalArgumentException("nonsense");
             });
-    assertFails(ask(Service.JOIN, new byte[0], PATIENCE), "nonsense");
+    assertFails(ask(PeerRpcService.JOIN, new byte[0], PATIENCE), "nonsense");
   }
 
   @Test
@@ -148,67 +152,68 @@ class PeerNetworkTest {
     other
         .network()
         .onMessage(
-            Service.HEARTBEAT,
+            PeerRpcService.HEARTBEAT,
             _ -> {
               throw new IllegalArgumentException("nonsense");
             });
-    other.network().onRequest(Service.JOIN, CompletableFuture::completedFuture);
+    other.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
 
-    one.network().tell(other.address(), Service.HEARTBEAT, new byte[0]);
+    one.network().tell(other.address(), PeerRpcService.HEARTBEAT, new byte[0]);
 
-    assertThat(get(ask(Service.JOIN, new byte[3], PATIENCE))).hasSize(3);
+    assertThat(get(ask(PeerRpcService.JOIN, new byte[3], PATIENCE))).hasSize(3);
   }
 
   @Test
   void aRequestWithoutAResponseTimesOut() {
-    other.network().onRequest(Service.JOIN, _ -> new CompletableFuture<>());
-    assertTimesOut(ask(Service.JOIN, new byte[0], SHORT));
+    other.network().onRequest(PeerRpcService.JOIN, _ -> new CompletableFuture<>());
+    assertTimesOut(ask(PeerRpcService.JOIN, new byte[0], SHORT));
   }
 
   /** Rejecting the request during startup would make the caller treat the replica as failed. */
   @Test
   void aRequestAboutAReplicaWaitsUntilThePeerHasStarted() throws Exception {
-    var about = ask(Service.SHARD, new byte[1], PATIENCE);
+    var about = ask(PeerRpcService.SHARD, new byte[1], PATIENCE);
     var steps =
-        one.network().askInSteps(other.address(), Service.COPY, new byte[2], true, PATIENCE);
-    other.network().onRequest(Service.JOIN, CompletableFuture::completedFuture);
-    assertThat(get(ask(Service.JOIN, new byte[0], PATIENCE))).isEmpty();
+        one.network().askInSteps(other.address(), PeerRpcService.COPY, new byte[2], true, PATIENCE);
+    other.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
+    assertThat(get(ask(PeerRpcService.JOIN, new byte[0], PATIENCE))).isEmpty();
 
-    other.network().onRequest(Service.SHARD, CompletableFuture::completedFuture);
+    other.network().onRequest(PeerRpcService.SHARD, CompletableFuture::completedFuture);
     other
         .network()
-        .onSteps(Service.COPY, body -> new TwoPhaseResponse(respond("first"), respond("last")));
+        .onSteps(
+            PeerRpcService.COPY, body -> new TwoPhaseResponse(respond("first"), respond("last")));
 
     assertThat(get(about)).hasSize(1);
     assertThat(get(steps.first())).asString().isEqualTo("first");
     assertThat(get(steps.last())).asString().isEqualTo("last");
-    assertThat(get(ask(Service.SHARD, new byte[3], PATIENCE))).hasSize(3);
+    assertThat(get(ask(PeerRpcService.SHARD, new byte[3], PATIENCE))).hasSize(3);
   }
 
   @Test
   void aMissingServiceIsReportedToRetryingCallers() throws Exception {
-    assertFails(ask(Service.STATUS, new byte[0], PATIENCE), "not served yet");
+    assertFails(ask(PeerRpcService.STATUS, new byte[0], PATIENCE), "not served yet");
 
-    other.network().onRequest(Service.STATUS, CompletableFuture::completedFuture);
+    other.network().onRequest(PeerRpcService.STATUS, CompletableFuture::completedFuture);
 
-    assertThat(get(ask(Service.STATUS, new byte[0], PATIENCE))).isEmpty();
+    assertThat(get(ask(PeerRpcService.STATUS, new byte[0], PATIENCE))).isEmpty();
   }
 
   @Test
   void aPeerThatIsNotThereIsKnownAtOnceAndReachedWhenItComesBack() throws Exception {
-    other.network().onRequest(Service.JOIN, CompletableFuture::completedFuture);
-    assertThat(get(ask(Service.JOIN, new byte[1], PATIENCE))).hasSize(1);
+    other.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
+    assertThat(get(ask(PeerRpcService.JOIN, new byte[1], PATIENCE))).hasSize(1);
     var at = other.address();
     other.close();
-    assertFails(one.network().ask(at, Service.JOIN, new byte[0], PATIENCE), at.toString());
+    assertFails(one.network().ask(at, PeerRpcService.JOIN, new byte[0], PATIENCE), at.toString());
 
     other = TestPeer.start(at.port());
-    other.network().onRequest(Service.JOIN, CompletableFuture::completedFuture);
+    other.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
 
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     while (true) {
       try {
-        assertThat(get(ask(Service.JOIN, new byte[2], SHORT))).hasSize(2);
+        assertThat(get(ask(PeerRpcService.JOIN, new byte[2], SHORT))).hasSize(2);
         return;
       } catch (ExecutionException e) {
         assertThat(System.nanoTime()).as("%s", e).isLessThan(deadline);
@@ -220,9 +225,9 @@ class PeerNetworkTest {
   @Test
   void aPeerThatAsksItselfWaitsAsLongAsItTakes() throws Exception {
     var slow = new CompletableFuture<byte[]>();
-    one.network().onRequest(Service.SHARD, _ -> slow);
-    var response = one.network().ask(one.address(), Service.SHARD, new byte[0], PATIENCE);
-    assertTimesOut(one.network().ask(one.address(), Service.SHARD, new byte[0], SILENCE));
+    one.network().onRequest(PeerRpcService.SHARD, _ -> slow);
+    var response = one.network().ask(one.address(), PeerRpcService.SHARD, new byte[0], PATIENCE);
+    assertTimesOut(one.network().ask(one.address(), PeerRpcService.SHARD, new byte[0], SILENCE));
 
     slow.complete(new byte[5]);
 
@@ -231,8 +236,8 @@ class PeerNetworkTest {
 
   @Test
   void aPeerReachesItself() throws Exception {
-    one.network().onRequest(Service.JOIN, CompletableFuture::completedFuture);
-    assertThat(get(one.network().ask(one.address(), Service.JOIN, new byte[4], PATIENCE)))
+    one.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
+    assertThat(get(one.network().ask(one.address(), PeerRpcService.JOIN, new byte[4], PATIENCE)))
         .hasSize(4);
   }
 
@@ -242,14 +247,15 @@ class PeerNetworkTest {
     other
         .network()
         .onSteps(
-            Service.COPY,
+            PeerRpcService.COPY,
             body -> {
               asked.complete(body);
               return new TwoPhaseResponse(respond("first"), new CompletableFuture<>());
             });
     var steps =
         one.network()
-            .askInSteps(other.address(), Service.COPY, new byte[1], true, PATIENCE.plus(PATIENCE));
+            .askInSteps(
+                other.address(), PeerRpcService.COPY, new byte[1], true, PATIENCE.plus(PATIENCE));
     assertThat(get(steps.first())).asString().isEqualTo("first");
     get(asked);
 
@@ -263,7 +269,7 @@ class PeerNetworkTest {
    */
   @Test
   void whatManyThreadsSayAtOnceArrivesWhole() throws Exception {
-    other.network().onRequest(Service.SHARD, CompletableFuture::completedFuture);
+    other.network().onRequest(PeerRpcService.SHARD, CompletableFuture::completedFuture);
     var failures = new ConcurrentLinkedQueue<Throwable>();
     var threads = new ArrayList<Thread>();
     for (int seed = 0; seed < THREADS; seed++) {
@@ -276,7 +282,7 @@ class PeerNetworkTest {
                       for (int i = 0; i < REQUESTS; i++) {
                         var body = new byte[random.nextInt(1 << random.nextInt(1, 22))];
                         random.nextBytes(body);
-                        assertThat(get(ask(Service.SHARD, body, PATIENCE))).isEqualTo(body);
+                        assertThat(get(ask(PeerRpcService.SHARD, body, PATIENCE))).isEqualTo(body);
                       }
                     } catch (Exception | AssertionError e) {
                       failures.add(e);
@@ -294,11 +300,11 @@ class PeerNetworkTest {
     try (var slow = new ServerSocket(0)) {
       var at = new PeerAddress("127.0.0.1", slow.getLocalPort());
       for (int i = 0; i < UNREAD; i++) {
-        one.network().tell(at, Service.SHARD, new byte[UNREAD_BYTES]);
+        one.network().tell(at, PeerRpcService.SHARD, new byte[UNREAD_BYTES]);
       }
       try (var socket = slow.accept()) {
         socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
-        one.network().tell(at, Service.SHARD, new byte[1]);
+        one.network().tell(at, PeerRpcService.SHARD, new byte[1]);
         var in = new DataInputStream(socket.getInputStream());
         in.skipNBytes(in.readInt()); // skip the handshake
         for (int i = 0; i < UNREAD; i++) {
@@ -316,13 +322,13 @@ class PeerNetworkTest {
   void messagesWithoutABodyArriveAsWellThroughASocketThatWasFull() throws Exception {
     try (var slow = new ServerSocket(0)) {
       var at = new PeerAddress("127.0.0.1", slow.getLocalPort());
-      one.network().tell(at, Service.SHARD, new byte[0]);
+      one.network().tell(at, PeerRpcService.SHARD, new byte[0]);
       try (var socket = slow.accept()) {
         socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
         var in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
         in.skipNBytes(in.readInt()); // skip the handshake
         for (int i = 1; i < EMPTY; i++) {
-          one.network().tell(at, Service.SHARD, new byte[0]);
+          one.network().tell(at, PeerRpcService.SHARD, new byte[0]);
         }
         for (int i = 0; i < EMPTY; i++) {
           int length = in.readInt();
@@ -336,20 +342,20 @@ class PeerNetworkTest {
   @Test
   void aReceiverCanReplyToTheSender() throws Exception {
     var senders = new ArrayBlockingQueue<PeerAddress>(1);
-    other.network().onMessage(Service.HEARTBEAT, (from, _) -> senders.add(from));
+    other.network().onMessage(PeerRpcService.HEARTBEAT, (from, _) -> senders.add(from));
 
-    one.network().tell(other.address(), Service.HEARTBEAT, new byte[1]);
+    one.network().tell(other.address(), PeerRpcService.HEARTBEAT, new byte[1]);
 
     assertThat(senders.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(one.address());
   }
 
   @Test
   void peersLearnWhatTheOtherUnderstandsWhicheverOfThemConnects() throws Exception {
-    other.network().onRequest(Service.JOIN, CompletableFuture::completedFuture);
+    other.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
     assertThat(one.network().protocolOf(other.address())).isEqualTo(Protocol.MIN_SUPPORTED);
 
     // The handshake response arrives before the response to this request.
-    get(ask(Service.JOIN, new byte[0], PATIENCE));
+    get(ask(PeerRpcService.JOIN, new byte[0], PATIENCE));
 
     assertThat(one.network().protocolOf(other.address())).isEqualTo(Protocol.CURRENT);
     assertThat(other.network().protocolOf(one.address())).isEqualTo(Protocol.CURRENT);
@@ -370,7 +376,7 @@ class PeerNetworkTest {
 
   @Test
   void aPeerOfTheOldestSupportedReleaseIsServed() throws Exception {
-    other.network().onRequest(Service.JOIN, CompletableFuture::completedFuture);
+    other.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
     try (var socket = connectAs(9)) {
       var in = new DataInputStream(socket.getInputStream());
       in.skipNBytes(in.readInt()); // the echo
@@ -383,7 +389,7 @@ class PeerNetworkTest {
   @Test
   void anOlderPeerIsRejectedAndTheLogNamesTheReleaseToUpgradeTo() throws Exception {
     var served = new CompletableFuture<byte[]>();
-    other.network().onMessage(Service.JOIN, served::complete);
+    other.network().onMessage(PeerRpcService.JOIN, served::complete);
     var logger = (Logger) LoggerFactory.getLogger(PeerAuth.class);
     var log = new ListAppender<ILoggingEvent>();
     log.start();
@@ -408,7 +414,7 @@ class PeerNetworkTest {
   void theResponseOfAnOlderPeerIsRejected() throws Exception {
     try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       var old = new PeerAddress("127.0.0.1", server.getLocalPort());
-      var response = one.network().ask(old, Service.JOIN, new byte[0], PATIENCE);
+      var response = one.network().ask(old, PeerRpcService.JOIN, new byte[0], PATIENCE);
       try (var socket = server.accept()) {
         var frame = "00000013" + "61" + "04" + "0000000000000001" + "00000000" + "00000001" + "05";
         socket.getOutputStream().write(HexFormat.of().parseHex(frame));
@@ -422,7 +428,7 @@ class PeerNetworkTest {
 
   @Test
   void aConnectionWithAnotherProtocolIsClosed() throws Exception {
-    other.network().onRequest(Service.JOIN, CompletableFuture::completedFuture);
+    other.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
     for (var words : new String[] {"GET / HTTP/1.1\r\n\r\n", "\0\0\0\u0012m"}) {
       try (var socket = new Socket(other.address().host(), other.address().port())) {
         socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
@@ -433,6 +439,6 @@ class PeerNetworkTest {
         assertThat(e).hasMessageContaining("reset");
       }
     }
-    assertThat(get(ask(Service.JOIN, new byte[3], PATIENCE))).hasSize(3);
+    assertThat(get(ask(PeerRpcService.JOIN, new byte[3], PATIENCE))).hasSize(3);
   }
 }

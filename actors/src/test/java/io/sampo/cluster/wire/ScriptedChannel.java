@@ -14,7 +14,7 @@ import java.util.Optional;
  * A fake connection whose socket capacity and write failures are set by the test. Event loop tasks
  * run only in {@link #runPendingTasks}.
  */
-final class ScriptedChannel extends EmbeddedChannel implements Outbox.Socket {
+final class ScriptedChannel extends EmbeddedChannel implements ConnectionSendQueue.Socket {
   private final ByteBuf taken = Unpooled.buffer();
   private int roomBytes = Integer.MAX_VALUE;
   private boolean broken;

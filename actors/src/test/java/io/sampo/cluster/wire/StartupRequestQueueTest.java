@@ -13,11 +13,11 @@ class StartupRequestQueueTest {
 
   private final StartupRequestQueue early = new StartupRequestQueue(3, 100);
 
-  private CompletableFuture<Void> await(Service service, int size) {
+  private CompletableFuture<Void> await(PeerRpcService service, int size) {
     return early.await(service, size).toCompletableFuture();
   }
 
-  private void assertRejected(Service service, int size) {
+  private void assertRejected(PeerRpcService service, int size) {
     var rejected = await(service, size);
     assertThat(rejected).isCompletedExceptionally();
     assertThatThrownBy(rejected::join).hasMessageContaining("not served yet");
@@ -25,29 +25,29 @@ class StartupRequestQueueTest {
 
   @Test
   void requestsWaitForTheirOwnService() throws Exception {
-    var one = await(Service.SHARD, 1);
-    var other = await(Service.COPY, 1);
+    var one = await(PeerRpcService.SHARD, 1);
+    var other = await(PeerRpcService.COPY, 1);
 
-    early.begin(Service.SHARD);
+    early.begin(PeerRpcService.SHARD);
 
     one.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     assertThat(other).isNotDone();
-    await(Service.SHARD, 1).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    await(PeerRpcService.SHARD, 1).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }
 
   @Test
   void theQueueIsBoundedByCountAndBytes() throws Exception {
-    var first = await(Service.SHARD, 60);
-    assertRejected(Service.SHARD, 41);
-    var second = await(Service.SHARD, 20);
-    await(Service.COPY, 20);
-    assertRejected(Service.SHARD, 0);
+    var first = await(PeerRpcService.SHARD, 60);
+    assertRejected(PeerRpcService.SHARD, 41);
+    var second = await(PeerRpcService.SHARD, 20);
+    await(PeerRpcService.COPY, 20);
+    assertRejected(PeerRpcService.SHARD, 0);
 
-    early.begin(Service.SHARD);
+    early.begin(PeerRpcService.SHARD);
     first.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     second.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
 
-    assertThat(await(Service.COPY, 80)).isNotDone();
-    assertRejected(Service.COPY, 1);
+    assertThat(await(PeerRpcService.COPY, 80)).isNotDone();
+    assertRejected(PeerRpcService.COPY, 1);
   }
 }

@@ -21,7 +21,7 @@ public final class TestPeer implements AutoCloseable {
   }
 
   public static TestPeer start() {
-    return start(FreePorts.next());
+    return start(FreePortAllocator.next());
   }
 
   /** Starts a peer on the given port. */

@@ -1,10 +1,10 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.core.ReplicaMachine;
+import io.sampo.shard.core.ReplicaStateMachine;
 import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.port.OperationHistory;
+import io.sampo.shard.port.RetainedWalReader;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Stamp;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** The durable replica data of a simulated peer, which survives process crashes. */
-public final class ModelledDisk implements OperationHistory {
+public final class ModelledDisk implements RetainedWalReader {
   /** The WAL and last flush of one replica, and the state and points that they lead to. */
   static final class Log {
     private final List<ReplicaEvent> events = new ArrayList<>();
@@ -45,7 +45,7 @@ public final class ModelledDisk implements OperationHistory {
 
     void append(ReplicaEvent event) {
       events.add(event);
-      state = ReplicaMachine.evolve(state, event);
+      state = ReplicaStateMachine.evolve(state, event);
       if (event instanceof ReplicaEvent.OperationLogged(_, var stamp, var update)) {
         points.apply(stamp, update);
       }

@@ -9,7 +9,7 @@ import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.LocalView;
+import io.sampo.storage.shard.LocalShardView;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardRead;
@@ -70,7 +70,7 @@ final class ModelledEngine implements ShardEngine {
   }
 
   @Override
-  public LocalView view() {
+  public LocalShardView view() {
     return new View();
   }
 
@@ -116,7 +116,7 @@ final class ModelledEngine implements ShardEngine {
   @Override
   public void close() {}
 
-  private final class View implements LocalView {
+  private final class View implements LocalShardView {
     @Override
     public <A> CompletionStage<A> read(ShardRead<A> request, Deadline deadline) {
       return CompletableFuture.completedStage(respond(request));

@@ -9,7 +9,7 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PointStamps;
-import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
@@ -65,14 +65,14 @@ public final class ModelledPoints {
     return points.get(id);
   }
 
-  List<PointState> after(@Nullable PointId last, int limit, Filter among) {
+  List<ReplicatedPoint> after(@Nullable PointId last, int limit, Filter among) {
     return (last == null ? points : points.tailMap(last, false))
         .entrySet().stream()
             .filter(point -> matches(point.getKey(), among))
             .limit(limit)
             .map(
                 point ->
-                    new PointState(
+                    new ReplicatedPoint(
                         point.getKey(),
                         point.getValue(),
                         payloads.getOrDefault(point.getKey(), Payload.EMPTY),

@@ -1,6 +1,6 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.actor.ReplicaLogic.Step;
+import io.sampo.shard.actor.ReplicaCommandHandler.Step;
 import io.sampo.shard.actor.ShardReplica.Command;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.port.Scheduler;
@@ -10,14 +10,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * Replaces Pekko for one {@link ReplicaLogic}: a mailbox, a timer and a journal on virtual time.
- * Commands wait while events are being persisted.
+ * Replaces Pekko for one {@link ReplicaCommandHandler}: a mailbox, a timer and a journal on virtual
+ * time. Commands wait while events are being persisted.
  */
-final class SimulatedMailbox implements ReplicaLogic.Shell {
+final class SimulatedMailbox implements ReplicaCommandHandler.Shell {
   final LocalReplica replica;
   final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
-  private final ReplicaLogic logic;
+  private final ReplicaCommandHandler logic;
   private final ModelledDisk.Log log;
   private final Scheduler process;
   private final LongSupplier diskNanos;
@@ -40,7 +40,7 @@ final class SimulatedMailbox implements ReplicaLogic.Shell {
     this.log = log;
     this.process = process;
     this.diskNanos = diskNanos;
-    logic = new ReplicaLogic(replica, settings, this);
+    logic = new ReplicaCommandHandler(replica, settings, this);
     state = logic.flushedState();
     log.after(state.lastOperation()).forEach(event -> state = logic.evolve(state, event));
     logic.begin(state);

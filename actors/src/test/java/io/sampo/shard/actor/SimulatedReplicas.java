@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Replaces {@link ReplicaHost} in simulations: opens, updates and removes the replicas of one
- * process. They run the real {@link ReplicaLogic} on a fake engine.
+ * process. They run the real {@link ReplicaCommandHandler} on a fake engine.
  */
 public final class SimulatedReplicas {
   private final ReplicaRegistry registry;

@@ -2,7 +2,7 @@ package io.sampo.grpc.call;
 
 import io.sampo.cluster.data.access.AuditLog;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
-import io.sampo.grpc.error.Statuses;
+import io.sampo.grpc.error.GrpcStatusMapper;
 import io.sampo.storage.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
@@ -78,7 +78,7 @@ public record EndpointContext(
    * description as already percent-encoded, which corrupts any that contains a percent sign.
    */
   static HttpResponse errorResponse(Throwable failure) {
-    var ending = Statuses.of(failure);
+    var ending = GrpcStatusMapper.of(failure);
     var headers = new ArrayList<HttpHeader>();
     headers.add(RawHeader.create(STATUS, String.valueOf(ending.status().getCode().value())));
     if (ending.status().getDescription() != null) {

@@ -44,8 +44,8 @@ final class FrameReceiver {
     receivedBytes += part.length();
     if (error == null && frame == null) {
       pending = pending.concat(part);
-      if (pending.length() >= Frames.HEADER_BYTES) {
-        return allocate(Frames.HEADER_BYTES + Frames.announcedBytes(pending));
+      if (pending.length() >= GrpcFrameCodec.HEADER_BYTES) {
+        return allocate(GrpcFrameCodec.HEADER_BYTES + GrpcFrameCodec.announcedBytes(pending));
       }
     } else if (frame != null && receivedBytes <= frame.length) {
       part.asByteBuffer().get(frame, (int) receivedBytes - part.length(), part.length());
@@ -55,7 +55,7 @@ final class FrameReceiver {
 
   private CompletionStage<FrameReceiver> allocate(long frameBytes) {
     if (frameBytes > maxBytes) {
-      return CompletableFuture.completedFuture(reject(Frames.tooLarge(maxBytes)));
+      return CompletableFuture.completedFuture(reject(GrpcFrameCodec.tooLarge(maxBytes)));
     }
     long buffered = frameBytes > pending.length() ? Math.min(frameBytes, WINDOW_BYTES) : 0;
     memory.force(buffered);
@@ -94,7 +94,8 @@ final class FrameReceiver {
           Status.INTERNAL.withDescription(
               "a frame of %d bytes was announced and %d came"
                   .formatted(
-                      frame.length - Frames.HEADER_BYTES, receivedBytes - Frames.HEADER_BYTES)));
+                      frame.length - GrpcFrameCodec.HEADER_BYTES,
+                      receivedBytes - GrpcFrameCodec.HEADER_BYTES)));
     }
     return frame;
   }

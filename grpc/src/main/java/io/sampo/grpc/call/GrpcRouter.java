@@ -2,7 +2,7 @@ package io.sampo.grpc.call;
 
 import io.grpc.Status;
 import io.sampo.cluster.data.access.AuthResult;
-import io.sampo.cluster.data.access.ClientSecurity;
+import io.sampo.cluster.data.access.ClientSecuritySettings;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.access.Rights;
 import java.util.HashMap;
@@ -19,12 +19,13 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 /** Authenticates a request and dispatches it to the gRPC method of its path. */
 public final class GrpcRouter implements Function<HttpRequest, CompletionStage<HttpResponse>> {
   private final Map<String, RegisteredMethod> methods = new HashMap<>();
-  private final ClientSecurity entrance;
+  private final ClientSecuritySettings entrance;
   private final EndpointContext context;
 
   private record RegisteredMethod(RequiredAccess access, Endpoint endpoint) {}
 
-  public GrpcRouter(List<GrpcMethod> methods, ClientSecurity entrance, EndpointContext context) {
+  public GrpcRouter(
+      List<GrpcMethod> methods, ClientSecuritySettings entrance, EndpointContext context) {
     this.entrance = entrance;
     this.context = context;
     for (var method : methods) {

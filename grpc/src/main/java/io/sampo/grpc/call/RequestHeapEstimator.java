@@ -52,7 +52,7 @@ final class RequestHeapEstimator {
   }
 
   /** Returns the estimate in bytes. A malformed message is counted up to the error. */
-  static long of(MessageLayout layout, CodedInputStream in) {
+  static long of(ProtobufFieldTable layout, CodedInputStream in) {
     var cost = new RequestHeapEstimator(in);
     try {
       cost.message(layout, 0);
@@ -62,7 +62,7 @@ final class RequestHeapEstimator {
     return cost.bytes + TOKENIZED_BYTE * cost.maxTextBytes;
   }
 
-  private void message(MessageLayout layout, int depth) throws IOException {
+  private void message(ProtobufFieldTable layout, int depth) throws IOException {
     bytes += MESSAGE;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       var field = layout.field(tag);
@@ -91,7 +91,7 @@ final class RequestHeapEstimator {
     }
   }
 
-  private void delimited(MessageLayout.Field field, int depth) throws IOException {
+  private void delimited(ProtobufFieldTable.Field field, int depth) throws IOException {
     long length = in.getBytesUntilLimit();
     switch (field.type()) {
       case MESSAGE -> {
@@ -116,7 +116,7 @@ final class RequestHeapEstimator {
     }
   }
 
-  private static int number(MessageLayout.Field field) {
+  private static int number(ProtobufFieldTable.Field field) {
     return switch (field.type()) {
       case INT, FLOAT -> NARROW_NUMBER;
       default -> WIDE_NUMBER;

@@ -3,8 +3,8 @@ package io.sampo.grpc.call;
 import com.google.protobuf.MessageLite;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.access.Rights;
-import io.sampo.grpc.error.Statuses;
-import io.sampo.storage.memory.MemoryMeter;
+import io.sampo.grpc.error.GrpcStatusMapper;
+import io.sampo.storage.memory.AllocationCharger;
 import io.sampo.storage.model.Reservation;
 import java.nio.ByteOrder;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +45,7 @@ final class StreamEndpoint<Q, A extends MessageLite> implements Endpoint {
                         new ResponseSerializer<>(),
                         writer,
                         context.system(),
-                        _ -> failure -> new Trailers(Statuses.of(failure).status()))))
+                        _ -> failure -> new Trailers(GrpcStatusMapper.of(failure).status()))))
         .orElseGet(EndpointContext::notGrpc);
   }
 
@@ -57,15 +57,15 @@ final class StreamEndpoint<Q, A extends MessageLite> implements Endpoint {
         .withoutSizeLimit()
         .getDataBytes()
         .via(Framing.lengthField(Integer.BYTES, 1, MAX_MESSAGE_BYTES, ByteOrder.BIG_ENDIAN))
-        .mapError(FramingException.class, _ -> Frames.tooLarge(MAX_MESSAGE_BYTES))
+        .mapError(FramingException.class, _ -> GrpcFrameCodec.tooLarge(MAX_MESSAGE_BYTES))
         .map(
             frame ->
-                Frames.open(
+                GrpcFrameCodec.open(
                     frame.toArray(),
                     gzip,
                     MAX_MESSAGE_BYTES,
-                    new MemoryMeter(Reservation.UNLIMITED)))
-        .map(message -> method.parser().parseFrom(Frames.reader(message)))
+                    new AllocationCharger(Reservation.UNLIMITED)))
+        .map(message -> method.parser().parseFrom(GrpcFrameCodec.reader(message)))
         .mapMaterializedValue(_ -> NotUsed.getInstance());
   }
 

@@ -5,9 +5,9 @@ import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.access.Rights;
-import io.sampo.cluster.data.response.ResponseMemory;
+import io.sampo.cluster.data.response.ResponseMemoryReleaser;
+import io.sampo.storage.memory.AllocationCharger;
 import io.sampo.storage.memory.MemoryBudget;
-import io.sampo.storage.memory.MemoryMeter;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -171,9 +171,9 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
   /** Decompresses the message, and decodes it once there is memory for the result. */
   private CompletionStage<Q> decode(byte[] frame, boolean gzip, Reservation memory) {
     ByteBuffer message;
-    var meter = new MemoryMeter(memory, Math.max(0, memory.bytes() - frame.length));
+    var meter = new AllocationCharger(memory, Math.max(0, memory.bytes() - frame.length));
     try {
-      message = Frames.open(frame, gzip, maxMessageBytes, meter);
+      message = GrpcFrameCodec.open(frame, gzip, maxMessageBytes, meter);
     } catch (IOException e) {
       throw new CompletionException(e);
     }
@@ -188,7 +188,7 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
     long parsed =
         method.prototype() instanceof Message known
             ? RequestHeapEstimator.of(
-                MessageLayout.of(known.getDescriptorForType()), Frames.reader(message))
+                ProtobufFieldTable.of(known.getDescriptorForType()), GrpcFrameCodec.reader(message))
             : 0;
     long missing = encoded + parsed - memory.bytes();
     return missing > 0 ? then(memory.growAsync(missing), _ -> parse(message)) : parse(message);
@@ -201,7 +201,8 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
 
   private CompletionStage<Q> parse(ByteBuffer message) {
     try {
-      return CompletableFuture.completedFuture(method.decoder().decode(Frames.reader(message)));
+      return CompletableFuture.completedFuture(
+          method.decoder().decode(GrpcFrameCodec.reader(message)));
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -227,12 +228,12 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
 
   private static HttpResponse response(MessageLite message, boolean gzip, Reservation memory) {
     int size = message.getSerializedSize();
-    if (size > ResponseMemory.MAX_UNTRACKED_BYTES) {
+    if (size > ResponseMemoryReleaser.MAX_UNTRACKED_BYTES) {
       memory.grow(gzip ? 2L * size : size);
     }
     var response =
         HttpResponse.create()
-            .withEntity(HttpEntities.create(EndpointContext.GRPC, Frames.of(message, gzip)))
+            .withEntity(HttpEntities.create(EndpointContext.GRPC, GrpcFrameCodec.of(message, gzip)))
             .addAttribute(AttributeKeys.trailer, DONE);
     return gzip ? response.addHeader(GZIPPED) : response;
   }
@@ -240,11 +241,12 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
   /** Closes the call's reservation: at once for a small response, otherwise after sending. */
   private static HttpResponse releasing(HttpResponse response, Reservation memory) {
     var frame = ((HttpEntity.Strict) response.entity()).getData();
-    if (frame.length() <= ResponseMemory.MAX_UNTRACKED_BYTES) {
+    if (frame.length() <= ResponseMemoryReleaser.MAX_UNTRACKED_BYTES) {
       memory.close();
       return response;
     }
     return response.withEntity(
-        HttpEntities.createChunked(EndpointContext.GRPC, ResponseMemory.sending(frame, memory)));
+        HttpEntities.createChunked(
+            EndpointContext.GRPC, ResponseMemoryReleaser.sending(frame, memory)));
   }
 }

@@ -1,7 +1,7 @@
 package io.sampo.grpc.error;
 
 import io.grpc.Status;
-import io.sampo.cluster.data.access.ClientText;
+import io.sampo.cluster.data.access.ErrorTextTruncator;
 import java.util.Map;
 
 /** The status and trailers of a failed call. Trailer names are lower-case. */
@@ -15,7 +15,7 @@ public record ErrorTrailers(Status status, Map<String, String> metadata) {
   public ErrorTrailers {
     var message = status.getDescription();
     if (message != null) {
-      status = status.withDescription(ClientText.abbreviate(message, MAX_MESSAGE_BYTES));
+      status = status.withDescription(ErrorTextTruncator.abbreviate(message, MAX_MESSAGE_BYTES));
     }
   }
 

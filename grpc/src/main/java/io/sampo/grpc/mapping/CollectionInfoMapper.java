@@ -1,6 +1,6 @@
 package io.sampo.grpc.mapping;
 
-import static io.sampo.grpc.mapping.OptionalFields.set;
+import static io.sampo.grpc.mapping.OptionalProtoFields.set;
 
 import com.google.protobuf.Timestamp;
 import io.sampo.proto.Collections;

@@ -1,6 +1,6 @@
 package io.sampo.grpc.mapping;
 
-import static io.sampo.grpc.mapping.OptionalFields.bool;
+import static io.sampo.grpc.mapping.OptionalProtoFields.bool;
 
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
@@ -66,7 +66,8 @@ public final class CollectionRequestMapper {
                 count(params.hasReplicationFactor(), params.getReplicationFactor()),
                 count(params.hasWriteConsistencyFactor(), params.getWriteConsistencyFactor()),
                 count(params.hasReadFanOutFactor(), params.getReadFanOutFactor()),
-                OptionalFields.number(params.hasReadFanOutDelayMs(), params.getReadFanOutDelayMs()),
+                OptionalProtoFields.number(
+                    params.hasReadFanOutDelayMs(), params.getReadFanOutDelayMs()),
                 bool(params.hasOnDiskPayload(), params.getOnDiskPayload()),
                 MemorySettingMapper.memory(params.getPayload()),
                 MemorySettingMapper.memory(params.getIdTracker()))

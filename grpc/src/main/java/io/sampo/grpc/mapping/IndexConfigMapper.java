@@ -1,8 +1,8 @@
 package io.sampo.grpc.mapping;
 
-import static io.sampo.grpc.mapping.OptionalFields.bool;
-import static io.sampo.grpc.mapping.OptionalFields.number;
-import static io.sampo.grpc.mapping.OptionalFields.set;
+import static io.sampo.grpc.mapping.OptionalProtoFields.bool;
+import static io.sampo.grpc.mapping.OptionalProtoFields.number;
+import static io.sampo.grpc.mapping.OptionalProtoFields.set;
 
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
@@ -59,7 +59,8 @@ final class IndexConfigMapper {
     if (optimizers.hasMaxOptimizationThreads()) {
       var threads = optimizers.getMaxOptimizationThreads();
       return switch (threads.getVariantCase()) {
-        case VALUE -> new OptimizationThreads.Fixed(OptionalFields.saturated(threads.getValue()));
+        case VALUE ->
+            new OptimizationThreads.Fixed(OptionalProtoFields.saturated(threads.getValue()));
         case SETTING -> new OptimizationThreads.Auto();
         case VARIANT_NOT_SET ->
             throw new InvalidArgumentException("Malformed max_optimization_threads");
@@ -67,7 +68,7 @@ final class IndexConfigMapper {
     }
     return optimizers.hasDeprecatedMaxOptimizationThreads()
         ? new OptimizationThreads.Fixed(
-            OptionalFields.saturated(optimizers.getDeprecatedMaxOptimizationThreads()))
+            OptionalProtoFields.saturated(optimizers.getDeprecatedMaxOptimizationThreads()))
         : null;
   }
 

@@ -1,8 +1,8 @@
 package io.sampo.grpc.mapping;
 
-import static io.sampo.grpc.mapping.OptionalFields.bool;
-import static io.sampo.grpc.mapping.OptionalFields.number;
-import static io.sampo.grpc.mapping.OptionalFields.set;
+import static io.sampo.grpc.mapping.OptionalProtoFields.bool;
+import static io.sampo.grpc.mapping.OptionalProtoFields.number;
+import static io.sampo.grpc.mapping.OptionalProtoFields.set;
 
 import com.google.protobuf.Message;
 import io.sampo.grpc.error.InvalidArgumentException;
@@ -15,8 +15,8 @@ import io.sampo.storage.schema.FieldSchema.Stemmer;
 import io.sampo.storage.schema.FieldSchema.Stopwords;
 import io.sampo.storage.schema.FieldSchema.TextParams;
 import io.sampo.storage.schema.FieldSchema.Tokenizer;
-import io.sampo.storage.schema.Languages;
 import io.sampo.storage.schema.Memory;
+import io.sampo.storage.schema.TextIndexLanguages;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -198,7 +198,7 @@ public final class PayloadIndexMapper {
                 ? new Stopwords(
                     false,
                     p.getStopwords().getLanguagesList().stream()
-                        .map(name -> language(name, Languages.STOPWORDS))
+                        .map(name -> language(name, TextIndexLanguages.STOPWORDS))
                         .toList(),
                     p.getStopwords().getCustomList())
                 : null,
@@ -221,7 +221,7 @@ public final class PayloadIndexMapper {
   private static Stemmer stemmer(Collections.StemmingAlgorithm stemmer) {
     if (stemmer.hasSnowball()) {
       return new Stemmer(
-          SNOWBALL, language(stemmer.getSnowball().getLanguage(), Languages.SNOWBALL));
+          SNOWBALL, language(stemmer.getSnowball().getLanguage(), TextIndexLanguages.SNOWBALL));
     }
     if (stemmer.hasDisabled()) {
       return new Stemmer(NO_STEMMER, null);

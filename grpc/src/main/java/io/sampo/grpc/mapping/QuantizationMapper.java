@@ -1,7 +1,7 @@
 package io.sampo.grpc.mapping;
 
-import static io.sampo.grpc.mapping.OptionalFields.bool;
-import static io.sampo.grpc.mapping.OptionalFields.set;
+import static io.sampo.grpc.mapping.OptionalProtoFields.bool;
+import static io.sampo.grpc.mapping.OptionalProtoFields.set;
 
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;

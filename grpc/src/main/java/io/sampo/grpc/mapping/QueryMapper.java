@@ -96,7 +96,7 @@ public final class QueryMapper {
     var quantization = params.getQuantization();
     var acorn = params.getAcorn();
     return new SearchParams(
-        params.hasHnswEf() ? OptionalFields.saturated(params.getHnswEf()) : null,
+        params.hasHnswEf() ? OptionalProtoFields.saturated(params.getHnswEf()) : null,
         params.getExact(),
         params.getIndexedOnly(),
         params.hasQuantization()

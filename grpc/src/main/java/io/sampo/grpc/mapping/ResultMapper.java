@@ -20,8 +20,8 @@ public final class ResultMapper {
     if (record.vectors() != null) {
       result.setVectors(VectorMapper.output(record.vectors(), form));
     }
-    OptionalFields.set(record.shardKey(), key -> result.setShardKey(ShardKeyMapper.key(key)));
-    OptionalFields.set(record.orderValue(), value -> result.setOrderValue(order(value)));
+    OptionalProtoFields.set(record.shardKey(), key -> result.setShardKey(ShardKeyMapper.key(key)));
+    OptionalProtoFields.set(record.orderValue(), value -> result.setOrderValue(order(value)));
     return result.build();
   }
 
@@ -42,8 +42,8 @@ public final class ResultMapper {
     if (hit.vectors() != null) {
       result.setVectors(VectorMapper.output(hit.vectors(), form));
     }
-    OptionalFields.set(hit.shardKey(), key -> result.setShardKey(ShardKeyMapper.key(key)));
-    OptionalFields.set(hit.orderValue(), value -> result.setOrderValue(order(value)));
+    OptionalProtoFields.set(hit.shardKey(), key -> result.setShardKey(ShardKeyMapper.key(key)));
+    OptionalProtoFields.set(hit.orderValue(), value -> result.setOrderValue(order(value)));
     return result.build();
   }
 
@@ -67,7 +67,7 @@ public final class ResultMapper {
 
   public static Points.ScrollResponse.Builder page(ScrollPage page, VectorOutputFormat form) {
     var result = Points.ScrollResponse.newBuilder().addAllResult(records(page.points(), form));
-    OptionalFields.set(page.next(), next -> result.setNextPageOffset(PointIdMapper.id(next)));
+    OptionalProtoFields.set(page.next(), next -> result.setNextPageOffset(PointIdMapper.id(next)));
     return result;
   }
 
@@ -80,7 +80,7 @@ public final class ResultMapper {
                   case COMPLETED -> Points.UpdateStatus.Completed;
                   case WAIT_TIMEOUT -> Points.UpdateStatus.WaitTimeout;
                 });
-    OptionalFields.set(update.operationId(), result::setOperationId);
+    OptionalProtoFields.set(update.operationId(), result::setOperationId);
     return result.build();
   }
 }

@@ -1,7 +1,7 @@
 package io.sampo.grpc.mapping;
 
-import io.sampo.cluster.data.collection.api.ShardChange;
-import io.sampo.cluster.data.collection.api.ShardChange.TransferRoute;
+import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
+import io.sampo.cluster.data.collection.api.ReplicaChangeRequest.TransferRoute;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
 import io.sampo.proto.Collections.ShardTransferMethod;
@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 public final class ShardOperationMapper {
   private ShardOperationMapper() {}
 
-  public static ShardChange move(Collections.MoveShard move) {
-    return new ShardChange.Transfer(
+  public static ReplicaChangeRequest move(Collections.MoveShard move) {
+    return new ReplicaChangeRequest.Transfer(
         route(
             move.getShardId(),
             move.hasToShardId() ? move.getToShardId() : null,
@@ -25,8 +25,8 @@ public final class ShardOperationMapper {
         move.hasMethod() ? method(move.getMethod()) : null);
   }
 
-  public static ShardChange replicate(Collections.ReplicateShard replicate) {
-    return new ShardChange.Transfer(
+  public static ReplicaChangeRequest replicate(Collections.ReplicateShard replicate) {
+    return new ReplicaChangeRequest.Transfer(
         route(
             replicate.getShardId(),
             replicate.hasToShardId() ? replicate.getToShardId() : null,
@@ -36,8 +36,8 @@ public final class ShardOperationMapper {
         replicate.hasMethod() ? method(replicate.getMethod()) : null);
   }
 
-  public static ShardChange abort(Collections.AbortShardTransfer abort) {
-    return new ShardChange.Abort(
+  public static ReplicaChangeRequest abort(Collections.AbortShardTransfer abort) {
+    return new ReplicaChangeRequest.Abort(
         route(
             abort.getShardId(),
             abort.hasToShardId() ? abort.getToShardId() : null,
@@ -45,8 +45,8 @@ public final class ShardOperationMapper {
             abort.getToPeerId()));
   }
 
-  public static ShardChange restart(Collections.RestartTransfer restart) {
-    return new ShardChange.Restart(
+  public static ReplicaChangeRequest restart(Collections.RestartTransfer restart) {
+    return new ReplicaChangeRequest.Restart(
         route(
             restart.getShardId(),
             restart.hasToShardId() ? restart.getToShardId() : null,
@@ -55,13 +55,14 @@ public final class ShardOperationMapper {
         method(restart.getMethod()));
   }
 
-  public static ShardChange drop(Collections.Replica replica) {
-    return new ShardChange.Drop(new ShardId(replica.getShardId()), new PeerId(replica.getPeerId()));
+  public static ReplicaChangeRequest drop(Collections.Replica replica) {
+    return new ReplicaChangeRequest.Drop(
+        new ShardId(replica.getShardId()), new PeerId(replica.getPeerId()));
   }
 
-  public static ShardChange copy(Collections.ReplicatePoints replicate) {
+  public static ReplicaChangeRequest copy(Collections.ReplicatePoints replicate) {
     var copy =
-        new ShardChange.CopyPoints(
+        new ReplicaChangeRequest.CopyPoints(
             ShardKeyMapper.key(replicate.getFromShardKey()),
             ShardKeyMapper.key(replicate.getToShardKey()),
             FilterMapper.filter(replicate.getFilter()));

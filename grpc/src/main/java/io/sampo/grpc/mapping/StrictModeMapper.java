@@ -1,10 +1,10 @@
 package io.sampo.grpc.mapping;
 
-import static io.sampo.grpc.mapping.OptionalFields.bool;
-import static io.sampo.grpc.mapping.OptionalFields.number;
-import static io.sampo.grpc.mapping.OptionalFields.set;
-import static io.sampo.grpc.mapping.OptionalFields.setInt;
-import static io.sampo.grpc.mapping.OptionalFields.unsigned;
+import static io.sampo.grpc.mapping.OptionalProtoFields.bool;
+import static io.sampo.grpc.mapping.OptionalProtoFields.number;
+import static io.sampo.grpc.mapping.OptionalProtoFields.set;
+import static io.sampo.grpc.mapping.OptionalProtoFields.setInt;
+import static io.sampo.grpc.mapping.OptionalProtoFields.unsigned;
 
 import io.sampo.proto.Collections;
 import io.sampo.storage.schema.StrictModeConfig;
@@ -49,7 +49,7 @@ final class StrictModeMapper {
         .forEach(
             (name, limit) -> {
               if (limit.hasMaxVectors()) {
-                result.put(name, OptionalFields.saturated(limit.getMaxVectors()));
+                result.put(name, OptionalProtoFields.saturated(limit.getMaxVectors()));
               }
             });
     return result;
@@ -62,7 +62,7 @@ final class StrictModeMapper {
         .forEach(
             (name, limit) -> {
               if (limit.hasMaxLength()) {
-                result.put(name, OptionalFields.saturated(limit.getMaxLength()));
+                result.put(name, OptionalProtoFields.saturated(limit.getMaxLength()));
               }
             });
     return result;

@@ -1,7 +1,7 @@
 package io.sampo.grpc.mapping;
 
-import static io.sampo.grpc.mapping.OptionalFields.bool;
-import static io.sampo.grpc.mapping.OptionalFields.set;
+import static io.sampo.grpc.mapping.OptionalProtoFields.bool;
+import static io.sampo.grpc.mapping.OptionalProtoFields.set;
 
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
@@ -112,7 +112,7 @@ public final class VectorConfigMapper {
 
   private static SparseVectorParams.Index index(Collections.SparseIndexConfig index) {
     return new SparseVectorParams.Index(
-        OptionalFields.number(index.hasFullScanThreshold(), index.getFullScanThreshold()),
+        OptionalProtoFields.number(index.hasFullScanThreshold(), index.getFullScanThreshold()),
         bool(index.hasOnDisk(), index.getOnDisk()),
         MemorySettingMapper.memory(index.hasMemory(), index.getMemoryValue()),
         index.hasDatatype() ? datatype(index.getDatatypeValue()) : null);

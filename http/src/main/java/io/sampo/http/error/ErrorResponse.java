@@ -1,6 +1,6 @@
 package io.sampo.http.error;
 
-import io.sampo.cluster.data.access.ClientText;
+import io.sampo.cluster.data.access.ErrorTextTruncator;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.RejectedException;
@@ -25,7 +25,7 @@ public record ErrorResponse(int status, String text, OptionalLong retryAfterSeco
   private static final int MAX_TEXT_BYTES = 8 * 1024;
 
   public ErrorResponse {
-    text = ClientText.abbreviate(text, MAX_TEXT_BYTES);
+    text = ErrorTextTruncator.abbreviate(text, MAX_TEXT_BYTES);
   }
 
   /** Maps a handler's exception to a response. An unexpected exception is a bug and is logged. */

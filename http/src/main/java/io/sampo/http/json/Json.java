@@ -78,7 +78,7 @@ public sealed interface Json {
 
   /** Serializes the value as compact JSON. */
   default String text() {
-    JsonBody body = out -> Payloads.valueToJson(toJava(), out);
+    JsonValueWriter body = out -> Payloads.valueToJson(toJava(), out);
     return new String(body.toBytes(), StandardCharsets.UTF_8);
   }
 
@@ -101,8 +101,8 @@ public sealed interface Json {
   }
 
   /** Returns a type mismatch error for this value. */
-  default FormatException typeMismatch(String expected) {
-    return new FormatException("invalid type: " + describe() + ", expected " + expected);
+  default JsonFormatException typeMismatch(String expected) {
+    return new JsonFormatException("invalid type: " + describe() + ", expected " + expected);
   }
 
   /** Converts the value to the plain Java types that payloads use. */

@@ -42,7 +42,7 @@ final class JsonCursor {
   }
 
   /** Returns a syntax error with the current line and column. */
-  FormatException syntaxError(String what) {
+  JsonFormatException syntaxError(String what) {
     int line = 1;
     int column = 0;
     for (int i = 0; i < Math.min(at + 1, end); i++) {
@@ -53,6 +53,6 @@ final class JsonCursor {
         column++;
       }
     }
-    return new FormatException(what + " at line " + line + " column " + column);
+    return new JsonFormatException(what + " at line " + line + " column " + column);
   }
 }

@@ -1,6 +1,6 @@
 package io.sampo.http.json;
 
-import io.sampo.storage.memory.MemoryMeter;
+import io.sampo.storage.memory.AllocationCharger;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.payload.Utf8;
 import java.util.Arrays;
@@ -33,7 +33,7 @@ public final class JsonReader {
   private static final int LONG_VECTOR = 1 << 14;
 
   private final JsonCursor text;
-  private final MemoryMeter memory;
+  private final AllocationCharger memory;
   private final NumberReader numbers;
   private final JsonStringReader strings;
   private int depth;
@@ -48,14 +48,14 @@ public final class JsonReader {
 
   /** Returns a reader that charges its allocations to the request's memory reservation. */
   public static JsonReader of(byte[] body, Reservation memory) {
-    var meter = new MemoryMeter(memory, Math.max(0, memory.bytes() - body.length));
+    var meter = new AllocationCharger(memory, Math.max(0, memory.bytes() - body.length));
     if (!Utf8.isPlain(body)) {
       meter.charge(3L * body.length);
     }
     return new JsonReader(Utf8.of(body), meter);
   }
 
-  private JsonReader(byte[] bytes, MemoryMeter memory) {
+  private JsonReader(byte[] bytes, AllocationCharger memory) {
     this.text = new JsonCursor(bytes, 0, bytes.length);
     this.memory = memory;
     this.numbers = new NumberReader(text);
@@ -206,7 +206,7 @@ public final class JsonReader {
   /**
    * Reads a number as the nearest float, or as infinity if it is outside the float range.
    *
-   * @throws FormatException if it is also outside the double range
+   * @throws JsonFormatException if it is also outside the double range
    */
   public float float32() {
     expectNumber();

@@ -1,6 +1,6 @@
 package io.sampo.http.json;
 
-import io.sampo.storage.memory.MemoryMeter;
+import io.sampo.storage.memory.AllocationCharger;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
@@ -11,9 +11,9 @@ final class JsonStringReader {
   private static final String CUT_SHORT = "EOF while parsing a string";
 
   private final JsonCursor text;
-  private final MemoryMeter memory;
+  private final AllocationCharger memory;
 
-  JsonStringReader(JsonCursor text, MemoryMeter memory) {
+  JsonStringReader(JsonCursor text, AllocationCharger memory) {
     this.memory = memory;
     this.text = text;
   }

@@ -61,7 +61,7 @@ final class ResponseMetrics {
   }
 
   /** Writes the metrics, with {@code interfaceName} ("rest" or "grpc") in their names. */
-  void write(PrometheusText out, String interfaceName) {
+  void write(PrometheusTextBuilder out, String interfaceName) {
     var name = interfaceName + "_responses_";
     var total = out.counter(name + "total", "answers given, by endpoint and status");
     rows.forEach(row -> total.sample("", count(row.durations().count()), row.labels()));
@@ -78,10 +78,10 @@ final class ResponseMetrics {
     good.forEach(row -> spread(spread, row));
   }
 
-  private static void spread(PrometheusText.Family family, Row row) {
+  private static void spread(PrometheusTextBuilder.Family family, Row row) {
     var durations = row.durations();
     for (int i = 0; i < LatencyStats.LIMITS_SECONDS.size(); i++) {
-      var limit = PrometheusText.text(LatencyStats.LIMITS_SECONDS.get(i));
+      var limit = PrometheusTextBuilder.text(LatencyStats.LIMITS_SECONDS.get(i));
       family.sample("_bucket", count(durations.upTo().get(i)), upTo(row.labels(), limit));
     }
     family.sample("_bucket", count(durations.count()), upTo(row.labels(), "+Inf"));
@@ -96,7 +96,7 @@ final class ResponseMetrics {
   }
 
   private static String seconds(double micros) {
-    return PrometheusText.text(micros / MICROS_PER_SECOND);
+    return PrometheusTextBuilder.text(micros / MICROS_PER_SECOND);
   }
 
   private static String count(long count) {

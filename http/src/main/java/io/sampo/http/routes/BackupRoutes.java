@@ -28,32 +28,34 @@ public final class BackupRoutes {
   }
 
   private CompletionStage<RestResponse> list() {
-    return RestResponses.later(snapshots.backups().list(), SnapshotInfoWriter::backups);
+    return RestResponseFactory.later(snapshots.backups().list(), SnapshotInfoWriter::backups);
   }
 
   private CompletionStage<RestResponse> create(RestCall call) {
     var wanted = collections(call);
     return SnapshotRoutes.awaited(
         call,
-        () -> RestResponses.later(snapshots.backups().create(wanted), SnapshotInfoWriter::backup));
+        () ->
+            RestResponseFactory.later(
+                snapshots.backups().create(wanted), SnapshotInfoWriter::backup));
   }
 
   private CompletionStage<RestResponse> restore(RestCall call) {
     var wanted = collections(call);
     return SnapshotRoutes.awaited(
-        call, () -> RestResponses.bool(snapshots.backups().restore(name(call), wanted)));
+        call, () -> RestResponseFactory.bool(snapshots.backups().restore(name(call), wanted)));
   }
 
   private CompletionStage<RestResponse> delete(RestCall call) {
     return SnapshotRoutes.awaited(
-        call, () -> RestResponses.bool(snapshots.backups().delete(name(call))));
+        call, () -> RestResponseFactory.bool(snapshots.backups().delete(name(call))));
   }
 
   /** Reads the requested collections. An empty body means all collections. */
   private static List<String> collections(RestCall call) {
     return call.body().length == 0
         ? List.of()
-        : RequestBodies.read(call, (json, _) -> PartialSnapshotReader.collections(json));
+        : RequestBodyParser.read(call, (json, _) -> PartialSnapshotReader.collections(json));
   }
 
   private static String name(RestCall call) {

@@ -4,10 +4,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.http.json.FormatException;
 import io.sampo.http.json.Json;
-import io.sampo.http.json.response.BalanceJson;
-import io.sampo.http.json.response.ClusterWriter;
+import io.sampo.http.json.JsonFormatException;
+import io.sampo.http.json.response.ClusterStatusWriter;
+import io.sampo.http.json.response.ShardBalancerJson;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -34,7 +34,7 @@ public final class ClusterRoutes {
             RequiredAccess.MANAGE,
             "POST",
             "/cluster/recover",
-            _ -> RestResponses.bool(cluster.recover())),
+            _ -> RestResponseFactory.bool(cluster.recover())),
         Route.withoutBody(
             RequiredAccess.MANAGE, "DELETE", "/cluster/peer/{peer_id}", routes::removePeer),
         Route.withoutBody(
@@ -62,13 +62,13 @@ public final class ClusterRoutes {
 
   private CompletionStage<RestResponse> status(RestCall call) {
     var status = cluster.status();
-    return RestResponses.now(out -> ClusterWriter.status(status, out));
+    return RestResponseFactory.now(out -> ClusterStatusWriter.status(status, out));
   }
 
   private CompletionStage<RestResponse> removePeer(RestCall call) {
-    boolean force = RequestParams.bool(call, "force");
-    boolean drain = RequestParams.bool(call, "drain");
-    var timeout = RequestParams.timeout(call);
+    boolean force = RequestParamParser.bool(call, "force");
+    boolean drain = RequestParamParser.bool(call, "drain");
+    var timeout = RequestParamParser.timeout(call);
     if (force && drain) {
       throw new RejectedException(
           new Rejection.BadRequest(
@@ -87,21 +87,21 @@ public final class ClusterRoutes {
 
   private static CompletionStage<RestResponse> peer(
       RestCall call, Function<PeerId, CompletionStage<Boolean>> change) {
-    var peer = RequestParams.peer(call);
+    var peer = RequestParamParser.peer(call);
     return peer.isEmpty()
         ? completedFuture(
             new RestResponse.Text(
                 404, "can not parse " + quoted(call.variable("peer_id")) + " to a u64"))
-        : RestResponses.bool(change.apply(peer.get()));
+        : RestResponseFactory.bool(change.apply(peer.get()));
   }
 
   private CompletionStage<RestResponse> plan(RestCall call) {
-    return RestResponses.later(cluster.plan(), BalanceJson::plan);
+    return RestResponseFactory.later(cluster.plan(), ShardBalancerJson::plan);
   }
 
   private CompletionStage<RestResponse> balance(RestCall call) {
-    return RestResponses.bool(
-        cluster.balance(RequestBodies.read(call, BalanceJson::auto).orElse(null)));
+    return RestResponseFactory.bool(
+        cluster.balance(RequestBodyParser.read(call, ShardBalancerJson::auto).orElse(null)));
   }
 
   private static String quoted(String text) {
@@ -110,12 +110,12 @@ public final class ClusterRoutes {
 
   private CompletionStage<RestResponse> metadataKeys(RestCall call) {
     var keys = cluster.metadataKeys();
-    return RestResponses.now(out -> ClusterWriter.keys(keys, out));
+    return RestResponseFactory.now(out -> ClusterStatusWriter.keys(keys, out));
   }
 
   private CompletionStage<RestResponse> metadata(RestCall call) {
     var value = cluster.metadata(call.variable("key"));
-    return RestResponses.now(out -> out.writeRawValue(value.orElse("null")));
+    return RestResponseFactory.now(out -> out.writeRawValue(value.orElse("null")));
   }
 
   /** Sets a metadata key. Unlike other endpoints, it reports a bad body in plain text. */
@@ -126,7 +126,7 @@ public final class ClusterRoutes {
     Json value;
     try {
       value = Json.parse(call.reader());
-    } catch (FormatException e) {
+    } catch (JsonFormatException e) {
       return completedFuture(new RestResponse.Text(400, "Json deserialize error: " + e.text()));
     }
     return change(call, value.isNull() ? Optional.empty() : Optional.of(value.text()));
@@ -137,27 +137,27 @@ public final class ClusterRoutes {
   }
 
   private CompletionStage<RestResponse> change(RestCall call, Optional<String> json) {
-    boolean await = RequestParams.bool(call, "wait");
-    return RestResponses.bool(
+    boolean await = RequestParamParser.bool(call, "wait");
+    return RestResponseFactory.bool(
         cluster.putMetadata(
-            call.variable("key"), json.orElse(null), await, RequestParams.timeout(call)));
+            call.variable("key"), json.orElse(null), await, RequestParamParser.timeout(call)));
   }
 
   private CompletionStage<RestResponse> telemetry(RestCall call) {
-    int level = RequestParams.detailsLevel(call);
-    return RestResponses.later(
-        cluster.telemetry(level, RequestParams.timeout(call)),
-        (response, out) -> ClusterWriter.telemetry(response, level, call.rights(), out));
+    int level = RequestParamParser.detailsLevel(call);
+    return RestResponseFactory.later(
+        cluster.telemetry(level, RequestParamParser.timeout(call)),
+        (response, out) -> ClusterStatusWriter.telemetry(response, level, call.rights(), out));
   }
 
   /** Returns the content digests of this peer's replicas. Qdrant does not have this endpoint. */
   private CompletionStage<RestResponse> digests(RestCall call) {
-    return RestResponses.later(
-        cluster.digests(RequestParams.collection(call)), ClusterWriter::digests);
+    return RestResponseFactory.later(
+        cluster.digests(RequestParamParser.collection(call)), ClusterStatusWriter::digests);
   }
 
   private CompletionStage<RestResponse> collection(RestCall call) {
-    return RestResponses.later(
-        cluster.collection(RequestParams.collection(call)), ClusterWriter::collection);
+    return RestResponseFactory.later(
+        cluster.collection(RequestParamParser.collection(call)), ClusterStatusWriter::collection);
   }
 }

@@ -4,7 +4,7 @@ import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.http.json.request.CollectionReader;
 import io.sampo.http.json.request.FieldSchemaReader;
-import io.sampo.http.json.response.CollectionWriter;
+import io.sampo.http.json.response.CollectionInfoWriter;
 import io.sampo.http.json.response.OptimizationsWriter;
 import io.sampo.http.json.response.PointWriter;
 import io.sampo.storage.model.RejectedException;
@@ -61,102 +61,102 @@ public final class CollectionRoutes {
 
   private CompletionStage<RestResponse> list(RestCall call) {
     var names = collections.list().stream().filter(call.rights()::sees).toList();
-    return RestResponses.now(out -> CollectionWriter.names(names, out));
+    return RestResponseFactory.now(out -> CollectionInfoWriter.names(names, out));
   }
 
   private CompletionStage<RestResponse> info(RestCall call) {
-    return RestResponses.later(
-        collections.info(RequestParams.collection(call)), CollectionWriter::info);
+    return RestResponseFactory.later(
+        collections.info(RequestParamParser.collection(call)), CollectionInfoWriter::info);
   }
 
   private CompletionStage<RestResponse> exists(RestCall call) {
-    boolean exists = collections.exists(RequestParams.collection(call));
-    return RestResponses.now(out -> CollectionWriter.exists(exists, out));
+    boolean exists = collections.exists(RequestParamParser.collection(call));
+    return RestResponseFactory.now(out -> CollectionInfoWriter.exists(exists, out));
   }
 
   private CompletionStage<RestResponse> optimizations(RestCall call) {
-    var name = RequestParams.collection(call);
-    var most = RequestParams.number(call, "completed_limit", COMPLETED);
+    var name = RequestParamParser.collection(call);
+    var most = RequestParamParser.number(call, "completed_limit", COMPLETED);
     var parts = OptimizationsWriter.Part.parse(call.query().get("with"));
-    return RestResponses.later(
+    return RestResponseFactory.later(
         collections.optimizations(name),
         (all, out) -> new OptimizationsWriter(all, parts, most).write(out));
   }
 
   private CompletionStage<RestResponse> create(RestCall call) {
-    var name = RequestParams.newCollection(call);
-    var timeout = RequestParams.timeout(call);
-    var settings = RequestBodies.read(call, CollectionReader::create);
-    return RestResponses.bool(collections.create(name, settings, timeout));
+    var name = RequestParamParser.newCollection(call);
+    var timeout = RequestParamParser.timeout(call);
+    var settings = RequestBodyParser.read(call, CollectionReader::create);
+    return RestResponseFactory.bool(collections.create(name, settings, timeout));
   }
 
   private CompletionStage<RestResponse> update(RestCall call) {
-    var name = RequestParams.collection(call);
-    var timeout = RequestParams.timeout(call);
-    var diff = RequestBodies.read(call, CollectionReader::diff);
-    return RestResponses.bool(collections.update(name, diff, timeout));
+    var name = RequestParamParser.collection(call);
+    var timeout = RequestParamParser.timeout(call);
+    var diff = RequestBodyParser.read(call, CollectionReader::diff);
+    return RestResponseFactory.bool(collections.update(name, diff, timeout));
   }
 
   private CompletionStage<RestResponse> delete(RestCall call) {
-    var name = RequestParams.collection(call);
-    return RestResponses.bool(collections.delete(name, RequestParams.timeout(call)));
+    var name = RequestParamParser.collection(call);
+    return RestResponseFactory.bool(collections.delete(name, RequestParamParser.timeout(call)));
   }
 
   private CompletionStage<RestResponse> changeAliases(RestCall call) {
-    var timeout = RequestParams.timeout(call);
-    var actions = RequestBodies.read(call, CollectionReader::aliasActions);
-    return RestResponses.bool(collections.changeAliases(actions, timeout));
+    var timeout = RequestParamParser.timeout(call);
+    var actions = RequestBodyParser.read(call, CollectionReader::aliasActions);
+    return RestResponseFactory.bool(collections.changeAliases(actions, timeout));
   }
 
   private CompletionStage<RestResponse> aliases(RestCall call) {
     var aliases = collections.aliases().stream().filter(call.rights()::sees).toList();
-    return RestResponses.now(out -> CollectionWriter.aliases(aliases, out));
+    return RestResponseFactory.now(out -> CollectionInfoWriter.aliases(aliases, out));
   }
 
   private CompletionStage<RestResponse> aliasesOf(RestCall call) {
     var aliases =
-        collections.aliases(RequestParams.collection(call)).stream()
+        collections.aliases(RequestParamParser.collection(call)).stream()
             .filter(call.rights()::sees)
             .toList();
-    return RestResponses.now(out -> CollectionWriter.aliases(aliases, out));
+    return RestResponseFactory.now(out -> CollectionInfoWriter.aliases(aliases, out));
   }
 
   private CompletionStage<RestResponse> createIndex(RestCall call) {
-    var name = RequestParams.collection(call);
-    var options = RequestParams.writeOptions(call);
-    var index = RequestBodies.read(call, FieldSchemaReader::read);
+    var name = RequestParamParser.collection(call);
+    var options = RequestParamParser.writeOptions(call);
+    var index = RequestBodyParser.read(call, FieldSchemaReader::read);
     var schema = index.schema();
     if (schema == null) {
       throw new RejectedException(
           new Rejection.BadRequest(
               "Can't auto-detect field type, please specify `field_schema` in the request"));
     }
-    return RestResponses.later(
+    return RestResponseFactory.later(
         collections.createFieldIndex(name, index.field(), schema, options), PointWriter::result);
   }
 
   private CompletionStage<RestResponse> deleteIndex(RestCall call) {
-    var name = RequestParams.collection(call);
-    var field = RequestParams.field(call);
-    var options = RequestParams.writeOptions(call);
-    return RestResponses.later(
+    var name = RequestParamParser.collection(call);
+    var field = RequestParamParser.field(call);
+    var options = RequestParamParser.writeOptions(call);
+    return RestResponseFactory.later(
         collections.deleteFieldIndex(name, field, options), PointWriter::result);
   }
 
   private CompletionStage<RestResponse> createVector(RestCall call) {
-    var name = RequestParams.collection(call);
-    var vector = RequestParams.vectorName(call);
-    var options = RequestParams.writeOptions(call);
-    var settings = RequestBodies.read(call, CollectionReader::newVector);
-    return RestResponses.later(
+    var name = RequestParamParser.collection(call);
+    var vector = RequestParamParser.vectorName(call);
+    var options = RequestParamParser.writeOptions(call);
+    var settings = RequestBodyParser.read(call, CollectionReader::newVector);
+    return RestResponseFactory.later(
         collections.createVectorName(name, vector, settings, options), PointWriter::result);
   }
 
   private CompletionStage<RestResponse> deleteVector(RestCall call) {
-    var name = RequestParams.collection(call);
-    var vector = RequestParams.vectorName(call);
-    var options = RequestParams.writeOptions(call);
-    return RestResponses.later(
+    var name = RequestParamParser.collection(call);
+    var vector = RequestParamParser.vectorName(call);
+    var options = RequestParamParser.writeOptions(call);
+    return RestResponseFactory.later(
         collections.deleteVectorName(name, vector, options), PointWriter::result);
   }
 }

@@ -2,15 +2,15 @@ package io.sampo.http.routes;
 
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.collection.api.PointsApi;
-import io.sampo.http.json.JsonPage;
+import io.sampo.http.json.JsonPageWriter;
 import io.sampo.http.json.request.AggregationReader;
 import io.sampo.http.json.request.LegacySearchReader;
+import io.sampo.http.json.request.PointReadRequestReader;
 import io.sampo.http.json.request.QueryReader;
-import io.sampo.http.json.request.RetrievalReader;
 import io.sampo.http.json.request.UpdateReader;
-import io.sampo.http.json.response.CollectionWriter;
+import io.sampo.http.json.response.CollectionInfoWriter;
+import io.sampo.http.json.response.PagedResultWriter;
 import io.sampo.http.json.response.PointWriter;
-import io.sampo.http.json.response.ResultWriter;
 import io.sampo.storage.model.GroupRequest;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
@@ -50,15 +50,27 @@ public final class PointRoutes {
         Route.withBody(
             RequiredAccess.CHANGE_POINTS, "POST", POINTS + "/batch", routes::updateBatch),
         Route.withoutBody(RequiredAccess.READ, "GET", POINTS + "/{id}", routes::get),
-        read("", RetrievalReader::retrieve, points::retrievePages, ResultWriter::records),
-        read("/scroll", RetrievalReader::scroll, points::scrollPages, ResultWriter::scroll),
+        read(
+            "",
+            PointReadRequestReader::retrieve,
+            points::retrievePages,
+            PagedResultWriter::records),
+        read(
+            "/scroll",
+            PointReadRequestReader::scroll,
+            points::scrollPages,
+            PagedResultWriter::scroll),
         read(
             "/count",
-            RetrievalReader::count,
+            PointReadRequestReader::count,
             points::count,
-            count -> JsonPage.of(out -> CollectionWriter.count(count, out))),
-        read("/query", QueryReader::query, points::queryPages, ResultWriter::query),
-        read("/query/batch", QueryReader::batch, points::queryBatchPages, ResultWriter::queries),
+            count -> JsonPageWriter.of(out -> CollectionInfoWriter.count(count, out))),
+        read("/query", QueryReader::query, points::queryPages, PagedResultWriter::query),
+        read(
+            "/query/batch",
+            QueryReader::batch,
+            points::queryBatchPages,
+            PagedResultWriter::queries),
         routes.groups("/query/groups", AggregationReader::queryGroups),
         routes.groups("/search/groups", AggregationReader::searchGroups),
         routes.groups("/recommend/groups", AggregationReader::recommendGroups),
@@ -66,13 +78,13 @@ public final class PointRoutes {
             "/search/matrix/pairs",
             AggregationReader::matrix,
             points::matrixPages,
-            ResultWriter::pairs),
+            PagedResultWriter::pairs),
         read(
             "/search/matrix/offsets",
             AggregationReader::matrix,
             points::matrixPages,
-            ResultWriter::offsets),
-        found(ONE + "/facet", AggregationReader::facet, points::facet, ResultWriter::facet),
+            PagedResultWriter::offsets),
+        found(ONE + "/facet", AggregationReader::facet, points::facet, PagedResultWriter::facet),
         routes.search("/search", LegacySearchReader::search),
         routes.searchBatch("/search/batch", LegacySearchReader::searchBatch),
         routes.search("/recommend", LegacySearchReader::recommend),
@@ -87,19 +99,19 @@ public final class PointRoutes {
         method,
         POINTS + path,
         call -> {
-          var collection = RequestParams.collection(call);
-          var options = RequestParams.writeOptions(call);
-          var request = RequestBodies.stream(call, form::read);
-          return RestResponses.later(
+          var collection = RequestParamParser.collection(call);
+          var options = RequestParamParser.writeOptions(call);
+          var request = RequestBodyParser.stream(call, form::read);
+          return RestResponseFactory.later(
               points.update(collection, request, options), PointWriter::result);
         });
   }
 
   private CompletionStage<RestResponse> updateBatch(RestCall call) {
-    var collection = RequestParams.collection(call);
-    var options = RequestParams.writeOptions(call);
-    var requests = RequestBodies.stream(call, UpdateReader::batch);
-    return RestResponses.later(
+    var collection = RequestParamParser.collection(call);
+    var options = RequestParamParser.writeOptions(call);
+    var requests = RequestBodyParser.stream(call, UpdateReader::batch);
+    return RestResponseFactory.later(
         points.updateBatch(collection, requests, options), PointWriter::results);
   }
 
@@ -111,56 +123,57 @@ public final class PointRoutes {
 
   private static <Q, A> Route read(
       String path,
-      RequestBodies.Parser<Q> form,
+      RequestBodyParser.Parser<Q> form,
       Finder<Q, A> finder,
-      Function<A, JsonPage> writer) {
+      Function<A, JsonPageWriter> writer) {
     return found(POINTS + path, form, finder, writer);
   }
 
   private static <Q, A> Route found(
       String path,
-      RequestBodies.Parser<Q> form,
+      RequestBodyParser.Parser<Q> form,
       Finder<Q, A> finder,
-      Function<A, JsonPage> writer) {
+      Function<A, JsonPageWriter> writer) {
     return Route.withBody(
         RequiredAccess.READ,
         "POST",
         path,
         call -> {
-          var collection = RequestParams.collection(call);
-          var options = RequestParams.readOptions(call);
-          var request = RequestBodies.read(call, form);
+          var collection = RequestParamParser.collection(call);
+          var options = RequestParamParser.readOptions(call);
+          var request = RequestBodyParser.read(call, form);
           return pages(finder.find(collection, request, options).thenApply(writer), options);
         });
   }
 
-  private Route search(String path, RequestBodies.Parser<QueryRequest> form) {
-    return read(path, form, points::queryPages, ResultWriter::hits);
+  private Route search(String path, RequestBodyParser.Parser<QueryRequest> form) {
+    return read(path, form, points::queryPages, PagedResultWriter::hits);
   }
 
-  private Route searchBatch(String path, RequestBodies.Parser<List<QueryRequest>> form) {
-    return read(path, form, points::queryBatchPages, ResultWriter::hitLists);
+  private Route searchBatch(String path, RequestBodyParser.Parser<List<QueryRequest>> form) {
+    return read(path, form, points::queryBatchPages, PagedResultWriter::hitLists);
   }
 
-  private Route groups(String path, RequestBodies.Parser<GroupRequest> form) {
-    return read(path, form, points::queryGroupsPages, ResultWriter::groups);
+  private Route groups(String path, RequestBodyParser.Parser<GroupRequest> form) {
+    return read(path, form, points::queryGroupsPages, PagedResultWriter::groups);
   }
 
   private static CompletionStage<RestResponse> pages(
-      CompletionStage<JsonPage> result, ReadOptions options) {
+      CompletionStage<JsonPageWriter> result, ReadOptions options) {
     var memory = options.memory();
     return result.thenApply(first -> new RestResponse.Pages(first, memory));
   }
 
   private CompletionStage<RestResponse> get(RestCall call) {
-    var collection = RequestParams.collection(call);
-    var options = RequestParams.readOptions(call);
+    var collection = RequestParamParser.collection(call);
+    var options = RequestParamParser.readOptions(call);
     var id = id(call.variable("id"));
     var request =
         new ReadRequest.Retrieve(List.of(id), PayloadSelector.ALL, VectorSelector.ALL, null);
     var found = points.retrieve(collection, request, options).thenApply(list -> only(list, id));
     return pages(
-        found.thenApply(point -> JsonPage.of(out -> PointWriter.record(point, out))), options);
+        found.thenApply(point -> JsonPageWriter.of(out -> PointWriter.record(point, out))),
+        options);
   }
 
   private static PointId id(String text) {

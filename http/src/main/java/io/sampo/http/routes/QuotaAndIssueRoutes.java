@@ -23,7 +23,7 @@ public final class QuotaAndIssueRoutes {
                   upkeep.issues().list().stream()
                       .filter(issue -> isVisible(issue, call.rights()))
                       .toList();
-              return RestResponses.now(out -> QuotaAndIssueJson.issues(issues, out));
+              return RestResponseFactory.now(out -> QuotaAndIssueJson.issues(issues, out));
             }),
         Route.withoutBody(
             RequiredAccess.MANAGE,
@@ -31,7 +31,7 @@ public final class QuotaAndIssueRoutes {
             "/issues",
             _ -> {
               upkeep.issues().clear();
-              return RestResponses.now(out -> out.writeBoolean(true));
+              return RestResponseFactory.now(out -> out.writeBoolean(true));
             }),
         Route.withoutBody(
             RequiredAccess.READ_ALL,
@@ -39,7 +39,7 @@ public final class QuotaAndIssueRoutes {
             "/quotas",
             _ -> {
               var status = upkeep.quotas().status();
-              return RestResponses.later(
+              return RestResponseFactory.later(
                   upkeep.peers().all(),
                   (peers, out) -> QuotaAndIssueJson.quotas(status, peers, out));
             }),
@@ -53,8 +53,8 @@ public final class QuotaAndIssueRoutes {
 
   /** Updates the quotas and waits until this peer applies them, regardless of {@code wait}. */
   private static CompletionStage<RestResponse> change(QuotasAndIssues upkeep, RestCall call) {
-    RequestParams.bool(call, "wait");
-    var config = RequestBodies.read(call, QuotaAndIssueJson::quotas);
-    return RestResponses.bool(upkeep.quotas().change(config));
+    RequestParamParser.bool(call, "wait");
+    var config = RequestBodyParser.read(call, QuotaAndIssueJson::quotas);
+    return RestResponseFactory.bool(upkeep.quotas().change(config));
   }
 }

@@ -1,24 +1,24 @@
 package io.sampo.http.routes;
 
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
-import io.sampo.http.json.JsonBody;
-import io.sampo.http.json.JsonPage;
+import io.sampo.http.json.JsonPageWriter;
+import io.sampo.http.json.JsonValueWriter;
 import io.sampo.storage.model.Reservation;
 
 /** The successful response of a REST endpoint. */
 public sealed interface RestResponse {
   /** A result to wrap in the standard {@code result}, {@code status} and {@code time} envelope. */
-  record Result(JsonBody body) implements RestResponse {}
+  record Result(JsonValueWriter body) implements RestResponse {}
 
   /**
    * The result of a read, streamed into the standard envelope page by page.
    *
    * @param memory the request's reservation, charged for the JSON of one page
    */
-  record Pages(JsonPage first, Reservation memory) implements RestResponse {}
+  record Pages(JsonPageWriter first, Reservation memory) implements RestResponse {}
 
   /** JSON without the standard envelope. */
-  record Bare(JsonBody body) implements RestResponse {}
+  record Bare(JsonValueWriter body) implements RestResponse {}
 
   /** The operation was started and the client does not wait for it. */
   record Accepted() implements RestResponse {}

@@ -4,8 +4,8 @@ import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.http.json.request.ClusterOperationReader;
-import io.sampo.http.json.request.ShardOperation;
-import io.sampo.http.json.response.CollectionWriter;
+import io.sampo.http.json.request.ClusterOperationRequest;
+import io.sampo.http.json.response.CollectionInfoWriter;
 import io.sampo.http.json.response.PointWriter;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -55,46 +55,46 @@ public final class ShardRoutes {
   }
 
   private CompletionStage<RestResponse> keys(RestCall call) {
-    var keys = collections.shardKeys(RequestParams.collection(call));
-    return RestResponses.now(out -> CollectionWriter.shardKeys(keys, out));
+    var keys = collections.shardKeys(RequestParamParser.collection(call));
+    return RestResponseFactory.now(out -> CollectionInfoWriter.shardKeys(keys, out));
   }
 
   private CompletionStage<RestResponse> createKey(RestCall call) {
-    var collection = RequestParams.collection(call);
-    var timeout = RequestParams.timeout(call);
-    var key = RequestBodies.read(call, ClusterOperationReader::newKey);
-    return RestResponses.bool(collections.createShardKey(collection, key, timeout));
+    var collection = RequestParamParser.collection(call);
+    var timeout = RequestParamParser.timeout(call);
+    var key = RequestBodyParser.read(call, ClusterOperationReader::newKey);
+    return RestResponseFactory.bool(collections.createShardKey(collection, key, timeout));
   }
 
   private CompletionStage<RestResponse> dropKey(RestCall call) {
-    var collection = RequestParams.collection(call);
-    var timeout = RequestParams.timeout(call);
-    var key = RequestBodies.read(call, ClusterOperationReader::dropped);
-    return RestResponses.bool(collections.deleteShardKey(collection, key, timeout));
+    var collection = RequestParamParser.collection(call);
+    var timeout = RequestParamParser.timeout(call);
+    var key = RequestBodyParser.read(call, ClusterOperationReader::dropped);
+    return RestResponseFactory.bool(collections.deleteShardKey(collection, key, timeout));
   }
 
   private CompletionStage<RestResponse> clean(RestCall call) {
-    return RestResponses.later(
+    return RestResponseFactory.later(
         collections.cleanShard(
-            RequestParams.collection(call),
-            new ShardId(RequestParams.shard(call)),
-            RequestParams.bool(call, "wait"),
-            RequestParams.timeout(call)),
+            RequestParamParser.collection(call),
+            new ShardId(RequestParamParser.shard(call)),
+            RequestParamParser.bool(call, "wait"),
+            RequestParamParser.timeout(call)),
         PointWriter::result);
   }
 
   private CompletionStage<RestResponse> operation(RestCall call) {
-    var collection = RequestParams.collection(call);
-    var timeout = RequestParams.timeout(call);
-    return switch (RequestBodies.read(call, ClusterOperationReader::operation)) {
-      case ShardOperation.CreateKey(var key) ->
-          RestResponses.bool(collections.createShardKey(collection, key, timeout));
-      case ShardOperation.DropKey(var key) ->
-          RestResponses.bool(collections.deleteShardKey(collection, key, timeout));
-      case ShardOperation.Change(var change) ->
-          RestResponses.bool(collections.changeShards(collection, change, timeout));
-      case ShardOperation.Reshard(var change) ->
-          RestResponses.bool(collections.reshard(collection, change, timeout));
+    var collection = RequestParamParser.collection(call);
+    var timeout = RequestParamParser.timeout(call);
+    return switch (RequestBodyParser.read(call, ClusterOperationReader::operation)) {
+      case ClusterOperationRequest.CreateKey(var key) ->
+          RestResponseFactory.bool(collections.createShardKey(collection, key, timeout));
+      case ClusterOperationRequest.DropKey(var key) ->
+          RestResponseFactory.bool(collections.deleteShardKey(collection, key, timeout));
+      case ClusterOperationRequest.Change(var change) ->
+          RestResponseFactory.bool(collections.changeShards(collection, change, timeout));
+      case ClusterOperationRequest.Reshard(var change) ->
+          RestResponseFactory.bool(collections.reshard(collection, change, timeout));
     };
   }
 }

@@ -6,7 +6,7 @@ import io.sampo.cluster.operations.snapshot.SnapshotSource;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.http.error.ErrorResponse;
 import io.sampo.http.json.request.PartialSnapshotReader;
-import io.sampo.http.json.request.RecoveryReader;
+import io.sampo.http.json.request.SnapshotRecoveryReader;
 import io.sampo.http.json.response.SnapshotInfoWriter;
 import io.sampo.storage.model.ShardId;
 import java.util.ArrayList;
@@ -90,29 +90,32 @@ public final class SnapshotRoutes {
   }
 
   private static SnapshotScope collection(RestCall call) {
-    return new SnapshotScope.OfCollection(RequestParams.collection(call));
+    return new SnapshotScope.OfCollection(RequestParamParser.collection(call));
   }
 
   private static SnapshotScope.OfShard shard(RestCall call) {
     return new SnapshotScope.OfShard(
-        RequestParams.collection(call), new ShardId(RequestParams.shard(call)));
+        RequestParamParser.collection(call), new ShardId(RequestParamParser.shard(call)));
   }
 
   private CompletionStage<RestResponse> list(SnapshotScope scope) {
-    return RestResponses.later(snapshots.list(scope), SnapshotInfoWriter::list);
+    return RestResponseFactory.later(snapshots.list(scope), SnapshotInfoWriter::list);
   }
 
   private CompletionStage<RestResponse> create(SnapshotScope scope, RestCall call) {
     return awaited(
-        call, () -> RestResponses.later(snapshots.create(scope), SnapshotInfoWriter::description));
+        call,
+        () -> RestResponseFactory.later(snapshots.create(scope), SnapshotInfoWriter::description));
   }
 
   private CompletionStage<RestResponse> recover(SnapshotScope scope, RestCall call) {
-    RequestParams.bool(call, "wait", true);
-    var request = RequestBodies.read(call, RecoveryReader::recover);
+    RequestParamParser.bool(call, "wait", true);
+    var request = RequestBodyParser.read(call, SnapshotRecoveryReader::recover);
     return awaited(
         call,
-        () -> RestResponses.bool(snapshots.recover(scope, request.source(), request.recovery())));
+        () ->
+            RestResponseFactory.bool(
+                snapshots.recover(scope, request.source(), request.recovery())));
   }
 
   /** Recovers from an uploaded snapshot. Reads the whole form even with {@code wait=false}. */
@@ -121,13 +124,14 @@ public final class SnapshotRoutes {
       return CompletableFuture.completedFuture(
           new RestResponse.Text(400, "Could not find Content-Type header of a form"));
     }
-    var recovery = RequestParams.recovery(call);
+    var recovery = RequestParamParser.recovery(call);
     var source = new SnapshotSource.Upload(file -> call.upload().save("snapshot", file));
-    return awaited(call, () -> RestResponses.bool(snapshots.recover(scope, source, recovery)));
+    return awaited(
+        call, () -> RestResponseFactory.bool(snapshots.recover(scope, source, recovery)));
   }
 
   private CompletionStage<RestResponse> delete(SnapshotScope scope, RestCall call) {
-    return awaited(call, () -> RestResponses.bool(snapshots.delete(scope, name(call))));
+    return awaited(call, () -> RestResponseFactory.bool(snapshots.delete(scope, name(call))));
   }
 
   /** Downloads a snapshot. Errors are returned as plain text. */
@@ -147,14 +151,14 @@ public final class SnapshotRoutes {
   }
 
   private CompletionStage<RestResponse> manifest(RestCall call) {
-    return RestResponses.later(snapshots.manifest(shard(call)), SnapshotInfoWriter::manifest);
+    return RestResponseFactory.later(snapshots.manifest(shard(call)), SnapshotInfoWriter::manifest);
   }
 
   private CompletionStage<RestResponse> passOthers(RestCall call) {
     return snapshots
         .createTemporary(
             shard(call),
-            RequestBodies.read(call, (json, _) -> PartialSnapshotReader.manifest(json)))
+            RequestBodyParser.read(call, (json, _) -> PartialSnapshotReader.manifest(json)))
         .thenApply(
             made ->
                 made.<RestResponse>map(RestResponse.File::new)
@@ -162,10 +166,12 @@ public final class SnapshotRoutes {
   }
 
   private CompletionStage<RestResponse> follow(RestCall call) {
-    var source = RequestBodies.read(call, (json, _) -> PartialSnapshotReader.source(json));
+    var source = RequestBodyParser.read(call, (json, _) -> PartialSnapshotReader.source(json));
     return awaited(
         call,
-        () -> RestResponses.bool(snapshots.follow(shard(call), source.server(), source.apiKey())));
+        () ->
+            RestResponseFactory.bool(
+                snapshots.follow(shard(call), source.server(), source.apiKey())));
   }
 
   private static String name(RestCall call) {
@@ -175,7 +181,7 @@ public final class SnapshotRoutes {
   /** Runs the work. With {@code wait=false}, returns "accepted" at once and only logs failures. */
   static CompletionStage<RestResponse> awaited(
       RestCall call, Supplier<CompletionStage<RestResponse>> work) {
-    if (RequestParams.bool(call, "wait", true)) {
+    if (RequestParamParser.bool(call, "wait", true)) {
       return work.get();
     }
     work.get()
@@ -185,6 +191,6 @@ public final class SnapshotRoutes {
                 LOG.warn("what nobody waits for has failed: {}", ErrorResponse.of(failure).text());
               }
             });
-    return RestResponses.accepted();
+    return RestResponseFactory.accepted();
   }
 }

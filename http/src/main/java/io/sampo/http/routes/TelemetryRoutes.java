@@ -4,7 +4,7 @@ import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.operations.telemetry.Anonymization;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
 import io.sampo.http.json.response.TelemetryWriter;
-import io.sampo.http.metrics.MetricsText;
+import io.sampo.http.metrics.NodeMetricsRenderer;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -36,31 +36,32 @@ public final class TelemetryRoutes {
   }
 
   private CompletionStage<RestResponse> telemetry(RestCall call) {
-    int level = RequestParams.detailsLevel(call);
-    var anonymity = Anonymization.of(RequestParams.bool(call, "anonymize"));
-    boolean perCollection = RequestParams.bool(call, "per_collection");
+    int level = RequestParamParser.detailsLevel(call);
+    var anonymity = Anonymization.of(RequestParamParser.bool(call, "anonymize"));
+    boolean perCollection = RequestParamParser.bool(call, "per_collection");
     if (!call.rights().isGlobal()) {
-      return RestResponses.later(
-          telemetry.view(true, RequestParams.timeout(call)),
+      return RestResponseFactory.later(
+          telemetry.view(true, RequestParamParser.timeout(call)),
           (view, out) ->
               TelemetryWriter.writeCollections(
                   view.restrictedTo(call.rights()::sees), level, anonymity, out));
     }
-    return RestResponses.later(
-        telemetry.view(level >= TelemetryWriter.COLLECTIONS_LEVEL, RequestParams.timeout(call)),
+    return RestResponseFactory.later(
+        telemetry.view(
+            level >= TelemetryWriter.COLLECTIONS_LEVEL, RequestParamParser.timeout(call)),
         (view, out) -> TelemetryWriter.write(view, level, anonymity, perCollection, out));
   }
 
   private CompletionStage<RestResponse> metrics(RestCall call) {
-    var anonymity = Anonymization.of(RequestParams.bool(call, "anonymize"));
-    boolean perCollection = RequestParams.bool(call, "per_collection");
+    var anonymity = Anonymization.of(RequestParamParser.bool(call, "anonymize"));
+    boolean perCollection = RequestParamParser.bool(call, "per_collection");
     return telemetry
-        .view(true, RequestParams.timeout(call))
+        .view(true, RequestParamParser.timeout(call))
         .thenApply(
             view ->
                 new RestResponse.Text(
                     200,
-                    MetricsText.of(view, anonymity, perCollection, prefix)
+                    NodeMetricsRenderer.of(view, anonymity, perCollection, prefix)
                         + telemetry.own(view, anonymity)));
   }
 }

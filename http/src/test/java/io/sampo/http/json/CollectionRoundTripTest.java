@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.http.json.request.CollectionReader;
 import io.sampo.http.json.request.FieldSchemaReader;
-import io.sampo.http.json.response.CollectionWriter;
+import io.sampo.http.json.response.CollectionInfoWriter;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.CollectionInfo.IndexInfo;
 import io.sampo.storage.model.CollectionInfo.Status;
@@ -171,7 +171,7 @@ class CollectionRoundTripTest {
       })
   void wrongShapesAreFormatErrors(String body) {
     assertThatThrownBy(() -> CollectionReader.create(json(body), ValidationPath.root()))
-        .isInstanceOf(FormatException.class);
+        .isInstanceOf(JsonFormatException.class);
   }
 
   private static JsonNode echo(String body) throws IOException {
@@ -209,7 +209,7 @@ class CollectionRoundTripTest {
             given.strictMode(),
             given.metadata());
     var info = new CollectionInfo(Status.GREEN, null, 0, 0, 2, config, indexes, 0, 0);
-    JsonBody body = out -> CollectionWriter.info(info, out);
+    JsonValueWriter body = out -> CollectionInfoWriter.info(info, out);
     return JSON.readTree(body.toBytes());
   }
 

@@ -67,7 +67,7 @@ class JsonReaderTest {
         "\u0000"
       })
   void rejectsWhatIsNotJson(String text) {
-    assertThatThrownBy(() -> parse(text)).isInstanceOf(FormatException.class);
+    assertThatThrownBy(() -> parse(text)).isInstanceOf(JsonFormatException.class);
   }
 
   @Test
@@ -85,9 +85,9 @@ class JsonReaderTest {
   @Test
   void rejectsBytesThatAreNotUtf8() {
     assertThatThrownBy(() -> Json.parse(new byte[] {'"', (byte) 0xC3, '"'}))
-        .isInstanceOf(FormatException.class);
+        .isInstanceOf(JsonFormatException.class);
     assertThatThrownBy(() -> Json.parse(new byte[] {'"', (byte) 0xFF, 'a', '"'}))
-        .isInstanceOf(FormatException.class);
+        .isInstanceOf(JsonFormatException.class);
   }
 
   @Test
@@ -116,7 +116,8 @@ class JsonReaderTest {
     assertThat(in.nextElement()).isTrue();
     assertThat(in.number()).isEqualTo(new Json.Int(2));
     assertThat(in.nextElement()).isFalse();
-    assertThatThrownBy(() -> reader("[1,{\"a\":tru}]").skip()).isInstanceOf(FormatException.class);
+    assertThatThrownBy(() -> reader("[1,{\"a\":tru}]").skip())
+        .isInstanceOf(JsonFormatException.class);
   }
 
   /** The reader must accept a corrupted text exactly when Jackson does. */
@@ -155,7 +156,7 @@ class JsonReaderTest {
   private static Optional<String> ours(String text) {
     try {
       return Optional.of(JACKSON.valueToTree(parse(withoutMinusZero(text)).toJava()).toString());
-    } catch (FormatException e) {
+    } catch (JsonFormatException e) {
       return Optional.empty();
     }
   }

@@ -12,7 +12,7 @@ import io.sampo.cluster.control.membership.ClusterStatus.Role;
 import io.sampo.cluster.control.membership.ClusterTelemetry;
 import io.sampo.cluster.control.membership.CollectionClusterInfo;
 import io.sampo.cluster.control.membership.TransferProgress;
-import io.sampo.cluster.control.metadata.SendFailures;
+import io.sampo.cluster.control.metadata.RaftSendFailures;
 import io.sampo.cluster.data.access.Rights;
 import io.sampo.cluster.operations.balance.BalanceMode;
 import io.sampo.cluster.operations.balance.BalanceReport;
@@ -59,7 +59,8 @@ class ClusterRoutesTest {
             status(
                 new RaftInfo(1, 2, 0, Optional.of(ONE), Optional.of(Role.Leader), true),
                 new ConsensusThread.Working(NOW),
-                Map.of("http://127.0.0.1:23003/", new SendFailures(5, "tcp connect error", NOW))));
+                Map.of(
+                    "http://127.0.0.1:23003/", new RaftSendFailures(5, "tcp connect error", NOW))));
 
     assertThat(get("/cluster"))
         .isEqualTo(
@@ -291,7 +292,7 @@ class ClusterRoutesTest {
   }
 
   private static ClusterStatus status(
-      RaftInfo raft, ConsensusThread thread, Map<String, SendFailures> failures) {
+      RaftInfo raft, ConsensusThread thread, Map<String, RaftSendFailures> failures) {
     SortedMap<PeerId, ClusterStatus.Peer> peers = byId();
     peers.put(ONE, new ClusterStatus.Peer("http://127.0.0.1:21100/", "1.19.0"));
     return new ClusterStatus(ONE, peers, raft, thread, failures);

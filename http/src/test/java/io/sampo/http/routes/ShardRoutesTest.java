@@ -10,8 +10,8 @@ import io.sampo.cluster.control.membership.ClusterStatus.RaftInfo;
 import io.sampo.cluster.control.membership.ClusterStatus.Role;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.NewShardKey;
+import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
 import io.sampo.cluster.data.collection.api.ReshardingChange;
-import io.sampo.cluster.data.collection.api.ShardChange;
 import io.sampo.http.FakeCluster;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Condition;
@@ -132,23 +132,27 @@ class ShardRoutesTest {
 
   @Test
   void aShardIsMovedOrReplicatedAsItIsAskedFor() {
-    var way = new ShardChange.TransferRoute(new ShardId(3), null, new PeerId(7), new PeerId(9));
+    var way =
+        new ReplicaChangeRequest.TransferRoute(new ShardId(3), null, new PeerId(7), new PeerId(9));
     var body = "{\"shard_id\": 3, \"from_peer_id\": 7, \"to_peer_id\": 9";
 
     assertThat(call("POST /cluster?timeout=5", "{\"move_shard\": " + body + "}}"))
         .isEqualTo("true");
     assertThat(asked)
-        .containsExactly("c", new ShardChange.Transfer(way, false, null), Duration.ofSeconds(5));
+        .containsExactly(
+            "c", new ReplicaChangeRequest.Transfer(way, false, null), Duration.ofSeconds(5));
 
     asked.clear();
     call("POST /cluster", "{\"replicate_shard\": " + body + ", \"method\": \"wal_delta\"}}");
     assertThat(asked)
-        .containsExactly("c", new ShardChange.Transfer(way, true, TransferMethod.WAL_DELTA), null);
+        .containsExactly(
+            "c", new ReplicaChangeRequest.Transfer(way, true, TransferMethod.WAL_DELTA), null);
   }
 
   @Test
   void transfersAreEndedOrRestartedEmptyAndReplicasDropped() {
-    var way = new ShardChange.TransferRoute(new ShardId(3), null, new PeerId(7), new PeerId(9));
+    var way =
+        new ReplicaChangeRequest.TransferRoute(new ShardId(3), null, new PeerId(7), new PeerId(9));
     var body = "{\"shard_id\": 3, \"from_peer_id\": 7, \"to_peer_id\": 9";
     call("POST /cluster", "{\"abort_transfer\": " + body + "}}");
     call("POST /cluster", "{\"restart_transfer\": " + body + ", \"method\": \"snapshot\"}}");
@@ -156,13 +160,13 @@ class ShardRoutesTest {
     assertThat(asked)
         .containsExactly(
             "c",
-            new ShardChange.Abort(way),
+            new ReplicaChangeRequest.Abort(way),
             null,
             "c",
-            new ShardChange.Restart(way, TransferMethod.SNAPSHOT),
+            new ReplicaChangeRequest.Restart(way, TransferMethod.SNAPSHOT),
             null,
             "c",
-            new ShardChange.Drop(new ShardId(3), new PeerId(7)),
+            new ReplicaChangeRequest.Drop(new ShardId(3), new PeerId(7)),
             null);
   }
 
@@ -177,10 +181,10 @@ class ShardRoutesTest {
     assertThat(asked)
         .containsExactly(
             "c",
-            new ShardChange.CopyPoints(a, seven, Filter.ALL),
+            new ReplicaChangeRequest.CopyPoints(a, seven, Filter.ALL),
             null,
             "c",
-            new ShardChange.CopyPoints(a, seven, one),
+            new ReplicaChangeRequest.CopyPoints(a, seven, one),
             null);
     assertThatThrownBy(() -> call("POST /cluster", keys.formatted("\"a\"", "")))
         .hasMessageContaining(

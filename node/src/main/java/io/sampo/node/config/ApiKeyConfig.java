@@ -1,7 +1,7 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.data.access.ApiKeys;
-import io.sampo.cluster.wire.PeerKeys;
+import io.sampo.cluster.data.access.ApiKeyAuthenticator;
+import io.sampo.cluster.wire.PeerApiKeys;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -20,14 +20,14 @@ final class ApiKeyConfig {
     return List.of();
   }
 
-  static ApiKeys of(MergedConfig from) {
-    return ApiKeys.of(
+  static ApiKeyAuthenticator of(MergedConfig from) {
+    return ApiKeyAuthenticator.of(
         full(from), from.optionalText("service.read_only_api_key"), from.flag("service.jwt_rbac"));
   }
 
   /** Returns the keys for the peer ports, which do not accept the read-only key or tokens. */
-  static PeerKeys ofPeers(MergedConfig from) {
-    return new PeerKeys(full(from));
+  static PeerApiKeys ofPeers(MergedConfig from) {
+    return new PeerApiKeys(full(from));
   }
 
   private static List<String> full(MergedConfig from) {

@@ -1,7 +1,7 @@
 package io.sampo.node.config;
 
 import io.sampo.cluster.operations.balance.BalanceSettings;
-import io.sampo.cluster.wire.PeerKeys;
+import io.sampo.cluster.wire.PeerApiKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -37,7 +37,7 @@ public record ClusterSettings(
     long transferBytesPerSecond,
     BalanceSettings balance,
     Optional<Tls> tls,
-    PeerKeys keys,
+    PeerApiKeys keys,
     boolean enforceKeys,
     Duration tick,
     long compactEntries,

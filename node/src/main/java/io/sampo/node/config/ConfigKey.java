@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ConfigKey(
     String path,
-    ValueType kind,
+    ConfigValueType kind,
     @Nullable Object builtIn,
     boolean nullable,
     boolean secret,
@@ -23,13 +23,13 @@ record ConfigKey(
     return nullable
         && !secret
         && switch (kind) {
-          case ValueType.Text _, ValueType.MetricName _ -> true;
-          case ValueType.Flag _,
-              ValueType.IntegerRange _,
-              ValueType.Decimal _,
-              ValueType.OneOf _,
-              ValueType.LogLevel _,
-              ValueType.Tree _ ->
+          case ConfigValueType.Text _, ConfigValueType.MetricName _ -> true;
+          case ConfigValueType.Flag _,
+              ConfigValueType.IntegerRange _,
+              ConfigValueType.Decimal _,
+              ConfigValueType.OneOf _,
+              ConfigValueType.LogLevel _,
+              ConfigValueType.Tree _ ->
               false;
         };
   }

@@ -28,7 +28,7 @@ final class MergedConfig {
   /** Merges the layers, later over earlier. An invalid value is an error even if overridden. */
   static MergedConfig of(List<ConfigLayer> layers) {
     var merged = new MergedConfig();
-    for (var key : KnownKeys.all()) {
+    for (var key : ConfigKeyRegistry.all()) {
       merged.values.put(key.path(), key.builtIn());
     }
 
@@ -36,19 +36,19 @@ final class MergedConfig {
       merged.faults.addAll(layer.faults());
       layer.entries().forEach(merged::lay);
     }
-    KnownKeys.all().forEach(merged::judge);
+    ConfigKeyRegistry.all().forEach(merged::judge);
     return merged;
   }
 
   private void lay(ConfigEntry entry) {
     var path = entry.path();
-    var key = KnownKeys.find(path).or(() -> KnownKeys.treeAbove(path));
+    var key = ConfigKeyRegistry.find(path).or(() -> ConfigKeyRegistry.treeAbove(path));
     if (key.isPresent()) {
-      if (!(key.get().kind() instanceof ValueType.Tree)
+      if (!(key.get().kind() instanceof ConfigValueType.Tree)
           || !(entry.value() instanceof RawValue.Section)) {
         read(entry, key.get());
       }
-    } else if (KnownKeys.isSection(path)) {
+    } else if (ConfigKeyRegistry.isSection(path)) {
       switch (entry.value()) {
         case RawValue.Section _ -> sections.add(path);
         case RawValue.Null _ -> {}
@@ -63,7 +63,9 @@ final class MergedConfig {
               .formatted(
                   entry.origin().describe(),
                   path,
-                  KnownKeys.nearest(path).map(near -> "; did you mean " + near + "?").orElse("")));
+                  ConfigKeyRegistry.nearest(path)
+                      .map(near -> "; did you mean " + near + "?")
+                      .orElse("")));
     }
   }
 
@@ -80,7 +82,7 @@ final class MergedConfig {
                   () -> faults.add(ConfigError.of(entry, key, key.kind().rule())));
       case RawValue.Null _ -> values.put(key.path(), key.nullable() ? null : key.builtIn());
       case RawValue.Sequence _, RawValue.Section _ -> {
-        if (!(key.kind() instanceof ValueType.Tree)) {
+        if (!(key.kind() instanceof ConfigValueType.Tree)) {
           faults.add(ConfigError.of(entry, key, key.kind().rule()));
         }
         values.put(key.path(), "a section");

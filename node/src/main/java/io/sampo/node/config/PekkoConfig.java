@@ -94,7 +94,7 @@ public final class PekkoConfig {
     return ActorSystemSetup.create(
         BootstrapSetup.create(compose(Map.of("pekko.remote.artery.transport", "tls-tcp"), control)),
         SSLEngineProviderSetup.create(
-            _ -> new ApiKeyEngineProvider(network.auth(), network.security())));
+            _ -> new ApiKeySslEngineProvider(network.auth(), network.security())));
   }
 
   /** Returns the base configuration of all libraries. */

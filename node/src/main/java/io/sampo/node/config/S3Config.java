@@ -1,6 +1,6 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.operations.snapshot.BucketSettings;
+import io.sampo.cluster.operations.snapshot.S3BucketSettings;
 import io.sampo.cluster.operations.snapshot.SnapshotUrls;
 import java.net.URI;
 import java.util.ArrayList;
@@ -55,10 +55,10 @@ record S3Config(MergedConfig from, Map<String, String> environment) {
   }
 
   /** Returns the bucket, or empty if snapshots are stored locally. */
-  Optional<BucketSettings> settings() {
+  Optional<S3BucketSettings> settings() {
     return isWanted()
         ? Optional.of(
-            new BucketSettings(
+            new S3BucketSettings(
                 value("bucket").orElseThrow(),
                 value("prefix").orElse(""),
                 value("region").orElse(DEFAULT_REGION),

@@ -1,6 +1,6 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.data.access.ApiKeys;
+import io.sampo.cluster.data.access.ApiKeyAuthenticator;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,7 +34,7 @@ public record ServiceSettings(
     boolean cors,
     boolean fetchesSnapshots,
     Duration slowRead,
-    ApiKeys keys,
+    ApiKeyAuthenticator keys,
     Optional<Tls> tls,
     Optional<Audit> audit,
     boolean reportsUsage) {

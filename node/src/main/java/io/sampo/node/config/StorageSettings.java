@@ -2,7 +2,7 @@ package io.sampo.node.config;
 
 import io.sampo.cluster.control.catalog.TransferPolicy;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
-import io.sampo.cluster.operations.snapshot.BucketSettings;
+import io.sampo.cluster.operations.snapshot.S3BucketSettings;
 import io.sampo.cluster.operations.upkeep.QuotaConfig;
 import io.sampo.storage.schema.OptimizersConfig;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ import java.util.OptionalInt;
 public record StorageSettings(
     Path storagePath,
     Path snapshotsPath,
-    Optional<BucketSettings> snapshotsBucket,
+    Optional<S3BucketSettings> snapshotsBucket,
     boolean linksSnapshots,
     Optional<Path> tempPath,
     Fsync fsync,

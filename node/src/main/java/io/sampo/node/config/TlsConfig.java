@@ -1,7 +1,7 @@
 package io.sampo.node.config;
 
 import io.sampo.node.config.ClusterSettings.Tls;
-import io.sampo.node.tls.PemFiles;
+import io.sampo.node.tls.PemFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,9 +113,9 @@ final class TlsConfig {
     boolean isKey = key.equals("tls.key");
     try {
       if (isKey) {
-        PemFiles.key(file);
+        PemFileReader.key(file);
       } else {
-        PemFiles.certificates(file);
+        PemFileReader.certificates(file);
       }
       return Optional.empty();
     } catch (IOException | GeneralSecurityException e) {
@@ -126,9 +126,9 @@ final class TlsConfig {
 
   private static boolean belong(MergedConfig from, Path workingFolder) {
     try {
-      return PemFiles.arePair(
-          PemFiles.key(workingFolder.resolve(from.text("tls.key"))),
-          PemFiles.certificates(workingFolder.resolve(from.text("tls.cert")))
+      return PemFileReader.arePair(
+          PemFileReader.key(workingFolder.resolve(from.text("tls.key"))),
+          PemFileReader.certificates(workingFolder.resolve(from.text("tls.cert")))
               .getFirst()
               .getPublicKey());
     } catch (IOException | GeneralSecurityException e) {

@@ -22,7 +22,7 @@ public final class HostStatus implements Supplier<HostTelemetry> {
   private static final List<String> FLAGS =
       List.of("sse", "sse2", "avx", "avx2", "fma", "f16c", "avx512f", "avx512vl", "neon", "asimd");
 
-  private final SystemFiles files;
+  private final LinuxSystemFileReader files;
   private final Path storage;
   private final Map<String, String> environment;
 
@@ -32,7 +32,7 @@ public final class HostStatus implements Supplier<HostTelemetry> {
   }
 
   HostStatus(Path root, Path storage, Map<String, String> environment) {
-    files = new SystemFiles(root);
+    files = new LinuxSystemFileReader(root);
     this.storage = storage;
     this.environment = environment;
   }

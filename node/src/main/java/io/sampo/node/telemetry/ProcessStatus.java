@@ -18,14 +18,14 @@ public final class ProcessStatus implements Supplier<ProcessTelemetry> {
 
   private static final int MAJOR_FAULTS = 9;
 
-  private final SystemFiles files;
+  private final LinuxSystemFileReader files;
 
   public ProcessStatus() {
     this(Path.of("/"));
   }
 
   ProcessStatus(Path root) {
-    files = new SystemFiles(root);
+    files = new LinuxSystemFileReader(root);
   }
 
   @Override
@@ -36,7 +36,7 @@ public final class ProcessStatus implements Supplier<ProcessTelemetry> {
         files.number("proc/self/status", "Threads", ":"),
         files.lineCount("proc/self/maps"),
         files.lines("proc/sys/vm/max_map_count").stream()
-            .map(SystemFiles::number)
+            .map(LinuxSystemFileReader::number)
             .findFirst()
             .orElse(OptionalLong.empty()),
         files.fileCount("proc/self/fd"),
@@ -55,7 +55,7 @@ public final class ProcessStatus implements Supplier<ProcessTelemetry> {
   }
 
   private static OptionalLong field(List<String> fields, int at) {
-    return at < fields.size() ? SystemFiles.number(fields.get(at)) : OptionalLong.empty();
+    return at < fields.size() ? LinuxSystemFileReader.number(fields.get(at)) : OptionalLong.empty();
   }
 
   private ProcessTelemetry.Memory memory() {

@@ -40,7 +40,7 @@ public final class PeerTls implements PeerTlsEngines {
     var engine = context.get().createSSLEngine(host, port);
     engine.setUseClientMode(false);
     engine.setNeedClientAuth(true);
-    engine.setEnabledProtocols(ServiceTls.PROTOCOLS.clone());
+    engine.setEnabledProtocols(ApiTlsEngineFactory.PROTOCOLS.clone());
     return engine;
   }
 
@@ -48,7 +48,7 @@ public final class PeerTls implements PeerTlsEngines {
   public SSLEngine connecting(String host, int port) {
     var engine = context.get().createSSLEngine(host, port);
     engine.setUseClientMode(true);
-    engine.setEnabledProtocols(ServiceTls.PROTOCOLS.clone());
+    engine.setEnabledProtocols(ApiTlsEngineFactory.PROTOCOLS.clone());
     return engine;
   }
 }

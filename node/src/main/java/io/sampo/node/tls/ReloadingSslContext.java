@@ -77,9 +77,9 @@ final class ReloadingSslContext {
   }
 
   private static KeyStore own(Files files) throws IOException, GeneralSecurityException {
-    var chain = PemFiles.certificates(files.certificate());
-    var key = PemFiles.key(files.key());
-    if (!PemFiles.arePair(key, chain.getFirst().getPublicKey())) {
+    var chain = PemFileReader.certificates(files.certificate());
+    var key = PemFileReader.key(files.key());
+    if (!PemFileReader.arePair(key, chain.getFirst().getPublicKey())) {
       throw new GeneralSecurityException(
           // can happen while the two files are being replaced
           files.key() + " is not the key of " + files.certificate());
@@ -92,7 +92,7 @@ final class ReloadingSslContext {
   private static KeyStore trusted(Path authority) throws IOException, GeneralSecurityException {
     var store = empty();
     int number = 0;
-    for (var certificate : PemFiles.certificates(authority)) {
+    for (var certificate : PemFileReader.certificates(authority)) {
       store.setCertificateEntry("authority-" + number++, certificate);
     }
     return store;

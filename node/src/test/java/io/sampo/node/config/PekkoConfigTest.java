@@ -130,8 +130,8 @@ class PekkoConfigTest {
   private NodeSettings settings(Map<String, String> variables) {
     var environment = new HashMap<>(variables);
     environment.put("QDRANT__CLUSTER__ENABLED", "true");
-    var loaded = Configuration.load(folder, environment, Optional.empty());
-    assertThat(loaded).isInstanceOf(LoadResult.Valid.class);
-    return ((LoadResult.Valid) loaded).settings();
+    var loaded = ConfigLoader.load(folder, environment, Optional.empty());
+    assertThat(loaded).isInstanceOf(ConfigLoadResult.Valid.class);
+    return ((ConfigLoadResult.Valid) loaded).settings();
   }
 }

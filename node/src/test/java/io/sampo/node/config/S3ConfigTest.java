@@ -2,7 +2,7 @@ package io.sampo.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.operations.snapshot.BucketSettings;
+import io.sampo.cluster.operations.snapshot.S3BucketSettings;
 import java.net.URI;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +33,7 @@ class S3ConfigTest {
 
   private S3Config bucket() {
     return new S3Config(
-        MergedConfig.of(List.of(Environment.read(environment, "QDRANT__"))), environment);
+        MergedConfig.of(List.of(EnvVarConfigReader.read(environment, "QDRANT__"))), environment);
   }
 
   @Test
@@ -41,7 +41,7 @@ class S3ConfigTest {
     assertThat(bucket().faults()).isEmpty();
     assertThat(bucket().settings())
         .contains(
-            new BucketSettings(
+            new S3BucketSettings(
                 "b",
                 "",
                 "eu-west-1",
@@ -51,7 +51,7 @@ class S3ConfigTest {
                 Optional.of(URI.create("http://minio_1:9000"))));
 
     environment.put("AWS_REGION", "eu-north-1");
-    assertThat(bucket().settings()).map(BucketSettings::region).contains("eu-north-1");
+    assertThat(bucket().settings()).map(S3BucketSettings::region).contains("eu-north-1");
   }
 
   @Test

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.PeerTlsEngines;
-import io.sampo.cluster.wire.Service;
-import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.io.WriteOnceFiles;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ class EncryptedNetworkTest {
     var tls = tls();
     try (var one = peer(tls);
         var other = peer(tls)) {
-      other.onRequest(Service.PROPOSE, CompletableFuture::completedFuture);
+      other.onRequest(PeerRpcService.PROPOSE, CompletableFuture::completedFuture);
       var random = new Random(1);
       var bodies = new ArrayList<byte[]>();
       var responses = new ArrayList<CompletableFuture<byte[]>>();
@@ -53,7 +53,8 @@ class EncryptedNetworkTest {
           random.nextBytes(body);
           bodies.add(body);
           responses.add(
-              one.ask(other.address(), Service.PROPOSE, body, PATIENCE).toCompletableFuture());
+              one.ask(other.address(), PeerRpcService.PROPOSE, body, PATIENCE)
+                  .toCompletableFuture());
         }
       }
       for (int i = 0; i < bodies.size(); i++) {
@@ -73,14 +74,14 @@ class EncryptedNetworkTest {
   void chunksOfAMappedFileComeIntoTheBuffersThatWereGiven(boolean encrypted) throws Exception {
     var content = new byte[1 << 20];
     new Random(1).nextBytes(content);
-    var file = WholeFiles.map(Files.write(folder.resolve("file"), content), content.length);
+    var file = WriteOnceFiles.map(Files.write(folder.resolve("file"), content), content.length);
     var tls = encrypted ? tls() : Optional.<PeerTlsEngines>empty();
     int[] lengths = {1 << 20, 0, 1, 1 << 20, 17_000, 1 << 20, 1 << 20, 300_000};
     try (var one = peer(tls);
         var other = peer(tls)) {
       // This service allows chunk-sized frames, and slow responses without heartbeats.
       other.onFileRequest(
-          Service.RAFT,
+          PeerRpcService.RAFT,
           which ->
               CompletableFuture.completedFuture(file.asSlice(0, lengths[which[0]]).asByteBuffer()));
 
@@ -90,7 +91,11 @@ class EncryptedNetworkTest {
         places.add(ByteBuffer.allocateDirect(content.length));
         responses.add(
             one.askInto(
-                places.getLast(), other.address(), Service.RAFT, new byte[] {(byte) i}, PATIENCE));
+                places.getLast(),
+                other.address(),
+                PeerRpcService.RAFT,
+                new byte[] {(byte) i},
+                PATIENCE));
       }
       for (int i = 0; i < lengths.length; i++) {
         assertThat(responses.get(i).toCompletableFuture().get())

@@ -5,7 +5,7 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.shard.LocalView;
+import io.sampo.storage.shard.LocalShardView;
 import io.sampo.storage.shard.ShardEngine;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -133,7 +133,7 @@ final class ApplyWorker {
    * Runs {@code work} on this thread with a view of all stored points, even those that searches do
    * not see until they are indexed.
    */
-  <T> T resolveHere(Function<LocalView, T> work) {
+  <T> T resolveHere(Function<LocalShardView, T> work) {
     return errors.contain(() -> work.apply(engine.view().stored()));
   }
 

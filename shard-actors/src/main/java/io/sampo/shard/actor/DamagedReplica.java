@@ -2,12 +2,12 @@ package io.sampo.shard.actor;
 
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.UpdateInput;
+import io.sampo.shard.model.UnloggedUpdate;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.shard.LocalView;
+import io.sampo.storage.shard.LocalShardView;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.ShardStats;
@@ -23,7 +23,7 @@ import java.util.function.BooleanSupplier;
  */
 record DamagedReplica(ReplicaState state, String why) implements ReplicaHandle {
   private RejectedException rejected(String operation) {
-    return new RejectedException(new Rejection.Internal(DamagedView.text(operation, why)));
+    return new RejectedException(new Rejection.Internal(DamagedReplicaView.text(operation, why)));
   }
 
   private <T> CompletionStage<T> rejectedLater(String operation) {
@@ -37,13 +37,13 @@ record DamagedReplica(ReplicaState state, String why) implements ReplicaHandle {
 
   /** Returns no view, so that reads try other replicas first. */
   @Override
-  public Optional<LocalView> view() {
+  public Optional<LocalShardView> view() {
     return Optional.empty();
   }
 
   @Override
-  public LocalView data() {
-    return new DamagedView(why);
+  public LocalShardView data() {
+    return new DamagedReplicaView(why);
   }
 
   @Override
@@ -67,7 +67,7 @@ record DamagedReplica(ReplicaState state, String why) implements ReplicaHandle {
   }
 
   @Override
-  public Submission submit(UpdateInput draft, boolean await, BooleanSupplier mayBegin) {
+  public SubmittedUpdate submit(UnloggedUpdate draft, boolean await, BooleanSupplier mayBegin) {
     var update = PendingUpdate.of(draft, await, mayBegin);
     update.fail(rejected("Update Points"));
     return update.submission();

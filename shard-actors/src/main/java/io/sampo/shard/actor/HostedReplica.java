@@ -39,7 +39,7 @@ final class HostedReplica {
   private boolean again;
 
   /** The file replacement for which the replica is being stopped. */
-  private @Nullable FileReplacement adoption;
+  private @Nullable ReplicaFileSwapRequest adoption;
 
   /** Completes when the replica first reaches its desired state. */
   private volatile CompletableFuture<Void> settled = new CompletableFuture<>();
@@ -102,7 +102,7 @@ final class HostedReplica {
    */
   boolean mayClear() {
     return !cleared
-        && failure().filter(cause -> new OpenFailure(cause).isDiskFull()).isEmpty()
+        && failure().filter(cause -> new ReplicaOpenFailure(cause).isDiskFull()).isEmpty()
         && (desired.state() == ReplicaState.RECOVERY || desired.state() == ReplicaState.PARTIAL);
   }
 
@@ -144,13 +144,13 @@ final class HostedReplica {
   }
 
   /** Schedules a file replacement for when the replica is closed. */
-  void adopt(FileReplacement wanted) {
+  void adopt(ReplicaFileSwapRequest wanted) {
     adoption = wanted;
     stage = Stage.STOPPING;
   }
 
   /** Returns and clears the pending file replacement. */
-  Optional<FileReplacement> takeAdoption() {
+  Optional<ReplicaFileSwapRequest> takeAdoption() {
     var taken = Optional.ofNullable(adoption);
     adoption = null;
     return taken;

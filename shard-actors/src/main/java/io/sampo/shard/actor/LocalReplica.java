@@ -3,7 +3,7 @@ package io.sampo.shard.actor;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.UpdateInput;
+import io.sampo.shard.model.UnloggedUpdate;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
 import io.sampo.shard.port.Scheduler;
@@ -12,7 +12,7 @@ import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.CollectionConfig;
-import io.sampo.storage.shard.LocalView;
+import io.sampo.storage.shard.LocalShardView;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardSnapshotFiles;
@@ -220,14 +220,14 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   @Override
-  public Optional<LocalView> view() {
+  public Optional<LocalShardView> view() {
     return !closed && confirmed && state.servesReads() && dependencies.readable().test(id)
         ? Optional.of(shown.view())
         : Optional.empty();
   }
 
   @Override
-  public LocalView data() {
+  public LocalShardView data() {
     return shown.view();
   }
 
@@ -252,9 +252,9 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   @Override
-  public Submission submit(UpdateInput draft, boolean await, BooleanSupplier mayBegin) {
+  public SubmittedUpdate submit(UnloggedUpdate draft, boolean await, BooleanSupplier mayBegin) {
     var update = PendingUpdate.of(draft, await, mayBegin);
-    boolean isCopy = draft instanceof UpdateInput.Copied;
+    boolean isCopy = draft instanceof UnloggedUpdate.Copied;
     if (isCopy && backlog().isExhausted()) {
       update.fail(new Rejection.Overloaded("unapplied writes take the whole memory budget"));
     } else {
@@ -266,7 +266,7 @@ final class LocalReplica implements ReplicaHandle {
       return submission;
     }
     var here = submission.here();
-    return new Submission(
+    return new SubmittedUpdate(
         new WriteProgress(backlog().acknowledge(id.collection(), here.logged()), here.applied()),
         submission.copies());
   }

@@ -1,6 +1,6 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.model.UpdateInput;
+import io.sampo.shard.model.UnloggedUpdate;
 import io.sampo.shard.port.RemoteWrite;
 import io.sampo.shard.port.WriteProgress;
 import io.sampo.storage.model.RejectedException;
@@ -20,7 +20,7 @@ import java.util.function.ToLongFunction;
  * @param mayBegin checked when the update is assigned its position in the WAL
  */
 record PendingUpdate(
-    UpdateInput draft,
+    UnloggedUpdate draft,
     boolean await,
     BooleanSupplier mayBegin,
     long bytes,
@@ -31,7 +31,7 @@ record PendingUpdate(
   /** Heap overhead of an update: its futures, callbacks, event and task. */
   private static final long OWN_HEAP_BYTES = 1 << 10;
 
-  static PendingUpdate of(UpdateInput draft, boolean await, BooleanSupplier mayBegin) {
+  static PendingUpdate of(UnloggedUpdate draft, boolean await, BooleanSupplier mayBegin) {
     return of(
         draft,
         await,
@@ -42,7 +42,7 @@ record PendingUpdate(
   }
 
   private static PendingUpdate of(
-      UpdateInput draft,
+      UnloggedUpdate draft,
       boolean await,
       BooleanSupplier mayBegin,
       CompletableFuture<Long> logged,
@@ -52,12 +52,12 @@ record PendingUpdate(
     return new PendingUpdate(draft, await, mayBegin, bytes, logged, applied, copies);
   }
 
-  private static long size(UpdateInput draft, ToLongFunction<UpdateOperation> measure) {
+  private static long size(UnloggedUpdate draft, ToLongFunction<UpdateOperation> measure) {
     return switch (draft) {
-      case UpdateInput.Resolved(var update) -> measure.applyAsLong(update);
-      case UpdateInput.Copied(_, var update) -> measure.applyAsLong(update);
-      case UpdateInput.Local(var update) -> measure.applyAsLong(update);
-      case UpdateInput.Conditional _ -> OperationSize.FIXED_BYTES;
+      case UnloggedUpdate.Resolved(var update) -> measure.applyAsLong(update);
+      case UnloggedUpdate.Copied(_, var update) -> measure.applyAsLong(update);
+      case UnloggedUpdate.Local(var update) -> measure.applyAsLong(update);
+      case UnloggedUpdate.Conditional _ -> OperationSize.FIXED_BYTES;
     };
   }
 
@@ -76,12 +76,12 @@ record PendingUpdate(
     return updates.stream().mapToLong(PendingUpdate::bytes).sum();
   }
 
-  PendingUpdate resolvedTo(UpdateInput.Resolved resolved) {
+  PendingUpdate resolvedTo(UnloggedUpdate.Resolved resolved) {
     return of(resolved, await, mayBegin, logged, applied, copies);
   }
 
-  Submission submission() {
-    return new Submission(
+  SubmittedUpdate submission() {
+    return new SubmittedUpdate(
         new WriteProgress(logged.minimalCompletionStage(), applied.minimalCompletionStage()),
         copies.minimalCompletionStage());
   }

@@ -1,10 +1,10 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.core.ReplicaMachine;
+import io.sampo.shard.core.ReplicaStateMachine;
 import io.sampo.shard.core.ShardWallClock;
 import io.sampo.shard.model.ReplicaCommand;
 import io.sampo.shard.model.ReplicaFsmState;
-import io.sampo.shard.model.UpdateInput;
+import io.sampo.shard.model.UnloggedUpdate;
 import io.sampo.shard.model.VersionVector.Clock;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.UpdateOperation;
@@ -48,20 +48,21 @@ final class ReplicaClock {
   }
 
   /** Wraps an update in an append command, with a new timestamp unless a peer assigned one. */
-  ReplicaCommand.Append take(ReplicaFsmState state, UpdateInput draft) {
+  ReplicaCommand.Append take(ReplicaFsmState state, UnloggedUpdate draft) {
     long now = shardTime.forWrites(state.latestHlt(), time.millis());
     return switch (draft) {
-      case UpdateInput.Resolved(var update) ->
+      case UnloggedUpdate.Resolved(var update) ->
           new ReplicaCommand.Append(
-              ReplicaMachine.stamp(state, clock, now),
+              ReplicaStateMachine.stamp(state, clock, now),
               update,
               // forced, because a transfer to this replica sends these
               update instanceof UpdateOperation.MergePoints);
-      case UpdateInput.Copied(var stamp, var update) ->
+      case UnloggedUpdate.Copied(var stamp, var update) ->
           new ReplicaCommand.Append(stamp, update, true);
-      case UpdateInput.Local(var update) ->
-          new ReplicaCommand.Append(ReplicaMachine.localStamp(state, clock, now), update, true);
-      case UpdateInput.Conditional _ -> throw new IllegalStateException("it was not resolved");
+      case UnloggedUpdate.Local(var update) ->
+          new ReplicaCommand.Append(
+              ReplicaStateMachine.localStamp(state, clock, now), update, true);
+      case UnloggedUpdate.Conditional _ -> throw new IllegalStateException("it was not resolved");
     };
   }
 }

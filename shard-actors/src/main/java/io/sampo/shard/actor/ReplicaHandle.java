@@ -2,11 +2,11 @@ package io.sampo.shard.actor;
 
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.UpdateInput;
+import io.sampo.shard.model.UnloggedUpdate;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
 import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.shard.LocalView;
+import io.sampo.storage.shard.LocalShardView;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.ShardStats;
@@ -25,7 +25,7 @@ public interface ReplicaHandle {
   ReplicaState state();
 
   /** Returns a view for client reads; empty if the state forbids reads or the replica may lag. */
-  Optional<LocalView> view();
+  Optional<LocalShardView> view();
 
   /**
    * Completes when the replica can serve reads, or never will. It is pending only for a new
@@ -37,7 +37,7 @@ public interface ReplicaHandle {
   }
 
   /** Returns a view regardless of the replica's state, for replication and diagnostics. */
-  LocalView data();
+  LocalShardView data();
 
   /** Returns why the replica could not be opened and so rejects all requests, or empty. */
   default Optional<String> damage() {
@@ -72,7 +72,7 @@ public interface ReplicaHandle {
    *
    * @param await whether the caller will wait until all replicas have applied it
    */
-  default Submission submit(UpdateInput draft, boolean await) {
+  default SubmittedUpdate submit(UnloggedUpdate draft, boolean await) {
     return submit(draft, await, () -> true);
   }
 
@@ -82,7 +82,7 @@ public interface ReplicaHandle {
    * @param mayBegin checked when the update gets its timestamp; if false, the update fails with
    *     {@code ShardUnavailable} and no replica has it
    */
-  Submission submit(UpdateInput draft, boolean await, BooleanSupplier mayBegin);
+  SubmittedUpdate submit(UnloggedUpdate draft, boolean await, BooleanSupplier mayBegin);
 
   /** Returns the number of updates that are not visible to reads yet. */
   int pendingUpdates();

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Reconciles this peer's replicas with the committed metadata: opens missing replicas, sends each
  * its state, and removes those no longer assigned. A replica whose engine failed is reopened with
  * backoff; one that cannot be opened is set aside while the others serve. {@link HostedReplica}
- * tracks the lifecycle of one replica, and {@link RunningReplicas} holds the actors.
+ * tracks the lifecycle of one replica, and {@link ReplicaActorTable} holds the actors.
  *
  * <pre>
  * wanted -> opening -> running -> (engine failed) -> stopping -> opening ...
@@ -102,8 +102,8 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
 
   private final TimerScheduler<Command> timers;
   private final Setup setup;
-  private final HostedReplicas hosted = new HostedReplicas();
-  private final RunningReplicas running;
+  private final HostedReplicaTable hosted = new HostedReplicaTable();
+  private final ReplicaActorTable running;
   private final List<CompletableFuture<Void>> stopping = new ArrayList<>();
 
   public static Behavior<Command> create(Setup setup) {
@@ -115,7 +115,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     super(context);
     this.timers = timers;
     this.setup = setup;
-    this.running = new RunningReplicas(context, setup, Ended::new, ReplayFailed::new);
+    this.running = new ReplicaActorTable(context, setup, Ended::new, ReplayFailed::new);
   }
 
   @Override
@@ -162,7 +162,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
 
   private Behavior<Command> onAdopt(Command.Adopt adopt) {
     var replica = hosted.get(adopt.id());
-    var adoption = new FileReplacement(adopt.frozen(), adopt.wanted(), adopt.done());
+    var adoption = new ReplicaFileSwapRequest(adopt.frozen(), adopt.wanted(), adopt.done());
     if (replica == null || replica.stage() != Stage.RUNNING || !stopping.isEmpty()) {
       adoption.cancel();
     } else {
@@ -296,7 +296,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
    */
   private void cannotOpen(HostedReplica replica, Throwable cause) {
     var id = replica.id();
-    var failure = new OpenFailure(cause);
+    var failure = new ReplicaOpenFailure(cause);
     getContext().getLog().debug("cannot open {}", replica.desired().folder(), cause);
     replica.failure(cause);
     if (failure.isDiskFull() && setup.registry().hasServed(id)) {
@@ -355,14 +355,15 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   private Behavior<Command> onClosed(Closed closed) {
     running.remove(closed.id());
     var replica = hosted.get(closed.id());
-    var adoption = replica == null ? Optional.<FileReplacement>empty() : replica.takeAdoption();
+    var adoption =
+        replica == null ? Optional.<ReplicaFileSwapRequest>empty() : replica.takeAdoption();
     if (replica != null && adoption.isPresent() && replica.isWanted() && stopping.isEmpty()) {
       replica.begin();
       adoption.get().end(replica.settled());
       open(replica, folder -> adoption.get().swapFiles(setup.engines(), folder));
       return this;
     }
-    adoption.ifPresent(FileReplacement::cancel);
+    adoption.ifPresent(ReplicaFileSwapRequest::cancel);
     if (replica == null) {
       finishStop();
     } else if (!replica.isWanted()) {

@@ -2,8 +2,8 @@ package io.sampo.shard.actor;
 
 import io.sampo.shard.port.DiskSpace;
 import io.sampo.shard.port.LogTruncation;
-import io.sampo.shard.port.OperationHistory;
 import io.sampo.shard.port.Replicator;
+import io.sampo.shard.port.RetainedWalReader;
 import io.sampo.shard.port.TombstonePolicy;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -22,7 +22,7 @@ public record ReplicaSettings(
     long flushAfterBytes,
     DiskSpace space,
     LogTruncation truncation,
-    OperationHistory history,
+    RetainedWalReader history,
     Replicator copying,
     TombstonePolicy deletions,
     PeerId self,

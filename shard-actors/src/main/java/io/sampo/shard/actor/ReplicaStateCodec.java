@@ -2,7 +2,7 @@ package io.sampo.shard.actor;
 
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.TickSet;
+import io.sampo.shard.model.SequenceNumberSet;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.VersionVector.Clock;
 import io.sampo.shard.model.WalCheckpoints;
@@ -98,10 +98,10 @@ public final class ReplicaStateCodec {
   }
 
   private static VersionVector withoutGaps(ByteBuffer buffer) {
-    var clocks = new HashMap<Clock, TickSet>();
+    var clocks = new HashMap<Clock, SequenceNumberSet>();
     for (int left = buffer.getInt(); left > 0; left--) {
       var clock = new Clock(new PeerId(buffer.getLong()), buffer.getInt());
-      clocks.put(clock, TickSet.upTo(buffer.getLong()));
+      clocks.put(clock, SequenceNumberSet.upTo(buffer.getLong()));
     }
     return new VersionVector(clocks);
   }

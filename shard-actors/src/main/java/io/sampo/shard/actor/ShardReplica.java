@@ -35,7 +35,7 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
 /**
  * The persistent actor of one shard replica. It replays the WAL, checks it against the segments,
- * and runs {@link ReplicaLogic}.
+ * and runs {@link ReplicaCommandHandler}.
  */
 final class ShardReplica
     extends EventSourcedBehavior<ShardReplica.Command, ReplicaEvent, ReplicaFsmState> {
@@ -84,7 +84,7 @@ final class ShardReplica
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
 
   private final ActorContext<Command> context;
-  private final ReplicaLogic logic;
+  private final ReplicaCommandHandler logic;
   private final boolean mayBeginAnew;
   private final Consumer<Throwable> onReplayFailed;
   private boolean beginsAnew;
@@ -110,7 +110,7 @@ final class ShardReplica
                             context, timers, replica, settings, mayBeginAnew, onReplayFailed)));
     // The journal rejects an event that it cannot encode, also for lack of memory. Only that write
     // fails.
-    return DuplicateFailureFilter.droppedFor(
+    return JournalFailureDeduplicator.droppedFor(
         Behaviors.supervise(behavior)
             .onFailure(
                 EventRejectedException.class,
@@ -132,10 +132,10 @@ final class ShardReplica
     this.onReplayFailed = onReplayFailed;
     var self = context.getSelf();
     this.logic =
-        new ReplicaLogic(
+        new ReplicaCommandHandler(
             replica,
             settings,
-            new ReplicaLogic.Shell() {
+            new ReplicaCommandHandler.Shell() {
               @Override
               public void tell(Command command) {
                 self.tell(command);
@@ -223,12 +223,12 @@ final class ShardReplica
     return builder.build();
   }
 
-  private EffectBuilder<ReplicaEvent, ReplicaFsmState> effect(ReplicaLogic.Step step) {
+  private EffectBuilder<ReplicaEvent, ReplicaFsmState> effect(ReplicaCommandHandler.Step step) {
     return switch (step) {
-      case ReplicaLogic.Step.Persist(var events, var then) ->
+      case ReplicaCommandHandler.Step.Persist(var events, var then) ->
           Effect().persist(events).thenRun(then::accept);
-      case ReplicaLogic.Step.None _ -> Effect().none();
-      case ReplicaLogic.Step.Stop _ -> Effect().stop();
+      case ReplicaCommandHandler.Step.None _ -> Effect().none();
+      case ReplicaCommandHandler.Step.Stop _ -> Effect().stop();
     };
   }
 }

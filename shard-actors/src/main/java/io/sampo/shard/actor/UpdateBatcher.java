@@ -1,11 +1,11 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.model.UpdateInput;
+import io.sampo.shard.model.UnloggedUpdate;
 import io.sampo.shard.port.DiskSpace;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UpdateOperation;
-import io.sampo.storage.shard.LocalView;
+import io.sampo.storage.shard.LocalShardView;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -27,7 +27,7 @@ final class UpdateBatcher {
   private final DiskSpace space;
   private final Runnable wake;
   private final Consumer<Resolution> onResolution;
-  private final UpdateChunks chunks = new UpdateChunks();
+  private final UpdateChunkQueue chunks = new UpdateChunkQueue();
   private @Nullable PendingUpdate resolving;
 
   /**
@@ -61,7 +61,7 @@ final class UpdateBatcher {
     }
     var group = replica.queue().takeGroup();
     if (!group.isEmpty()
-        && group.getFirst().draft() instanceof UpdateInput.Conditional(var resolve)) {
+        && group.getFirst().draft() instanceof UnloggedUpdate.Conditional(var resolve)) {
       resolve(group.getFirst(), resolve);
       return List.of();
     }
@@ -74,13 +74,13 @@ final class UpdateBatcher {
   }
 
   private void resolve(
-      PendingUpdate update, BiFunction<LocalView, Reservation, UpdateOperation> resolve) {
+      PendingUpdate update, BiFunction<LocalShardView, Reservation, UpdateOperation> resolve) {
     resolving = update;
     worker.runAfterPending(
         () -> {
           try (var scratch = replica.backlog().openScratch()) {
             var operation = worker.resolveHere(view -> resolve.apply(view, scratch));
-            long bytes = update.resolvedTo(new UpdateInput.Resolved(operation)).heapBytes();
+            long bytes = update.resolvedTo(new UnloggedUpdate.Resolved(operation)).heapBytes();
             replica.backlog().hold(replica.id().collection(), bytes, update.applied());
             onResolution.accept(new Resolution(update, operation, null));
           } catch (RuntimeException e) {
@@ -100,7 +100,7 @@ final class UpdateBatcher {
       resolution.update().fail(why == null ? new IllegalStateException("not resolved") : why);
       return next();
     }
-    var update = resolution.update().resolvedTo(new UpdateInput.Resolved(resolution.to()));
+    var update = resolution.update().resolvedTo(new UnloggedUpdate.Resolved(resolution.to()));
     return withSpace(List.of(firstChunk(update)));
   }
 
@@ -110,7 +110,7 @@ final class UpdateBatcher {
         || space.availableBytes() >= group.stream().mapToLong(PendingUpdate::appliedBytes).sum()) {
       return group;
     }
-    if (group.stream().anyMatch(update -> update.draft() instanceof UpdateInput.Copied)) {
+    if (group.stream().anyMatch(update -> update.draft() instanceof UnloggedUpdate.Copied)) {
       replica.reportMissedWrite();
     }
     var full = new Rejection.InsufficientStorage("no disk space is left to log the update");

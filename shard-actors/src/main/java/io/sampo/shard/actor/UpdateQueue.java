@@ -1,6 +1,6 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.model.UpdateInput;
+import io.sampo.shard.model.UnloggedUpdate;
 import io.sampo.storage.model.Rejection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ final class UpdateQueue {
     while (!waiting.isEmpty()
         && group.size() < MAX_GROUP_UPDATES
         && (group.isEmpty() || groupBytes + waiting.getFirst().bytes() <= MAX_GROUP_BYTES)) {
-      boolean alone = waiting.getFirst().draft() instanceof UpdateInput.Conditional;
+      boolean alone = waiting.getFirst().draft() instanceof UnloggedUpdate.Conditional;
       if (alone && !group.isEmpty()) {
         break;
       }

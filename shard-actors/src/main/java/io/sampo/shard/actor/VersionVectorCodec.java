@@ -1,6 +1,6 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.model.TickSet;
+import io.sampo.shard.model.SequenceNumberSet;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.VersionVector.Clock;
 import io.sampo.storage.model.PeerId;
@@ -51,15 +51,15 @@ public final class VersionVectorCodec {
   }
 
   static VersionVector read(ByteBuffer buffer) {
-    var clocks = new HashMap<Clock, TickSet>();
+    var clocks = new HashMap<Clock, SequenceNumberSet>();
     for (int left = buffer.getInt(); left > 0; left--) {
       var clock = new Clock(new PeerId(buffer.getLong()), buffer.getInt());
       long upTo = buffer.getLong();
-      List<TickSet.Run> beyond = new ArrayList<>();
+      List<SequenceNumberSet.Run> beyond = new ArrayList<>();
       for (int runs = buffer.getInt(); runs > 0; runs--) {
-        beyond.add(new TickSet.Run(buffer.getLong(), buffer.getLong()));
+        beyond.add(new SequenceNumberSet.Run(buffer.getLong(), buffer.getLong()));
       }
-      clocks.put(clock, new TickSet(upTo, beyond));
+      clocks.put(clock, new SequenceNumberSet(upTo, beyond));
     }
     return new VersionVector(clocks);
   }

@@ -4,13 +4,13 @@ import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
-import io.sampo.shard.port.OperationHistory;
+import io.sampo.shard.port.RetainedWalReader;
 import io.sampo.storage.operation.OperationSize;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Reads from a replica's WAL the operations that another replica is missing. Blocks. */
-record WalDeltaReader(OperationHistory history) {
+record WalDeltaReader(RetainedWalReader history) {
   /** Reads the WAL operations missing from {@code known}: up to {@code maxBytes}, at least one. */
   WalDelta missing(
       String persistenceId, ReplicaFsmState replica, VersionVector known, long maxBytes) {

@@ -2,7 +2,7 @@ package io.sampo.shard.core;
 
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.WriteDecision;
+import io.sampo.shard.model.ReplicatedWriteResult;
 import io.sampo.shard.model.WriteOutcome;
 import io.sampo.shard.model.WriteOutcome.Done;
 import io.sampo.shard.model.WriteOutcome.Failed;
@@ -158,14 +158,14 @@ public final class ReplicaSetRules {
    * @param set the replica set when the write was sent
    * @param outcomes one per replica that it was sent to, the leader's first
    */
-  public static WriteDecision judge(ReplicaSet set, List<WriteOutcome> outcomes) {
+  public static ReplicatedWriteResult judge(ReplicaSet set, List<WriteOutcome> outcomes) {
     var failures = new ArrayList<Failed>();
     int taken = 0;
     boolean truth = false;
     for (var outcome : outcomes) {
       switch (outcome) {
         case Outdated(_, var why) -> {
-          return new WriteDecision(null, Optional.of(why), List.of());
+          return new ReplicatedWriteResult(null, Optional.of(why), List.of());
         }
         case Failed failed -> failures.add(failed);
         case Done _, Rejected _ -> {
@@ -178,11 +178,11 @@ public final class ReplicaSetRules {
     var missingWrite = failures.stream().filter(failed -> counts(set, failed)).toList();
     int needed = Math.min(set.writeFactor(), set.states().size());
     if (!failures.isEmpty() && taken < needed) {
-      return new WriteDecision(
+      return new ReplicatedWriteResult(
           null, Optional.of(failures.getFirst().why()), truth ? missingWrite : List.of());
     }
     if (!truth) {
-      return new WriteDecision(
+      return new ReplicatedWriteResult(
           null,
           Optional.of(
               new Rejection.Internal(
@@ -221,7 +221,8 @@ public final class ReplicaSetRules {
         };
   }
 
-  private static WriteDecision respond(List<WriteOutcome> outcomes, List<Failed> missingWrite) {
+  private static ReplicatedWriteResult respond(
+      List<WriteOutcome> outcomes, List<Failed> missingWrite) {
     UpdateResult result = null;
     PeerId highest = null;
     for (var outcome : outcomes) {
@@ -237,14 +238,14 @@ public final class ReplicaSetRules {
     if (result == null || lead instanceof Rejected) {
       for (var outcome : outcomes) {
         if (outcome instanceof Rejected(_, var why)) {
-          return new WriteDecision(null, Optional.of(why), missingWrite);
+          return new ReplicatedWriteResult(null, Optional.of(why), missingWrite);
         }
       }
     }
     if (result == null) {
       throw new IllegalArgumentException("a write that nobody took is not answered");
     }
-    return new WriteDecision(result, Optional.empty(), missingWrite);
+    return new ReplicatedWriteResult(result, Optional.empty(), missingWrite);
   }
 
   private static UpdateResult.Status worse(UpdateResult.Status one, UpdateResult.Status other) {

@@ -12,7 +12,7 @@ import java.util.Map;
  *
  * @param clocks the received ticks of each clock
  */
-public record VersionVector(Map<Clock, TickSet> clocks) {
+public record VersionVector(Map<Clock, SequenceNumberSet> clocks) {
   public static final VersionVector NONE = new VersionVector(Map.of());
 
   /**
@@ -35,8 +35,8 @@ public record VersionVector(Map<Clock, TickSet> clocks) {
   }
 
   /** Returns the sequence numbers of the operations received from one writer's clock. */
-  public TickSet of(Clock clock) {
-    return clocks.getOrDefault(clock, TickSet.NONE);
+  public SequenceNumberSet of(Clock clock) {
+    return clocks.getOrDefault(clock, SequenceNumberSet.NONE);
   }
 
   /** Returns this vector with the operation added. */
@@ -60,7 +60,7 @@ public record VersionVector(Map<Clock, TickSet> clocks) {
       return this;
     }
     var changed = new HashMap<>(clocks);
-    other.clocks.forEach((clock, ticks) -> changed.merge(clock, ticks, TickSet::with));
+    other.clocks.forEach((clock, ticks) -> changed.merge(clock, ticks, SequenceNumberSet::with));
     return new VersionVector(changed);
   }
 

@@ -30,7 +30,7 @@ public final class AntiEntropy {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   private final ReplicaRegistry replicas;
-  private final ReplicaSets sets;
+  private final ReplicaSetTracker sets;
   private final ReplicaClient client;
   private final ReplicaDeactivator deactivation;
   private final Runnable found;
@@ -44,7 +44,7 @@ public final class AntiEntropy {
   /** Creates the checker, which calls {@code found} for each replica that misses operations. */
   public AntiEntropy(
       ReplicaRegistry replicas,
-      ReplicaSets sets,
+      ReplicaSetTracker sets,
       ReplicaClient client,
       ReplicaDeactivator deactivation,
       Runnable found,

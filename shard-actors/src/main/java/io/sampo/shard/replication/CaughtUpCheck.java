@@ -39,10 +39,10 @@ public final class CaughtUpCheck {
   private static final Duration OUT_OF_SYNC_TIMEOUT = Duration.ofSeconds(2);
 
   private final ReplicaRegistry replicas;
-  private final ReplicaSets sets;
-  private final CatchUp catchUp;
+  private final ReplicaSetTracker sets;
+  private final WalCatchUp catchUp;
   private final ReplicaDeactivator deactivation;
-  private final PeerView peers;
+  private final ClusterMembershipView peers;
   private final LongSupplier nanoTime;
   private final Scheduler scheduler;
   private final Executor executor;
@@ -55,10 +55,10 @@ public final class CaughtUpCheck {
 
   public CaughtUpCheck(
       ReplicaRegistry replicas,
-      ReplicaSets sets,
-      CatchUp catchUp,
+      ReplicaSetTracker sets,
+      WalCatchUp catchUp,
       ReplicaDeactivator deactivation,
-      PeerView peers,
+      ClusterMembershipView peers,
       LongSupplier nanoTime,
       Scheduler scheduler,
       Executor executor) {
@@ -168,11 +168,11 @@ public final class CaughtUpCheck {
    * Classifies a catch-up from a replica that this peer believes to be out of sync. If this peer's
    * metadata is stale, the local replica may be the one that is out of sync.
    */
-  private CatchUpResponse incomplete(CatchUp.Result result) {
+  private CatchUpResponse incomplete(WalCatchUp.Result result) {
     return switch (result) {
-      case CatchUp.Result.LogFailed _ -> CatchUpResponse.LOG_FAILED;
-      case CatchUp.Result.CaughtUp(_, var yours) -> incomplete(yours);
-      case CatchUp.Result.WalTruncated(var yours) -> incomplete(yours);
+      case WalCatchUp.Result.LogFailed _ -> CatchUpResponse.LOG_FAILED;
+      case WalCatchUp.Result.CaughtUp(_, var yours) -> incomplete(yours);
+      case WalCatchUp.Result.WalTruncated(var yours) -> incomplete(yours);
     };
   }
 
@@ -193,12 +193,12 @@ public final class CaughtUpCheck {
             (result, failure) ->
                 failure == null
                     ? switch (result) {
-                      case CatchUp.Result.CaughtUp(_, var yours) ->
+                      case WalCatchUp.Result.CaughtUp(_, var yours) ->
                           servesAs(yours)
                               ? CatchUpResponse.CAUGHT_UP
                               : CatchUpResponse.NEEDS_RECOVERY;
-                      case CatchUp.Result.WalTruncated _ -> CatchUpResponse.WAL_TRUNCATED;
-                      case CatchUp.Result.LogFailed _ -> CatchUpResponse.LOG_FAILED;
+                      case WalCatchUp.Result.WalTruncated _ -> CatchUpResponse.WAL_TRUNCATED;
+                      case WalCatchUp.Result.LogFailed _ -> CatchUpResponse.LOG_FAILED;
                     }
                     : pending(peer, failure))
         .toCompletableFuture();

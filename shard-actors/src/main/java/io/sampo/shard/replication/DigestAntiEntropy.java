@@ -3,13 +3,13 @@ package io.sampo.shard.replication;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.model.UpdateInput;
+import io.sampo.shard.model.UnloggedUpdate;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardRead;
@@ -76,7 +76,7 @@ public final class DigestAntiEntropy {
   /** The comparison's dependencies; {@code executor} runs scans of all points. */
   public record Dependencies(
       ReplicaRegistry replicas,
-      ReplicaSets sets,
+      ReplicaSetTracker sets,
       ReplicaClient client,
       Digests digests,
       Listener listener,
@@ -194,7 +194,7 @@ public final class DigestAntiEntropy {
 
   /** Reads a replica's points page by page, in ascending id order. */
   private interface Pages {
-    CompletionStage<List<PointState>> after(@Nullable PointId last);
+    CompletionStage<List<ReplicatedPoint>> after(@Nullable PointId last);
   }
 
   /** One comparison of the local replica with another peer's. */
@@ -285,7 +285,7 @@ public final class DigestAntiEntropy {
       return share(this::own, null, found).thenCompose(_ -> share(this::theirs, null, found));
     }
 
-    private CompletionStage<List<PointState>> own(@Nullable PointId after) {
+    private CompletionStage<List<ReplicatedPoint>> own(@Nullable PointId after) {
       return CompletableFuture.supplyAsync(
           () ->
               replica
@@ -296,7 +296,7 @@ public final class DigestAntiEntropy {
           dependencies.executor());
     }
 
-    private CompletionStage<List<PointState>> theirs(@Nullable PointId after) {
+    private CompletionStage<List<ReplicatedPoint>> theirs(@Nullable PointId after) {
       return dependencies
           .client()
           .page(peer, id, after, PAGE, PAGE_TIMEOUT)
@@ -315,11 +315,11 @@ public final class DigestAntiEntropy {
                           .thenCompose(_ -> share(pages, page.getLast().id(), found)));
     }
 
-    private CompletionStage<?> merge(List<PointState> touched) {
+    private CompletionStage<?> merge(List<ReplicatedPoint> touched) {
       return touched.isEmpty()
           ? DONE
           : replica
-              .submit(new UpdateInput.Resolved(new UpdateOperation.MergePoints(touched)), true)
+              .submit(new UnloggedUpdate.Resolved(new UpdateOperation.MergePoints(touched)), true)
               .here()
               .applied();
     }

@@ -22,9 +22,9 @@ public final class PartitionHealing {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   private final ReplicaRegistry replicas;
-  private final ReplicaSets sets;
+  private final ReplicaSetTracker sets;
   private final ReplicaClient client;
-  private final PeerView peers;
+  private final ClusterMembershipView peers;
   private final CaughtUpCheck caughtUp;
   private final Executor executor;
   private final LongSupplier nanoTime;
@@ -43,9 +43,9 @@ public final class PartitionHealing {
 
   public PartitionHealing(
       ReplicaRegistry replicas,
-      ReplicaSets sets,
+      ReplicaSetTracker sets,
       ReplicaClient client,
-      PeerView peers,
+      ClusterMembershipView peers,
       CaughtUpCheck caughtUp,
       LongSupplier nanoTime,
       Scheduler scheduler,

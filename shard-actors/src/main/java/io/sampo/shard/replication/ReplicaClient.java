@@ -8,7 +8,7 @@ import io.sampo.shard.model.WalDelta;
 import io.sampo.shard.port.RemoteWrite;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.ReplicatedPoint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -76,7 +76,7 @@ public interface ReplicaClient {
   CompletionStage<Boolean> clean(PeerId peer, ReplicaId replica, Duration limit);
 
   /** A page of a replica's points in ascending id order. An empty page is the last. */
-  record Page(List<PointState> points) {
+  record Page(List<ReplicatedPoint> points) {
     public Page {
       points = List.copyOf(points);
     }
@@ -92,6 +92,6 @@ public interface ReplicaClient {
 
   /** Returns the client of a standalone node. */
   static ReplicaClient none() {
-    return new NoReplicaClient();
+    return new StandaloneReplicaClient();
   }
 }

@@ -29,10 +29,10 @@ public final class ReplicaDeactivator {
   /** Interval for checking that a quorum is still reachable. */
   private static final Duration QUORUM_CHECK_INTERVAL = Duration.ofMillis(100);
 
-  private final ReplicaSets sets;
-  private final CommittedReplicas committed;
+  private final ReplicaSetTracker sets;
+  private final ReplicaMetadataView committed;
   private final DeadProposer declaring;
-  private final PeerView peers;
+  private final ClusterMembershipView peers;
   private final LongSupplier nanoTime;
   private final Scheduler scheduler;
   private final Map<Target, Attempts> attempts = new ConcurrentHashMap<>();
@@ -56,10 +56,10 @@ public final class ReplicaDeactivator {
   private record Attempts(int count, long nextNanos, boolean running) {}
 
   public ReplicaDeactivator(
-      ReplicaSets sets,
-      CommittedReplicas committed,
+      ReplicaSetTracker sets,
+      ReplicaMetadataView committed,
       DeadProposer declaring,
-      PeerView peers,
+      ClusterMembershipView peers,
       LongSupplier nanoTime,
       Scheduler scheduler) {
     this.sets = sets;

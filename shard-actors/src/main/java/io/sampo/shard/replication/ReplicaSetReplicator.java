@@ -9,7 +9,8 @@ import java.time.Duration;
 import java.util.List;
 
 /** Sends new operations to all replicas of the shard that currently receive writes. */
-public record ReplicaSetReplicator(ReplicaSets sets, ReplicaClient client) implements Replicator {
+public record ReplicaSetReplicator(ReplicaSetTracker sets, ReplicaClient client)
+    implements Replicator {
   /** Timeout of a replication request. */
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -11,7 +11,8 @@ import java.time.Duration;
  * shard with one replica too, because a replica that was just removed may still deliver older
  * writes.
  */
-public record TombstoneRetention(ReplicaSets sets, PeerView peers) implements TombstonePolicy {
+public record TombstoneRetention(ReplicaSetTracker sets, ClusterMembershipView peers)
+    implements TombstonePolicy {
   /** How long tombstones are kept: many times longer than a write takes to reach all replicas. */
   private static final Duration UNDER_WAY = Duration.ofMinutes(10);
 

@@ -5,8 +5,8 @@ import io.sampo.shard.core.ReplicaSetRules;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.UpdateInput;
-import io.sampo.shard.model.WriteDecision;
+import io.sampo.shard.model.ReplicatedWriteResult;
+import io.sampo.shard.model.UnloggedUpdate;
 import io.sampo.shard.model.WriteOutcome;
 import io.sampo.shard.port.RemoteWrite;
 import io.sampo.shard.port.Scheduler;
@@ -34,11 +34,12 @@ import org.jspecify.annotations.Nullable;
  * before it reports success.
  */
 public final class WriteCoordinator {
-  private final ReplicaSets sets;
+  private final ReplicaSetTracker sets;
   private final ReplicaDeactivator deactivation;
   private final Scheduler scheduler;
 
-  public WriteCoordinator(ReplicaSets sets, ReplicaDeactivator deactivation, Scheduler scheduler) {
+  public WriteCoordinator(
+      ReplicaSetTracker sets, ReplicaDeactivator deactivation, Scheduler scheduler) {
     this.sets = sets;
     this.deactivation = deactivation;
     this.scheduler = scheduler;
@@ -52,7 +53,7 @@ public final class WriteCoordinator {
   public CompletionStage<UpdateResult> write(
       ReplicaId id,
       ReplicaHandle local,
-      UpdateInput draft,
+      UnloggedUpdate draft,
       WriteOptions options,
       BooleanSupplier mayBegin) {
     if (ReplicaSetRules.canReachFactor(sets.of(id))) {
@@ -78,7 +79,7 @@ public final class WriteCoordinator {
   private CompletionStage<UpdateResult> begin(
       ReplicaId id,
       ReplicaHandle local,
-      UpdateInput draft,
+      UnloggedUpdate draft,
       WriteOptions options,
       BooleanSupplier mayBegin) {
     var set = sets.of(id);
@@ -94,8 +95,8 @@ public final class WriteCoordinator {
                     .conclude(movesPoints(draft)));
   }
 
-  private static boolean movesPoints(UpdateInput draft) {
-    return draft instanceof UpdateInput.Resolved(UpdateOperation.MergePoints _);
+  private static boolean movesPoints(UnloggedUpdate draft) {
+    return draft instanceof UnloggedUpdate.Resolved(UpdateOperation.MergePoints _);
   }
 
   /** Collects the outcomes of all replicas, the local one first. */
@@ -243,7 +244,7 @@ public final class WriteCoordinator {
     }
 
     /** Responds once all deactivations are committed, if every in-sync replica has the write. */
-    private CompletionStage<UpdateResult> committed(WriteDecision verdict) {
+    private CompletionStage<UpdateResult> committed(ReplicatedWriteResult verdict) {
       if (local.leadershipEpoch() != epoch) {
         return outdated();
       }
@@ -257,7 +258,8 @@ public final class WriteCoordinator {
      * Responds when deactivations cannot be committed. The first write that a replica misses fails;
      * later ones succeed if the remaining replicas satisfy the write consistency factor.
      */
-    private CompletionStage<UpdateResult> uncommitted(WriteDecision verdict, boolean needsAll) {
+    private CompletionStage<UpdateResult> uncommitted(
+        ReplicatedWriteResult verdict, boolean needsAll) {
       if (verdict.failed().isEmpty()) {
         var now = sets.of(id);
         return !needsAll && ReplicaSetRules.reachedFactor(now, outcomes)
@@ -284,7 +286,7 @@ public final class WriteCoordinator {
     }
   }
 
-  private static CompletionStage<UpdateResult> respond(WriteDecision verdict) {
+  private static CompletionStage<UpdateResult> respond(ReplicatedWriteResult verdict) {
     var result = verdict.result();
     return result != null
         ? CompletableFuture.completedFuture(result)

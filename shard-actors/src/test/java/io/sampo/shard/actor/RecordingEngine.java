@@ -9,7 +9,7 @@ import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.LocalView;
+import io.sampo.storage.shard.LocalShardView;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardRead;
@@ -94,7 +94,7 @@ final class RecordingEngine implements ShardEngine {
   public void purgeTombstones(long hltBelow) {}
 
   @Override
-  public LocalView view() {
+  public LocalShardView view() {
     return new View(List.copyOf(ids));
   }
 
@@ -133,7 +133,7 @@ final class RecordingEngine implements ShardEngine {
   }
 
   /** A view that supports only the reads needed to resolve an update. */
-  private record View(List<PointId> all) implements LocalView {
+  private record View(List<PointId> all) implements LocalShardView {
     @Override
     public <A> CompletionStage<A> read(ShardRead<A> request, Deadline deadline) {
       throw new IllegalStateException("not asked for");

@@ -4,8 +4,8 @@ import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.UpdateInput;
-import io.sampo.shard.port.OperationHistory;
+import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.shard.port.RetainedWalReader;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
@@ -61,7 +61,7 @@ final class ReplicaFixture {
     }
   }
 
-  static PendingUpdate update(UpdateInput draft) {
+  static PendingUpdate update(UnloggedUpdate draft) {
     return PendingUpdate.of(draft, false, () -> true);
   }
 
@@ -77,12 +77,12 @@ final class ReplicaFixture {
         new CompletableFuture<>());
   }
 
-  static UpdateInput upsert(long id) {
-    return new UpdateInput.Resolved(operation(id));
+  static UnloggedUpdate upsert(long id) {
+    return new UnloggedUpdate.Resolved(operation(id));
   }
 
-  static UpdateInput copied(int tick) {
-    return new UpdateInput.Copied(new Stamp(new PeerId(2), 5, tick, 9), operation(tick));
+  static UnloggedUpdate copied(int tick) {
+    return new UnloggedUpdate.Copied(new Stamp(new PeerId(2), 5, tick, 9), operation(tick));
   }
 
   static UpdateOperation operation(long id) {
@@ -102,7 +102,7 @@ final class ReplicaFixture {
   }
 
   /** An operation history that retains nothing. */
-  static final class NoHistory implements OperationHistory {
+  static final class NoHistory implements RetainedWalReader {
     @Override
     public long firstRetained(String persistenceId) {
       return Long.MAX_VALUE;

@@ -7,7 +7,7 @@ import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaEvent.StateChanged;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.TickSet;
+import io.sampo.shard.model.SequenceNumberSet;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalCheckpoints;
 import io.sampo.storage.model.PeerId;
@@ -52,7 +52,8 @@ class ReplicaFormatsTest {
             .putLong(8)
             .array();
     var known =
-        new VersionVector(Map.of(new VersionVector.Clock(new PeerId(5), 0), TickSet.upTo(8)));
+        new VersionVector(
+            Map.of(new VersionVector.Clock(new PeerId(5), 0), SequenceNumberSet.upTo(8)));
     var replica = ReplicaStateCodec.read(bytes);
     assertThat(replica.versionVector()).isEqualTo(known);
     assertThat(replica.lastOperation()).isEqualTo(9);

@@ -8,8 +8,8 @@ import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.TickSet;
-import io.sampo.shard.model.UpdateInput;
+import io.sampo.shard.model.SequenceNumberSet;
+import io.sampo.shard.model.UnloggedUpdate;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalCheckpoints;
 import io.sampo.shard.port.EngineFactory;
@@ -71,7 +71,8 @@ class ReplicaHostTest {
   private static final ReplicaFsmState OTHER =
       ReplicaFsmState.NEW.after(
           10,
-          new VersionVector(Map.of(new VersionVector.Clock(new PeerId(2), 5), TickSet.upTo(10))),
+          new VersionVector(
+              Map.of(new VersionVector.Clock(new PeerId(2), 5), SequenceNumberSet.upTo(10))),
           77,
           WalCheckpoints.NONE);
 
@@ -284,7 +285,7 @@ class ReplicaHostTest {
     }
     var clear =
         submit(
-            new UpdateInput.Conditional(
+            new UnloggedUpdate.Conditional(
                 (view, _) ->
                     new UpdateOperation.DeletePoints(
                         view.readSync(ALL_IDS, Deadline.in("test", PATIENCE)))));
@@ -299,7 +300,7 @@ class ReplicaHostTest {
     want(true);
     var bad =
         submit(
-            new UpdateInput.Conditional(
+            new UnloggedUpdate.Conditional(
                 (_, _) -> {
                   throw new IllegalStateException("no");
                 }));
@@ -444,7 +445,10 @@ class ReplicaHostTest {
     assertThatThrownBy(
             () ->
                 await(
-                    submit(new UpdateInput.Resolved(large)).here().logged().toCompletableFuture()))
+                    submit(new UnloggedUpdate.Resolved(large))
+                        .here()
+                        .logged()
+                        .toCompletableFuture()))
         .hasRootCauseInstanceOf(RejectedException.class);
     await(submit(upsert(3)).here().applied().toCompletableFuture());
     assertThat(engines.getLast().numbers()).containsExactly(1L, 3L);
@@ -507,7 +511,7 @@ class ReplicaHostTest {
     available = 0;
     submit(upsert(1)).here().logged().handle((_, _) -> null).toCompletableFuture().join();
     assertThat(lacking).as("others were not asked yet").isEmpty();
-    submit(new UpdateInput.Copied(new Stamp(new PeerId(2), 1, 1, 1), update(1)))
+    submit(new UnloggedUpdate.Copied(new Stamp(new PeerId(2), 1, 1, 1), update(1)))
         .here()
         .logged()
         .handle((_, _) -> assertThat(lacking).hasSize(1))
@@ -572,7 +576,7 @@ class ReplicaHostTest {
     assertThat(sent).hasSize(1);
     var stamp = sent.getFirst().stamp();
     assertThat(stamp.tick()).isEqualTo(1);
-    var copied = new UpdateInput.Copied(new Stamp(new PeerId(2), 5, 1, 9), nothing());
+    var copied = new UnloggedUpdate.Copied(new Stamp(new PeerId(2), 5, 1, 9), nothing());
     await(submit(copied).here().applied().toCompletableFuture());
     var again = submit(copied);
     await(again.here().applied().toCompletableFuture());
@@ -588,7 +592,7 @@ class ReplicaHostTest {
     want(true);
     await(submit(upsert(1)).here().applied().toCompletableFuture());
     await(
-        submit(new UpdateInput.Copied(new Stamp(new PeerId(2), 5, 1, 1L << 62), nothing()))
+        submit(new UnloggedUpdate.Copied(new Stamp(new PeerId(2), 5, 1, 1L << 62), nothing()))
             .here()
             .applied()
             .toCompletableFuture());
@@ -662,7 +666,7 @@ class ReplicaHostTest {
     eventually(() -> handle().isOpen());
     assertThat(removed).containsExactly(Path.of("shard"));
     assertThat(handle().state()).isEqualTo(ReplicaState.RECOVERY);
-    var copied = new UpdateInput.Copied(new Stamp(new PeerId(2), 5, 1, 9), nothing());
+    var copied = new UnloggedUpdate.Copied(new Stamp(new PeerId(2), 5, 1, 9), nothing());
     assertThat(await(submit(copied).here().applied().toCompletableFuture())).isGreaterThan(before);
     assertThat(engines.getLast().numbers()).isEmpty();
   }
@@ -754,12 +758,12 @@ class ReplicaHostTest {
     return outcome;
   }
 
-  private Submission submit(UpdateInput draft) {
+  private SubmittedUpdate submit(UnloggedUpdate draft) {
     return registry.find(ID).orElseThrow().submit(draft, true);
   }
 
-  private static UpdateInput upsert(long id) {
-    return new UpdateInput.Resolved(update(id));
+  private static UnloggedUpdate upsert(long id) {
+    return new UnloggedUpdate.Resolved(update(id));
   }
 
   private static UpdateOperation update(long id) {

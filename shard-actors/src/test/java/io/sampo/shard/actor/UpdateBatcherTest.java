@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
-import io.sampo.shard.model.UpdateInput;
+import io.sampo.shard.model.UnloggedUpdate;
 import io.sampo.shard.port.RemoteWrite;
 import io.sampo.shard.port.WriteProgress;
 import io.sampo.storage.model.Payload;
@@ -41,7 +41,7 @@ class UpdateBatcherTest {
 
   @Test
   void nothingIsGivenWhileAConditionalUpdateIsResolved() {
-    var conditional = offer(new UpdateInput.Conditional((_, _) -> operation(7)));
+    var conditional = offer(new UnloggedUpdate.Conditional((_, _) -> operation(7)));
     var later = offer(upsert(1));
     assertThat(drain.next()).isEmpty();
     assertThat(drain.next()).isEmpty();
@@ -56,7 +56,7 @@ class UpdateBatcherTest {
 
   @Test
   void aFilterThatMatchesVeryManyPointsIsLoggedInChunksWithNothingBetween() {
-    var whole = offer(new UpdateInput.Conditional((_, _) -> MANY));
+    var whole = offer(new UnloggedUpdate.Conditional((_, _) -> MANY));
     var later = offer(upsert(1));
     assertThat(drain.next()).isEmpty();
     fixture.work();
@@ -71,7 +71,8 @@ class UpdateBatcherTest {
       assertThat(chunk.bytes()).isLessThanOrEqualTo(UpdateQueue.MAX_GROUP_BYTES);
       assertThat(whole.logged()).isNotDone();
       ids.addAll(
-          ((UpdateOperation.DeletePoints) ((UpdateInput.Resolved) chunk.draft()).update()).ids());
+          ((UpdateOperation.DeletePoints) ((UnloggedUpdate.Resolved) chunk.draft()).update())
+              .ids());
       chunks.add(chunk);
       chunk.copies().complete(List.of(copyAt(2, chunks.size()), copyAt(2 + chunks.size(), 1)));
       chunk.logged().complete(10L + chunks.size());
@@ -94,7 +95,7 @@ class UpdateBatcherTest {
 
   @Test
   void afterAChunkThatFailedNoneBegins() {
-    var whole = offer(new UpdateInput.Resolved(MANY));
+    var whole = offer(new UnloggedUpdate.Resolved(MANY));
     var first = drain.next().getFirst();
     first.fail(new IllegalStateException("torn"));
     var second = drain.next().getFirst();
@@ -132,7 +133,7 @@ class UpdateBatcherTest {
     var why = new IllegalArgumentException("no");
     var bad =
         offer(
-            new UpdateInput.Conditional(
+            new UnloggedUpdate.Conditional(
                 (_, _) -> {
                   throw why;
                 }));
@@ -145,7 +146,7 @@ class UpdateBatcherTest {
 
   @Test
   void aNewIncarnationDoesNotWaitForAnEarlierResolution() {
-    offer(new UpdateInput.Conditional((_, _) -> operation(7)));
+    offer(new UnloggedUpdate.Conditional((_, _) -> operation(7)));
     var later = offer(upsert(1));
     assertThat(drain.next()).isEmpty();
     drain.begin();
@@ -161,7 +162,7 @@ class UpdateBatcherTest {
         .apply(
             new OperationLogged(1, stamp, operation(1)),
             ReplicaFixture.large(ApplyWorker.MAX_BACKLOG_BYTES));
-    offer(new UpdateInput.Resolved(MANY));
+    offer(new UnloggedUpdate.Resolved(MANY));
     assertThat(drain.next()).hasSize(1);
     assertThat(drain.next()).isEmpty();
     assertThat(wakes).hasValue(0);
@@ -172,7 +173,7 @@ class UpdateBatcherTest {
 
   @Test
   void whatTheDiskHasNoRoomForIsRejectedAndTheRestIsLookedAtAgain() {
-    var first = offer(new UpdateInput.Conditional((_, _) -> operation(1)));
+    var first = offer(new UnloggedUpdate.Conditional((_, _) -> operation(1)));
     var second = offer(upsert(2));
     assertThat(drain.next()).isEmpty();
     fixture.work();
@@ -191,7 +192,7 @@ class UpdateBatcherTest {
     var payload = new Payload(new byte[1 << 20]);
     var update =
         offer(
-            new UpdateInput.Resolved(
+            new UnloggedUpdate.Resolved(
                 new UpdateOperation.OverwritePayload(MANY.ids().subList(0, 1000), payload)));
     availableBytes = 100 << 20;
     assertThat(drain.next()).isEmpty();
@@ -211,7 +212,7 @@ class UpdateBatcherTest {
     assertThat(drain.next()).isEqualTo(List.of(next));
   }
 
-  private PendingUpdate offer(UpdateInput draft) {
+  private PendingUpdate offer(UnloggedUpdate draft) {
     var update = update(draft);
     queue.offer(update);
     return update;

@@ -36,8 +36,8 @@ class VersionVectorTest {
 
   @Test
   void consecutiveTicksLeaveNothingBeyond() {
-    var ticks = TickSet.NONE.with(2).with(3).with(1);
-    assertThat(ticks).isEqualTo(TickSet.upTo(3));
+    var ticks = SequenceNumberSet.NONE.with(2).with(3).with(1);
+    assertThat(ticks).isEqualTo(SequenceNumberSet.upTo(3));
     assertThat(ticks.with(5).last()).isEqualTo(5);
   }
 
@@ -92,17 +92,17 @@ class VersionVectorTest {
     return set;
   }
 
-  private static TickSet ticks(Set<Long> set, Random random) {
+  private static SequenceNumberSet ticks(Set<Long> set, Random random) {
     var order = new ArrayList<>(set);
     Collections.shuffle(order, random);
-    var ticks = TickSet.NONE;
+    var ticks = SequenceNumberSet.NONE;
     for (long tick : order) {
       ticks = ticks.with(tick).with(tick);
     }
     return ticks;
   }
 
-  private static void assertIs(TickSet ticks, Set<Long> set, long seed) {
+  private static void assertIs(SequenceNumberSet ticks, Set<Long> set, long seed) {
     for (long tick = 1; tick <= MOST + 1; tick++) {
       assertThat(ticks.has(tick)).as("seed %d, tick %d", seed, tick).isEqualTo(set.contains(tick));
     }

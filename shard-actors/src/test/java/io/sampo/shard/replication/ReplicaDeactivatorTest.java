@@ -20,7 +20,7 @@ class ReplicaDeactivatorTest {
 
   private final ThreeReplicas committed =
       new ThreeReplicas(ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
-  private final ReplicaSets sets = new ReplicaSets(committed, SELF);
+  private final ReplicaSetTracker sets = new ReplicaSetTracker(committed, SELF);
   private final List<PeerId> claims = new ArrayList<>();
   private long nanos;
 
@@ -33,7 +33,7 @@ class ReplicaDeactivatorTest {
             claims.add(peer);
             return CompletableFuture.failedFuture(new TimeoutException("not now"));
           },
-          PeerView.alone(SELF),
+          ClusterMembershipView.alone(SELF),
           () -> nanos,
           SystemScheduler.INSTANCE);
 

@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** A test fixture: a shard with replicas on peers 1 to 3, and their committed states. */
-final class ThreeReplicas implements CommittedReplicas {
+final class ThreeReplicas implements ReplicaMetadataView {
   static final ReplicaId SHARD = new ReplicaId(new UUID(0, 1), new ShardId(0));
   static final PeerId SELF = new PeerId(1);
   static final PeerId OTHER = new PeerId(2);
@@ -28,7 +28,7 @@ final class ThreeReplicas implements CommittedReplicas {
   private static final CollectionParams PARAMS =
       new CollectionParams(VectorsConfig.NONE, Map.of(), 1, null, 3, 1, null, null, true, null);
 
-  private record Agreement(long index, CommittedShard shard) {}
+  private record Agreement(long index, CommittedShardMetadata shard) {}
 
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile Agreement last;
@@ -37,9 +37,9 @@ final class ThreeReplicas implements CommittedReplicas {
     last = new Agreement(1, shard(states));
   }
 
-  private static CommittedShard shard(ReplicaState... states) {
+  private static CommittedShardMetadata shard(ReplicaState... states) {
     var replicas = Map.of(SELF, states[0], OTHER, states[1], new PeerId(3), states[2]);
-    return new CommittedShard(replicas, PARAMS, Map.of(), false, Set.of(), Set.of());
+    return new CommittedShardMetadata(replicas, PARAMS, Map.of(), false, Set.of(), Set.of());
   }
 
   /** Commits the given replica states. */
@@ -54,7 +54,7 @@ final class ThreeReplicas implements CommittedReplicas {
   }
 
   @Override
-  public Optional<CommittedShard> shard(ReplicaId id) {
+  public Optional<CommittedShardMetadata> shard(ReplicaId id) {
     return Optional.of(last.shard()).filter(_ -> id.equals(SHARD));
   }
 

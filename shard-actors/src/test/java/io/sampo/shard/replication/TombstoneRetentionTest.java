@@ -14,7 +14,8 @@ class TombstoneRetentionTest {
   private final ThreeReplicas committed =
       new ThreeReplicas(ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
   private final TombstoneRetention deletions =
-      new TombstoneRetention(new ReplicaSets(committed, SELF), PeerView.alone(SELF));
+      new TombstoneRetention(
+          new ReplicaSetTracker(committed, SELF), ClusterMembershipView.alone(SELF));
 
   @Test
   void deletionsAreForgottenWhenNothingOlderIsUnderWay() {

@@ -2,19 +2,19 @@ package io.sampo.storage.engine;
 
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
-import io.sampo.storage.model.PayloadKeys;
+import io.sampo.storage.model.PayloadKeyEdit;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointStamps;
-import io.sampo.storage.model.PointState;
 import io.sampo.storage.model.PointVectors;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.operation.LoggedOperation;
-import io.sampo.storage.payload.NestedEdit;
 import io.sampo.storage.payload.PayloadEdit;
+import io.sampo.storage.payload.TopLevelKeyChanges;
 import io.sampo.storage.schema.NewVector;
 import java.util.Collection;
 import java.util.HashSet;
@@ -75,14 +75,14 @@ final class OperationApplier {
                 PointStamps.keys(PayloadEdit.names(payload), stamp),
                 PayloadEdit.set(Payload.EMPTY, payload, null),
                 logged)
-            : edit(ids, logged, old -> NestedEdit.set(old, payload, key));
+            : edit(ids, logged, old -> TopLevelKeyChanges.set(old, payload, key));
       }
       case UpdateOperation.OverwritePayload(var ids, var payload) -> {
         return change(ids, PointStamps.payload(stamp), payload, logged);
       }
       case UpdateOperation.DeletePayload(var ids, var keys) -> {
-        return NestedEditResolver.isNested(keys)
-            ? edit(ids, logged, old -> NestedEdit.delete(old, keys))
+        return NestedPayloadEditResolver.isNested(keys)
+            ? edit(ids, logged, old -> TopLevelKeyChanges.delete(old, keys))
             : change(
                 ids,
                 PointStamps.keys(keys.stream().map(JsonPath::root).toList(), stamp),
@@ -153,7 +153,7 @@ final class OperationApplier {
   private void delete(List<PointId> ids, LoggedOperation logged) {
     var stamps = PointStamps.deleted(logged.stamp());
     for (var id : distinct(ids)) {
-      points.join(PointState.of(id, stamps), logged.number());
+      points.join(ReplicatedPoint.of(id, stamps), logged.number());
     }
   }
 
@@ -167,7 +167,7 @@ final class OperationApplier {
     merged.forEach(
         (id, vectors) -> {
           var stamps = PointStamps.vectors(vectors.keySet(), logged.stamp());
-          var state = new PointState(id, stamps, Payload.EMPTY, points.prepared(vectors));
+          var state = new ReplicatedPoint(id, stamps, Payload.EMPTY, points.prepared(vectors));
           unknown.unless(points.join(state, logged.number()), id);
         });
     return unknown.rejection;
@@ -178,7 +178,7 @@ final class OperationApplier {
       List<PointId> ids, PointStamps stamps, Payload payload, LoggedOperation logged) {
     var unknown = new FirstUnknown();
     for (var id : distinct(ids)) {
-      var state = new PointState(id, stamps, payload, Map.of());
+      var state = new ReplicatedPoint(id, stamps, payload, Map.of());
       unknown.unless(points.join(state, logged.number()), id);
     }
     return unknown.rejection;
@@ -186,7 +186,7 @@ final class OperationApplier {
 
   /** Applies a nested edit to each point's current payload. Unknown points are not written. */
   private Optional<Rejection> edit(
-      List<PointId> ids, LoggedOperation logged, Function<Payload, NestedEdit> edit) {
+      List<PointId> ids, LoggedOperation logged, Function<Payload, TopLevelKeyChanges> edit) {
     var unknown = new FirstUnknown();
     for (var id : distinct(ids)) {
       var location = shard.points().find(id);
@@ -194,13 +194,13 @@ final class OperationApplier {
       if (location != null) {
         var result = edit.apply(location.segment().payload(location.row(), shard.tally()));
         var stamps = PointStamps.keys(result.names(), logged.stamp());
-        points.join(new PointState(id, stamps, result.set(), Map.of()), logged.number());
+        points.join(new ReplicatedPoint(id, stamps, result.set(), Map.of()), logged.number());
       }
     }
     return unknown.rejection;
   }
 
-  private Optional<Rejection> putKeys(List<PayloadKeys> all, LoggedOperation logged) {
+  private Optional<Rejection> putKeys(List<PayloadKeyEdit> all, LoggedOperation logged) {
     var unknown = new FirstUnknown();
     var seen = new HashSet<PointId>();
     for (var keys : all) {
@@ -208,13 +208,13 @@ final class OperationApplier {
       var names = new HashSet<>(PayloadEdit.names(keys.set()));
       names.addAll(keys.removed());
       var stamps = PointStamps.keys(names, logged.stamp());
-      var state = new PointState(keys.id(), stamps, keys.set(), Map.of());
+      var state = new ReplicatedPoint(keys.id(), stamps, keys.set(), Map.of());
       unknown.unless(points.join(state, logged.number()), keys.id());
     }
     return unknown.rejection;
   }
 
-  private void merge(List<PointState> states, long operation) {
+  private void merge(List<ReplicatedPoint> states, long operation) {
     for (var state : states) {
       check(state.vectors());
     }

@@ -3,13 +3,13 @@ package io.sampo.storage.engine;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointStamps;
-import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.segment.PointStates;
-import io.sampo.storage.segment.RowFieldStamps;
-import io.sampo.storage.segment.SegmentGroup.Location;
+import io.sampo.storage.segment.FieldWriteTimestamps;
+import io.sampo.storage.segment.PointStateMerger;
 import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.segment.WritableSegmentSet.Location;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -58,7 +58,7 @@ final class PointWriter {
       shard.points().add(point.id(), operation, stamp, point.payload(), NO_CELLS, old);
     } else {
       var state =
-          new PointState(
+          new ReplicatedPoint(
               point.id(), PointStamps.put(stamp), point.payload(), prepared(point.vectors()));
       join(old, state, operation);
     }
@@ -66,7 +66,7 @@ final class PointWriter {
 
   private Stamp latest(Location row) {
     return row.segment().rows().hasCells(row.row())
-        ? PointStates.stamps(row.segment(), row.row(), shard.schema(), shard.tally()).latest()
+        ? PointStateMerger.stamps(row.segment(), row.row(), shard.schema(), shard.tally()).latest()
         : row.segment().rows().stamp(row.row());
   }
 
@@ -75,13 +75,13 @@ final class PointWriter {
    *
    * @return true if the point existed
    */
-  boolean join(PointState incoming, long operation) {
+  boolean join(ReplicatedPoint incoming, long operation) {
     var old = shard.points().find(incoming.id());
     join(old, incoming, operation);
     return old != null;
   }
 
-  private void join(@Nullable Location old, PointState incoming, long operation) {
+  private void join(@Nullable Location old, ReplicatedPoint incoming, long operation) {
     if (old == null) {
       writeAbsent(incoming, operation);
     } else {
@@ -90,18 +90,19 @@ final class PointWriter {
   }
 
   /** Applies a write to a point that is unknown or deleted. */
-  private void writeAbsent(PointState incoming, long operation) {
+  private void writeAbsent(ReplicatedPoint incoming, long operation) {
     var tombstone = shard.tombstones().find(incoming.id());
     var known =
         tombstone == null
-            ? PointState.of(incoming.id(), PointStamps.UNKNOWN)
-            : PointStates.read(tombstone.segment(), tombstone.row(), shard.schema(), shard.tally());
+            ? ReplicatedPoint.of(incoming.id(), PointStamps.UNKNOWN)
+            : PointStateMerger.read(
+                tombstone.segment(), tombstone.row(), shard.schema(), shard.tally());
     var stamps = known.stamps().joined(incoming.stamps());
     if (stamps.equals(known.stamps())) {
       return;
     }
     boolean replacesAll = stamps.alive() && stamps.isPlain();
-    var state = replacesAll ? incoming : PointStates.joined(known, incoming, stamps);
+    var state = replacesAll ? incoming : PointStateMerger.joined(known, incoming, stamps);
     if (!stamps.alive()) {
       shard.addTombstone(state, operation, tombstone);
       return;
@@ -114,9 +115,9 @@ final class PointWriter {
   }
 
   /** Applies a write to an existing point. */
-  private void change(Location old, PointState incoming, long operation) {
+  private void change(Location old, ReplicatedPoint incoming, long operation) {
     var segment = old.segment();
-    var known = PointStates.stamps(segment, old.row(), shard.schema(), shard.tally());
+    var known = PointStateMerger.stamps(segment, old.row(), shard.schema(), shard.tally());
     var stamps = known.joined(incoming.stamps());
     if (stamps.equals(known)) {
       return;
@@ -128,8 +129,8 @@ final class PointWriter {
       shard.addTombstone(
           moved
               ? incoming
-              : PointStates.joined(
-                  PointStates.read(segment, old.row(), shard.schema(), shard.tally()),
+              : PointStateMerger.joined(
+                  PointStateMerger.read(segment, old.row(), shard.schema(), shard.tally()),
                   incoming,
                   stamps),
           operation,
@@ -137,11 +138,12 @@ final class PointWriter {
       shard.points().end(old, operation);
       return;
     }
-    var payload = PointStates.payload(segment.payload(old.row(), shard.tally()), known, incoming);
+    var payload =
+        PointStateMerger.payload(segment.payload(old.row(), shard.tally()), known, incoming);
     var taken = new LinkedHashMap<String, VectorValue>();
     var notCopied = new HashSet<VectorField>();
     for (var field : shard.schema().fields()) {
-      if (PointStates.takesVector(known, incoming.stamps(), field.name())) {
+      if (PointStateMerger.takesVector(known, incoming.stamps(), field.name())) {
         notCopied.add(field);
         var value = incoming.vectors().get(field.name());
         if (value != null) {
@@ -168,10 +170,14 @@ final class PointWriter {
   }
 
   private void add(
-      PointStamps stamps, PointState of, Payload payload, long operation, @Nullable Location old) {
+      PointStamps stamps,
+      ReplicatedPoint of,
+      Payload payload,
+      long operation,
+      @Nullable Location old) {
     // Prune settled stamps, or a point would retain one for every key that it ever had.
     var kept = stamps.since(shard.settled());
-    var cells = RowFieldStamps.encode(kept, Map.of(), shard.schema());
+    var cells = FieldWriteTimestamps.encode(kept, Map.of(), shard.schema());
     shard.points().add(of.id(), operation, stamps.existence(), payload, cells, old);
   }
 }

@@ -10,10 +10,10 @@ import io.sampo.storage.segment.IntColumn;
 import io.sampo.storage.segment.PayloadIndexBuilder;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentAppender;
-import io.sampo.storage.segment.SegmentGroup;
 import io.sampo.storage.segment.UsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorIndexPolicy;
+import io.sampo.storage.segment.WritableSegmentSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
@@ -30,7 +30,7 @@ import org.roaringbitmap.RoaringBitmap;
  * under the shard's lock.
  */
 final class SegmentMerge {
-  private final SegmentGroup group;
+  private final WritableSegmentSet group;
   private final Segment merged;
   private final List<Input> inputs;
   private final UsageCounter tally;
@@ -81,7 +81,7 @@ final class SegmentMerge {
    * @param sources the sealed input segments
    * @param operation the last applied operation; rows live after it are copied
    */
-  SegmentMerge(SegmentGroup group, Segment merged, List<Segment> sources, long operation) {
+  SegmentMerge(WritableSegmentSet group, Segment merged, List<Segment> sources, long operation) {
     this.group = group;
     this.merged = merged;
     tally = merged.place().usage().tally();
@@ -98,7 +98,7 @@ final class SegmentMerge {
     return inputs.stream().map(input -> input.segment).toList();
   }
 
-  SegmentGroup group() {
+  WritableSegmentSet group() {
     return group;
   }
 

@@ -2,9 +2,9 @@ package io.sampo.storage.engine;
 
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.SparseVectorSlot;
+import io.sampo.storage.segment.SparseFieldStorage;
 import io.sampo.storage.segment.VectorField;
-import io.sampo.storage.segment.VectorSlot;
+import io.sampo.storage.segment.VectorFieldStorage;
 import io.sampo.storage.shard.ShardStats.FieldIndexStats;
 import io.sampo.storage.shard.ShardStats.GraphStats;
 import io.sampo.storage.shard.ShardStats.SegmentStats;
@@ -39,7 +39,7 @@ public final class SegmentStatsReader {
         var graph = graph(view, slot);
         if (graph != null) {
           indexed += graph.vectors();
-        } else if (view.segment().vectors(slot) instanceof SparseVectorSlot) {
+        } else if (view.segment().vectors(slot) instanceof SparseFieldStorage) {
           indexed += of(view, slot).stored();
         }
       }
@@ -118,7 +118,7 @@ public final class SegmentStatsReader {
   }
 
   /** Estimates the live bytes from the average size of live and deleted vectors. */
-  private static VectorStats of(VectorSlot vectors, long stored, long deleted) {
+  private static VectorStats of(VectorFieldStorage vectors, long stored, long deleted) {
     var field = vectors.field();
     long bytes = stored == 0 ? 0 : vectors.bytes() / (stored + deleted) * stored;
     return new VectorStats(field.size(), field.distance(), stored, deleted, bytes);

@@ -1,17 +1,17 @@
 package io.sampo.storage.engine;
 
-import static io.sampo.storage.segment.ManifestRules.require;
+import static io.sampo.storage.segment.ManifestValidator.require;
 
 import io.sampo.storage.index.graph.GraphValidator;
 import io.sampo.storage.index.sparse.PostingsValidator;
 import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.payload.CborValidator;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.segment.EngineSettings;
-import io.sampo.storage.segment.GraphIndexedSlot;
+import io.sampo.storage.segment.FieldWriteTimestamps;
+import io.sampo.storage.segment.GraphIndexedFieldStorage;
 import io.sampo.storage.segment.Manifest.SegmentEntry;
-import io.sampo.storage.segment.RowFieldStamps;
 import io.sampo.storage.segment.RowFile;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
@@ -28,8 +28,8 @@ import java.util.BitSet;
 import java.util.Map;
 
 /**
- * Validates one segment for {@link ShardCheck}: first the lengths and row numbers that determine
- * allocations when it is opened, then the content of the open segment.
+ * Validates one segment for {@link ValidatedShardSnapshot}: first the lengths and row numbers that
+ * determine allocations when it is opened, then the content of the open segment.
  */
 record SegmentValidator(Path folder, SegmentEntry entry, Layout layout, VectorSchema schema) {
   private static final ValueLayout.OfLong LONG =
@@ -53,7 +53,7 @@ record SegmentValidator(Path folder, SegmentEntry entry, Layout layout, VectorSc
         checkRow(segment, row);
       }
       for (int slot = 0; slot < layout.slots().size(); slot++) {
-        if (segment.vectors(slot) instanceof GraphIndexedSlot linked) {
+        if (segment.vectors(slot) instanceof GraphIndexedFieldStorage linked) {
           require(
               linked.graphs.all().stream().allMatch(GraphValidator::isValid),
               "a graph links to rows that do not exist");
@@ -79,8 +79,8 @@ record SegmentValidator(Path folder, SegmentEntry entry, Layout layout, VectorSc
 
   private void checkPresent(String name, long lengthBytes) {
     var file = folder.resolve(name);
-    if (!WholeFiles.isFile(file) || WholeFiles.size(file) < lengthBytes) {
-      throw ShardCheck.corrupt(file, "the file is missing or too short");
+    if (!WriteOnceFiles.isFile(file) || WriteOnceFiles.size(file) < lengthBytes) {
+      throw ValidatedShardSnapshot.corrupt(file, "the file is missing or too short");
     }
   }
 
@@ -94,7 +94,7 @@ record SegmentValidator(Path folder, SegmentEntry entry, Layout layout, VectorSc
   }
 
   private MemorySegment map(String name) {
-    return WholeFiles.map(folder.resolve(name), length(name));
+    return WriteOnceFiles.map(folder.resolve(name), length(name));
   }
 
   private int records(String name, long recordBytes) {
@@ -173,7 +173,7 @@ record SegmentValidator(Path folder, SegmentEntry entry, Layout layout, VectorSc
     int end = CborValidator.objectEnd(bytes);
     require(end > 0 && (end < length) == rows.hasCells(row), "a payload is malformed");
     if (end < length) {
-      RowFieldStamps.decode(
+      FieldWriteTimestamps.decode(
           rows.stamp(row), !layout.tombstones(), Arrays.copyOfRange(bytes, end, length), schema);
     }
   }

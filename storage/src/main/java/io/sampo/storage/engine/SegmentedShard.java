@@ -17,10 +17,10 @@ import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
-import io.sampo.storage.segment.SegmentGroup;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorIndexPolicy;
 import io.sampo.storage.segment.VectorSchema;
+import io.sampo.storage.segment.WritableSegmentSet;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardSnapshotFiles;
@@ -307,11 +307,11 @@ public final class SegmentedShard implements ShardEngine {
     writing.lock();
     try {
       var fields = writer.schema().fields();
-      var memory = SegmentResidency.of(writer.indexing(), fields);
+      var memory = SegmentPageCachePolicy.of(writer.indexing(), fields);
       writer.indexing(indexing(config));
       current = writer.snapshot(current.operation());
       optimizer.configure(thresholds(config));
-      if (!memory.equals(SegmentResidency.of(writer.indexing(), fields))) {
+      if (!memory.equals(SegmentPageCachePolicy.of(writer.indexing(), fields))) {
         placeFiles(false);
       }
     } finally {
@@ -332,7 +332,7 @@ public final class SegmentedShard implements ShardEngine {
               () ->
                   sealed.forEach(
                       view ->
-                          SegmentResidency.place(
+                          SegmentPageCachePolicy.place(
                               view.segment(), view.indexing(), isNew, optimizer::isClosed)));
     } catch (RejectedExecutionException _) {
       // The node is shutting down.
@@ -347,7 +347,7 @@ public final class SegmentedShard implements ShardEngine {
       if (before != null) {
         return CompletableFuture.failedFuture(new StorageException(before.failure(), before));
       }
-      writer.groups().forEach(SegmentGroup::releaseBuffers);
+      writer.groups().forEach(WritableSegmentSet::releaseBuffers);
       return startFlush(replicaState);
     } finally {
       writing.unlock();

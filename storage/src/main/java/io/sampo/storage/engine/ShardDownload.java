@@ -1,12 +1,12 @@
 package io.sampo.storage.engine;
 
+import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FileExtent;
+import io.sampo.storage.io.IncrementalFsync;
 import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.io.ReceivedFile;
+import io.sampo.storage.io.ResumableDownload;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.WholeFiles;
-import io.sampo.storage.io.WriteBehind;
+import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.SegmentFiles;
@@ -36,7 +36,7 @@ public final class ShardDownload implements AutoCloseable {
 
   private final Path folder;
   private final byte[] manifest;
-  private final WriteBehind behind = new WriteBehind(DISK);
+  private final IncrementalFsync behind = new IncrementalFsync(DISK);
 
   /** The incomplete files, by relative path. */
   private final TreeMap<String, IncompleteFile> incomplete = new TreeMap<>();
@@ -44,7 +44,7 @@ public final class ShardDownload implements AutoCloseable {
   private long totalBytes;
   private final AtomicLong receivedBytes = new AtomicLong();
 
-  private record IncompleteFile(ReceivedFile file, FileExtent extent) {}
+  private record IncompleteFile(ResumableDownload file, ChecksummedLength extent) {}
 
   /** A byte range to request from the source. The path is relative and slash-separated. */
   public record Chunk(String file, long offsetBytes, int lengthBytes) {
@@ -102,9 +102,9 @@ public final class ShardDownload implements AutoCloseable {
    * Returns the local sealed segments, keyed by the checksums of their row files. These identify a
    * segment, as they cover every point id and write stamp.
    */
-  private static Map<FileExtent, OwnSegment> ownSegments(Path own) {
+  private static Map<ChecksummedLength, OwnSegment> ownSegments(Path own) {
     var file = own.resolve(Manifest.NAME);
-    var segments = new HashMap<FileExtent, OwnSegment>();
+    var segments = new HashMap<ChecksummedLength, OwnSegment>();
     if (DISK.exists(file)) {
       for (var segment : ManifestCodec.decode(file, DISK.read(file)).segments()) {
         if (segment.sealed()) {
@@ -120,22 +120,22 @@ public final class ShardDownload implements AutoCloseable {
 
   private record OwnSegment(Path folder, SegmentFiles files) {
     /** Returns true if this segment has the same file, other than the growing deletion log. */
-    boolean has(String name, FileExtent extent) {
+    boolean has(String name, ChecksummedLength extent) {
       return !name.equals(SegmentFiles.DELETED) && extent.equals(files.extents().get(name));
     }
   }
 
-  private void want(Path path, FileExtent extent, @Nullable OwnSegment same) {
+  private void want(Path path, ChecksummedLength extent, @Nullable OwnSegment same) {
     var name = String.valueOf(path.getFileName());
     totalBytes += extent.lengthBytes();
-    if (!ReceivedFile.isComplete(DISK, path, extent)) {
+    if (!ResumableDownload.isComplete(DISK, path, extent)) {
       DISK.delete(path);
       if (extent.lengthBytes() == 0) {
         DISK.create(path).close();
       } else if (same != null && same.has(name, extent)) {
-        WholeFiles.link(same.folder().resolve(name), path);
+        WriteOnceFiles.link(same.folder().resolve(name), path);
       } else {
-        var file = ReceivedFile.open(DISK, path, extent);
+        var file = ResumableDownload.open(DISK, path, extent);
         receivedBytes.addAndGet(file.lengthBytes());
         incomplete.put(
             folder.relativize(path).toString().replace('\\', '/'),
@@ -222,7 +222,7 @@ public final class ShardDownload implements AutoCloseable {
     }
     durably(behind::await);
     var file = folder.resolve(Manifest.NAME);
-    ShardCheck.of(folder, ManifestCodec.decodeCopy(file, manifest));
+    ValidatedShardSnapshot.of(folder, ManifestCodec.decodeCopy(file, manifest));
     DISK.replace(file, manifest);
   }
 

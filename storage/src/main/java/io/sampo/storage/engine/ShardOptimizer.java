@@ -15,7 +15,7 @@ import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.PayloadIndexBuilder;
 import io.sampo.storage.segment.Segment;
-import io.sampo.storage.segment.SegmentGroup;
+import io.sampo.storage.segment.WritableSegmentSet;
 import io.sampo.storage.shard.OptimizerReport;
 import io.sampo.storage.shard.OptimizerReport.Outcome;
 import io.sampo.storage.shard.OptimizerReport.Work;
@@ -193,7 +193,7 @@ final class ShardOptimizer {
   }
 
   /** A due merge and the segment group that it applies to. */
-  private record DueMerge(SegmentGroup group, MergeTask merge) {}
+  private record DueMerge(WritableSegmentSet group, MergeTask merge) {}
 
   private Optional<DueMerge> next() {
     var view = owner.view();
@@ -287,8 +287,8 @@ final class ShardOptimizer {
     if (!replace(now)) {
       return false;
     }
-    SegmentResidency.release(merge.sources(), writer.indexing());
-    SegmentResidency.place(merge.merged(), writer.indexing(), true, () -> closed);
+    SegmentPageCachePolicy.release(merge.sources(), writer.indexing());
+    SegmentPageCachePolicy.place(merge.merged(), writer.indexing(), true, () -> closed);
     return true;
   }
 

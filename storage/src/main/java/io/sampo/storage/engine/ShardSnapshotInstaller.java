@@ -3,7 +3,7 @@ package io.sampo.storage.engine;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.SegmentFiles;
@@ -26,8 +26,8 @@ public final class ShardSnapshotInstaller {
    * the shard has either the old or the new data.
    *
    * @param folder directory of the shard, which must be closed
-   * @param frozen the snapshot directory, validated by {@link ShardCheck}; may be deleted
-   *     afterwards
+   * @param frozen the snapshot directory, validated by {@link ValidatedShardSnapshot}; may be
+   *     deleted afterwards
    * @param replicaState combines the shard's own replica state with the snapshot's
    * @throws StorageException on an I/O error, which leaves the shard unchanged
    */
@@ -91,7 +91,7 @@ public final class ShardSnapshotInstaller {
     DISK.delete(to); // left over if an earlier adoption crashed
     DISK.createFolder(to);
     for (var name : files.extents().keySet()) {
-      WholeFiles.link(from.resolve(name), to.resolve(name));
+      WriteOnceFiles.link(from.resolve(name), to.resolve(name));
       try (var linked = DISK.open(to.resolve(name))) {
         linked.force();
       }

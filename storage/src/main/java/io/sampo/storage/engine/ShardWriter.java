@@ -3,27 +3,27 @@ package io.sampo.storage.engine;
 import io.sampo.storage.index.field.FieldIndexes;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.DeferredPoints;
 import io.sampo.storage.segment.EngineSettings;
+import io.sampo.storage.segment.FieldWriteTimestamps;
 import io.sampo.storage.segment.Manifest;
-import io.sampo.storage.segment.PointStates;
-import io.sampo.storage.segment.RowFieldStamps;
+import io.sampo.storage.segment.PointStateMerger;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.segment.SegmentFiles.Layout;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
-import io.sampo.storage.segment.SegmentGroup;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.ShardFootprint;
+import io.sampo.storage.segment.ShardHeapOverhead;
 import io.sampo.storage.segment.UsageMeter;
 import io.sampo.storage.segment.UsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorIndexPolicy;
 import io.sampo.storage.segment.VectorSchema;
+import io.sampo.storage.segment.WritableSegmentSet;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,11 +37,11 @@ final class ShardWriter {
   private final EngineSettings settings;
   private final UsageMeter usage = new UsageMeter();
   private final UsageCounter tally = usage.tally();
-  private final SegmentGroup points;
-  private final SegmentGroup tombstones;
+  private final WritableSegmentSet points;
+  private final WritableSegmentSet tombstones;
   private final List<Segment> retired = new ArrayList<>();
   private final Reservation memory;
-  private final ShardIndexes indexes;
+  private final ShardPayloadIndexes indexes;
   private VectorSchema schema;
   private volatile VectorIndexPolicy indexing;
   private int nextSegment;
@@ -70,10 +70,10 @@ final class ShardWriter {
     this.indexing = indexing;
     this.nextSegment = nextSegment;
     memory = settings.memory().open(MemoryBudget.Use.INDEX);
-    memory.force(ShardFootprint.SHARD_BYTES);
-    indexes = new ShardIndexes(folder, memory, tally);
-    points = new SegmentGroup(this::newAppendable, settings.sealBytes(), tally);
-    tombstones = new SegmentGroup(() -> newSegment(true), settings.sealBytes(), tally);
+    memory.force(ShardHeapOverhead.SHARD_BYTES);
+    indexes = new ShardPayloadIndexes(folder, memory, tally);
+    points = new WritableSegmentSet(this::newAppendable, settings.sealBytes(), tally);
+    tombstones = new WritableSegmentSet(() -> newSegment(true), settings.sealBytes(), tally);
   }
 
   /** Creates an empty shard. */
@@ -118,7 +118,7 @@ final class ShardWriter {
     }
   }
 
-  private Segment reopen(SegmentGroup group, Manifest.SegmentEntry entry, Layout layout) {
+  private Segment reopen(WritableSegmentSet group, Manifest.SegmentEntry entry, Layout layout) {
     var segment = Segment.open(place(entry.number()), entry, layout).reserving(memory);
     group.restore(List.of(segment));
     return segment;
@@ -177,17 +177,17 @@ final class ShardWriter {
   }
 
   /** Returns the segments of existing points. */
-  SegmentGroup points() {
+  WritableSegmentSet points() {
     return points;
   }
 
   /** Returns the segments of tombstones: deletions, and updates to absent points. */
-  SegmentGroup tombstones() {
+  WritableSegmentSet tombstones() {
     return tombstones;
   }
 
   /** Returns both segment sets: that of points and that of tombstones. */
-  List<SegmentGroup> groups() {
+  List<WritableSegmentSet> groups() {
     return List.of(points, tombstones);
   }
 
@@ -227,7 +227,7 @@ final class ShardWriter {
     schema = schema.without(name);
   }
 
-  ShardIndexes indexes() {
+  ShardPayloadIndexes indexes() {
     return indexes;
   }
 
@@ -258,7 +258,7 @@ final class ShardWriter {
       for (int row = 0; row < segment.rowCount(); row++) {
         if (segment.deleted().deletedBy(row) == 0
             && segment.rows().hlt(row) < hlt
-            && PointStates.stamps(segment, row, schema, tally).latest().hlt() < hlt) {
+            && PointStateMerger.stamps(segment, row, schema, tally).latest().hlt() < hlt) {
           segment.deleted().end(row, operation);
           forgotten = true;
         }
@@ -270,7 +270,8 @@ final class ShardWriter {
   }
 
   /** Adds a point's tombstone, superseding {@code old} if present. */
-  void addTombstone(PointState state, long operation, SegmentGroup.@Nullable Location old) {
+  void addTombstone(
+      ReplicatedPoint state, long operation, WritableSegmentSet.@Nullable Location old) {
     var stamps = state.stamps();
     tombstonesFrom = Math.min(tombstonesFrom, stamps.latest().hlt());
     tombstones.add(
@@ -278,7 +279,7 @@ final class ShardWriter {
         operation,
         stamps.existence(),
         state.payload(),
-        RowFieldStamps.encode(stamps, state.vectors(), schema),
+        FieldWriteTimestamps.encode(stamps, state.vectors(), schema),
         old);
   }
 
@@ -294,7 +295,7 @@ final class ShardWriter {
    *
    * @param operation the last applied operation
    */
-  SegmentMerge beginMerge(SegmentGroup group, List<Integer> numbers, long operation) {
+  SegmentMerge beginMerge(WritableSegmentSet group, List<Integer> numbers, long operation) {
     var sources = group.sealed(numbers);
     return new SegmentMerge(group, newSegment(group == tombstones), sources, operation);
   }
@@ -359,7 +360,7 @@ final class ShardWriter {
         seen.former());
   }
 
-  private List<SegmentView> views(SegmentGroup group, long operation) {
+  private List<SegmentView> views(WritableSegmentSet group, long operation) {
     var views = new ArrayList<SegmentView>();
     for (var segment : group.segments()) {
       views.add(
@@ -382,7 +383,7 @@ final class ShardWriter {
         entries(tombstones));
   }
 
-  private static List<Manifest.SegmentEntry> entries(SegmentGroup group) {
+  private static List<Manifest.SegmentEntry> entries(WritableSegmentSet group) {
     var entries = new ArrayList<Manifest.SegmentEntry>();
     for (var segment : group.segments()) {
       entries.add(

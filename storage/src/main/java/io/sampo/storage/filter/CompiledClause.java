@@ -25,7 +25,7 @@ record CompiledClause(
   /** Tests whether a segment row matches a filter clause. */
   @FunctionalInterface
   interface Test {
-    boolean test(CurrentRow row);
+    boolean test(FilterRowCursor row);
   }
 
   private static final int BITMAP_COST = 1;

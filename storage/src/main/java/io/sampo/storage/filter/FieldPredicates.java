@@ -11,11 +11,11 @@ import io.sampo.storage.payload.PathReader.Visitor;
 final class FieldPredicates {
   private FieldPredicates() {}
 
-  static ObjectPredicate isEmpty(Condition.IsEmpty condition) {
+  static CborObjectPredicate isEmpty(Condition.IsEmpty condition) {
     return none(new PathReader(condition.key()), (bytes, at) -> !isNullOrEmptyArray(bytes, at));
   }
 
-  static ObjectPredicate isNull(Condition.IsNull condition) {
+  static CborObjectPredicate isNull(Condition.IsNull condition) {
     return any(new PathReader(condition.key()), FieldPredicates::isOrHasNull, false);
   }
 
@@ -23,7 +23,7 @@ final class FieldPredicates {
    * Compiles a field condition. The first set clause of {@code values_count}, {@code is_empty} and
    * {@code is_null} decides alone; otherwise any other clause may match.
    */
-  static ObjectPredicate field(Condition.Field field) {
+  static CborObjectPredicate field(Condition.Field field) {
     var path = new PathReader(field.key());
     if (field.valuesCount() != null) {
       var count = field.valuesCount();
@@ -42,7 +42,7 @@ final class FieldPredicates {
     return any(path, (bytes, at) -> isOrHas(bytes, at, test), false);
   }
 
-  private static ObjectPredicate any(PathReader path, Visitor visitor, boolean whenMissing) {
+  private static CborObjectPredicate any(PathReader path, Visitor visitor, boolean whenMissing) {
     return (bytes, at) ->
         switch (path.visit(bytes, at, visitor)) {
           case NOTHING -> whenMissing;
@@ -51,7 +51,7 @@ final class FieldPredicates {
         };
   }
 
-  private static ObjectPredicate none(PathReader path, Visitor visitor) {
+  private static CborObjectPredicate none(PathReader path, Visitor visitor) {
     return (bytes, at) -> path.visit(bytes, at, visitor) != Outcome.STOPPED;
   }
 

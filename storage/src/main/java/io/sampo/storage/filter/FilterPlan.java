@@ -28,12 +28,12 @@ public final class FilterPlan {
   private static final int UNLOADED_COST = 200;
   private static final int HASH_SAMPLES = 32;
 
-  private final SegmentRows rows;
+  private final FilterableSegment rows;
   private final int bound;
   private final CompiledClause part;
   private final Deadline deadline;
 
-  private FilterPlan(SegmentRows rows, int bound, CompiledClause part, Deadline deadline) {
+  private FilterPlan(FilterableSegment rows, int bound, CompiledClause part, Deadline deadline) {
     this.deadline = deadline;
     this.rows = rows;
     this.bound = bound;
@@ -41,9 +41,9 @@ public final class FilterPlan {
   }
 
   /** Compiles a filter. Both the compilation and the plan's tests fail after the deadline. */
-  public static FilterPlan of(Filter filter, SegmentRows rows, Deadline deadline) {
+  public static FilterPlan of(Filter filter, FilterableSegment rows, Deadline deadline) {
     int bound = rows.rows();
-    var limits = new FilterLimits(deadline);
+    var limits = new FilterCompileBudget(deadline);
     var part = new Compiler(rows, bound, limits).filter(filter);
     if (part.exact()) {
       limits.release();
@@ -53,9 +53,9 @@ public final class FilterPlan {
 
   /** Compiles one plan per condition. */
   public static List<FilterPlan> ofEach(
-      List<Condition> conditions, SegmentRows rows, Deadline deadline) {
+      List<Condition> conditions, FilterableSegment rows, Deadline deadline) {
     int bound = rows.rows();
-    return new Compiler(rows, bound, new FilterLimits(deadline))
+    return new Compiler(rows, bound, new FilterCompileBudget(deadline))
         .conditions(conditions).stream()
             .map(part -> new FilterPlan(rows, bound, part, deadline))
             .toList();
@@ -82,7 +82,7 @@ public final class FilterPlan {
    * @param payloads loads a row's payload on the calling thread
    */
   public RowPredicate newTest(IntFunction<Payload> payloads) {
-    var current = new CurrentRow(rows, payloads, deadline);
+    var current = new FilterRowCursor(rows, payloads, deadline);
     int cost = part.cost();
     var test = part.test();
     return row -> {
@@ -97,7 +97,7 @@ public final class FilterPlan {
     return part.cardinality();
   }
 
-  private record Compiler(SegmentRows rows, int bound, FilterLimits limits) {
+  private record Compiler(FilterableSegment rows, int bound, FilterCompileBudget limits) {
 
     /** Compiles a filter. Unlike in a nested filter, an empty {@code should} matches everything. */
     CompiledClause filter(Filter filter) {
@@ -161,7 +161,7 @@ public final class FilterPlan {
                 row -> row.hasVector(name), VECTOR_COST, Cardinality.unknown(bound));
         case Condition.Slice(var total, var index) ->
             CompiledClause.tested(
-                row -> SliceHash.isIn(row.id(), total, index),
+                row -> SliceConditionHash.isIn(row.id(), total, index),
                 HASH_COST,
                 new Cardinality(0, Long.divideUnsigned(bound, total), bound));
         case Condition.HashIn ranges -> hashIn(ranges);
@@ -202,7 +202,7 @@ public final class FilterPlan {
 
     private CompiledClause nested(Condition.Nested nested) {
       var known = NestedFilterPlan.of(nested, rows, bound, limits);
-      var looked = payload(nested, new ElementPredicates(limits).nested(nested), NESTED_COST);
+      var looked = payload(nested, new ArrayElementPredicates(limits).nested(nested), NESTED_COST);
       if (known == null) {
         return looked;
       }
@@ -221,8 +221,8 @@ public final class FilterPlan {
           row -> ids.contains(row.id()), ID_COST, new Cardinality(0, expected, bound));
     }
 
-    private CompiledClause payload(Condition condition, ObjectPredicate test, int cost) {
-      long size = ConditionSize.of(condition);
+    private CompiledClause payload(Condition condition, CborObjectPredicate test, int cost) {
+      long size = ConditionCost.of(condition);
       return CompiledClause.tested(
           row -> {
             byte[] payload = row.payload();

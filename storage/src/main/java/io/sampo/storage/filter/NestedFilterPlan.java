@@ -17,12 +17,13 @@ import org.roaringbitmap.RoaringBitmap;
  * only narrow down the candidate rows.
  */
 final class NestedFilterPlan {
-  private final SegmentRows rows;
+  private final FilterableSegment rows;
   private final int bound;
   private final JsonPath array;
-  private final FilterLimits limits;
+  private final FilterCompileBudget limits;
 
-  private NestedFilterPlan(SegmentRows rows, int bound, JsonPath array, FilterLimits limits) {
+  private NestedFilterPlan(
+      FilterableSegment rows, int bound, JsonPath array, FilterCompileBudget limits) {
     this.limits = limits;
     this.rows = rows;
     this.bound = bound;
@@ -34,7 +35,7 @@ final class NestedFilterPlan {
 
   /** Returns the rows below {@code bound} that may match, or {@code null} if no index applies. */
   static @Nullable IndexedRows of(
-      Condition.Nested nested, SegmentRows rows, int bound, FilterLimits limits) {
+      Condition.Nested nested, FilterableSegment rows, int bound, FilterCompileBudget limits) {
     var plan = new NestedFilterPlan(rows, bound, nested.key().each(), limits);
     var elements = rows.indexes().elements(plan.array, bound);
     if (elements != null) {

@@ -14,8 +14,9 @@ import java.util.Map;
  * A one-row segment with temporary payload indexes. While a real index is not in memory, filters
  * test each row through it, so that they match the same rows as with the index.
  */
-record SingleRowSegment(CurrentRow row, FieldIndexes indexes) implements SegmentRows {
-  static boolean matches(Condition condition, CurrentRow row, Map<JsonPath, FieldSchema> schemas) {
+record SingleRowSegment(FilterRowCursor row, FieldIndexes indexes) implements FilterableSegment {
+  static boolean matches(
+      Condition condition, FilterRowCursor row, Map<JsonPath, FieldSchema> schemas) {
     var payload = new Payload(row.payload());
     var alone = new SingleRowSegment(row, FieldIndexes.ofOneRow(schemas, payload));
     // The plan is garbage after this row, so it must not add to the request's reservation.

@@ -47,7 +47,7 @@ public final class Formula {
    * @throws io.sampo.storage.model.RejectedException if a value is missing or has the wrong type,
    *     or a result is not finite
    */
-  public float score(FormulaPoint point) {
+  public float score(FormulaInputs point) {
     double value = term.of(point);
     return (float) FormulaErrors.finite((float) value, FormulaErrors.shown(value) + " as f32");
   }

@@ -37,7 +37,7 @@ final class VariableResolver {
 
   /** Extracts a variable's value from a point. */
   interface Value<T> {
-    T of(FormulaPoint point);
+    T of(FormulaInputs point);
   }
 
   /** Compiles a prefetch score variable. A point not in that prefetch gets the default, or 0. */

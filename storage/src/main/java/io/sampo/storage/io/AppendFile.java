@@ -49,7 +49,7 @@ public final class AppendFile implements AutoCloseable {
   }
 
   /** Opens a file for appending, verifies its checksums and truncates it to the given length. */
-  public static AppendFile open(Disk disk, Path path, long chunkBytes, FileExtent extent) {
+  public static AppendFile open(Disk disk, Path path, long chunkBytes, ChecksummedLength extent) {
     var file = disk.open(path);
     try {
       var checksums = Checksums.verify(file, extent);
@@ -66,7 +66,8 @@ public final class AppendFile implements AutoCloseable {
   }
 
   /** Opens a finished file read-only, after verifying its checksums and truncating any excess. */
-  public static AppendFile openSealed(Disk disk, Path path, long chunkBytes, FileExtent extent) {
+  public static AppendFile openSealed(
+      Disk disk, Path path, long chunkBytes, ChecksummedLength extent) {
     try (var file = disk.open(path)) {
       var checksums = Checksums.verify(file, extent);
       var length = extent.lengthBytes();
@@ -94,8 +95,8 @@ public final class AppendFile implements AutoCloseable {
   }
 
   /** Returns the current length and checksums. Writer thread only. */
-  public FileExtent extent() {
-    return new FileExtent(lengthBytes, checksums.values());
+  public ChecksummedLength extent() {
+    return new ChecksummedLength(lengthBytes, checksums.values());
   }
 
   /** Appends the remaining bytes of the buffer. */
@@ -212,8 +213,8 @@ public final class AppendFile implements AutoCloseable {
     if (open != null) {
       if (dirty) {
         dirty = false;
-        if (wasSealed && lengthBytes > WriteBehind.STEP_BYTES) {
-          WriteBehind.force(open);
+        if (wasSealed && lengthBytes > IncrementalFsync.STEP_BYTES) {
+          IncrementalFsync.force(open);
         } else {
           open.force();
         }

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** A growing file's CRC32C checksums, one per {@link FileExtent#BLOCK}. Not thread-safe. */
+/** A growing file's CRC32C checksums, one per {@link ChecksummedLength#BLOCK}. Not thread-safe. */
 final class Checksums {
   /** Read buffer size, small enough to stay in the CPU cache until it is checksummed. */
   private static final int CHUNK = 256 << 10;
@@ -19,7 +19,7 @@ final class Checksums {
   private int inLast;
 
   /** Reads a file and returns its checksums. Throws if they differ from {@code extent}'s. */
-  static Checksums verify(DiskFile file, FileExtent extent) {
+  static Checksums verify(DiskFile file, ChecksummedLength extent) {
     var length = extent.lengthBytes();
     if (file.size() < length) {
       throw new StorageException(
@@ -45,9 +45,12 @@ final class Checksums {
   }
 
   /** Returns the checksums of a partial file's leading whole blocks that match {@code extent}. */
-  static Checksums ofGoodBlocks(DiskFile file, FileExtent extent) {
+  static Checksums ofGoodBlocks(DiskFile file, ChecksummedLength extent) {
     var checksums = new Checksums();
-    long whole = Math.min(file.size(), extent.lengthBytes()) / FileExtent.BLOCK * FileExtent.BLOCK;
+    long whole =
+        Math.min(file.size(), extent.lengthBytes())
+            / ChecksummedLength.BLOCK
+            * ChecksummedLength.BLOCK;
     var buffer = ByteBuffer.allocateDirect((int) Math.min(CHUNK, whole));
     for (long at = 0; at < whole; at += CHUNK) {
       file.read(buffer.clear(), at);
@@ -61,7 +64,7 @@ final class Checksums {
   }
 
   /** Returns false if a block has just been completed and its checksum does not match. */
-  boolean isLastBlockGood(FileExtent extent) {
+  boolean isLastBlockGood(ChecksummedLength extent) {
     var block = full.size() - 1;
     return inLast != 0 || block < 0 || full.get(block).equals(extent.blockCrcs().get(block));
   }
@@ -70,7 +73,7 @@ final class Checksums {
     full.removeLast();
   }
 
-  private void checkBlocks(DiskFile file, FileExtent extent) {
+  private void checkBlocks(DiskFile file, ChecksummedLength extent) {
     if (!isLastBlockGood(extent)) {
       throw damaged(file, full.size() - 1);
     }
@@ -80,7 +83,7 @@ final class Checksums {
     return new StorageException(
         new StorageFailure.Corrupt(
             file.path(),
-            (long) block * FileExtent.BLOCK,
+            (long) block * ChecksummedLength.BLOCK,
             "checksum mismatch in the block at this offset"));
   }
 
@@ -97,12 +100,12 @@ final class Checksums {
   void update(ByteBuffer bytes) {
     var limit = bytes.limit();
     while (bytes.position() < limit) {
-      var part = Math.min(limit - bytes.position(), FileExtent.BLOCK - inLast);
+      var part = Math.min(limit - bytes.position(), ChecksummedLength.BLOCK - inLast);
       bytes.limit(bytes.position() + part);
       last.update(bytes);
       bytes.limit(limit);
       inLast += part;
-      if (inLast == FileExtent.BLOCK) {
+      if (inLast == ChecksummedLength.BLOCK) {
         full.add((int) last.getValue());
         last.reset();
         inLast = 0;

@@ -26,10 +26,10 @@ final class CommitLoop implements Runnable {
   private final JournalSettings settings;
   private final JournalListener listener;
   private final LongSupplier nanoTime;
-  private final ValueLog log;
-  private final IndexHolder indexes;
+  private final WalWriter log;
+  private final WalIndexHolder indexes;
   private final LogCleaner reclaimer;
-  private final GroupAppender appender;
+  private final GroupCommitAppender appender;
 
   private @Nullable StorageException stopped;
   private boolean indexIsBroken;
@@ -51,8 +51,8 @@ final class CommitLoop implements Runnable {
       JournalSettings settings,
       JournalListener listener,
       LongSupplier nanoTime,
-      ValueLog log,
-      IndexHolder indexes) {
+      WalWriter log,
+      WalIndexHolder indexes) {
     this.queue = queue;
     this.files = files;
     this.settings = settings;
@@ -61,7 +61,7 @@ final class CommitLoop implements Runnable {
     this.log = log;
     this.indexes = indexes;
     this.reclaimer = new LogCleaner(files, settings, log);
-    this.appender = new GroupAppender(settings, log, indexes);
+    this.appender = new GroupCommitAppender(settings, log, indexes);
     this.lastForceNanos = nanoTime.getAsLong();
     this.lookAgainNanos = lastForceNanos;
     this.syncedSegment = log.activeSegment();

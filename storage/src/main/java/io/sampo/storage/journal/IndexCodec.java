@@ -36,7 +36,7 @@ final class IndexCodec {
     return new RecordLocation(in.getInt(), in.getInt(), in.getInt());
   }
 
-  static byte[] bytesOf(Checkpoint checkpoint) {
+  static byte[] bytesOf(WalIndexCheckpoint checkpoint) {
     var out = ByteBuffer.allocate(24);
     putPosition(out, checkpoint.indexed());
     out.putInt(checkpoint.lastOffset()).putInt(checkpoint.lastCrc());
@@ -48,8 +48,8 @@ final class IndexCodec {
     out.putInt(position.segment()).putInt(position.offset());
   }
 
-  static Checkpoint checkpoint(ByteBuffer in) {
-    return new Checkpoint(position(in), in.getInt(), in.getInt(), position(in));
+  static WalIndexCheckpoint checkpoint(ByteBuffer in) {
+    return new WalIndexCheckpoint(position(in), in.getInt(), in.getInt(), position(in));
   }
 
   static LogPosition position(ByteBuffer in) {

@@ -20,8 +20,8 @@ final class Journal implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
 
   private final LogFiles files;
-  private final ValueLog log;
-  private final IndexHolder indexes;
+  private final WalWriter log;
+  private final WalIndexHolder indexes;
   private final BlockingQueue<CommitRequest> queue;
   private final Thread thread;
   private volatile boolean ended;
@@ -31,8 +31,8 @@ final class Journal implements AutoCloseable {
       JournalSettings settings,
       JournalListener listener,
       LongSupplier nanoTime,
-      ValueLog log,
-      IndexHolder indexes) {
+      WalWriter log,
+      WalIndexHolder indexes) {
     this.files = files;
     this.log = log;
     this.indexes = indexes;
@@ -78,11 +78,11 @@ final class Journal implements AutoCloseable {
       LogFiles files, JournalSettings settings, JournalListener listener, LongSupplier nanoTime) {
     try {
       var recovered = new Recovery(files, settings).recover();
-      var indexes = new IndexHolder(files, settings, recovered.index());
+      var indexes = new WalIndexHolder(files, settings, recovered.index());
       try {
         var end = recovered.end();
         var log =
-            new ValueLog(
+            new WalWriter(
                 files, settings, listener, nanoTime, recovered.closedSegments(), end.indexed());
         recovered.index().apply(List.of(), end, true);
         var journal = new Journal(files, settings, listener, nanoTime, log, indexes);
@@ -136,9 +136,9 @@ final class Journal implements AutoCloseable {
   }
 
   /** Passes the events {@code from..to} to the sink, including deleted ones still in the WAL. */
-  HistoryReadResult history(String persistenceId, long from, long to, HistoryReader.Sink sink)
-      throws Exception {
-    return new HistoryReader(indexes, files, persistenceId).run(from, to, sink);
+  RetainedReadResult history(
+      String persistenceId, long from, long to, RetainedEventReader.Sink sink) throws Exception {
+    return new RetainedEventReader(indexes, files, persistenceId).run(from, to, sink);
   }
 
   /** Returns the first sequence number from which the WAL still holds all of this id's events. */

@@ -26,7 +26,7 @@ final class LogCleaner {
 
   private final LogFiles files;
   private final JournalSettings settings;
-  private final ValueLog log;
+  private final WalWriter log;
 
   /** WAL segments that cleanup skips because they cannot be read or deleted. */
   private final Set<Integer> kept = new HashSet<>();
@@ -41,7 +41,7 @@ final class LogCleaner {
   private @Nullable Copying copying;
   private int dropping;
 
-  LogCleaner(LogFiles files, JournalSettings settings, ValueLog log) {
+  LogCleaner(LogFiles files, JournalSettings settings, WalWriter log) {
     this.files = files;
     this.settings = settings;
     this.log = log;
@@ -147,7 +147,7 @@ final class LogCleaner {
   }
 
   /** Returns a closed WAL segment's size minus its live events; 0 for the active segment. */
-  private long held(int segment, LogSpace space) {
+  private long held(int segment, WalSpaceUsage space) {
     var size = log.closedSegments().get(segment);
     return size == null ? 0 : size - space.live(segment);
   }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * e pid-number sequence-number → segment, offset, length    one event
  * n pid-number                 → persistence id
  * s pid-number                 → highest, deleted up to, segment of the deletion record, history start
- * p                            → {@link Checkpoint}, in every batch
+ * p                            → {@link WalIndexCheckpoint}, in every batch
  * d                            → position up to which the index itself is durable
  * </pre>
  *
@@ -58,7 +58,7 @@ final class LogIndex implements AutoCloseable {
   private final ReentrantReadWriteLock guard = new ReentrantReadWriteLock();
   private final Map<String, PersistenceIdState> pids = new ConcurrentHashMap<>();
   private final Map<Integer, PersistenceIdState> byNumber = new HashMap<>();
-  private final LogSpace space = new LogSpace();
+  private final WalSpaceUsage space = new WalSpaceUsage();
   private int lastNumber;
   private boolean closed;
 
@@ -123,7 +123,7 @@ final class LogIndex implements AutoCloseable {
   }
 
   /** Returns the WAL position up to which records are indexed, or empty for a new index. */
-  Optional<Checkpoint> checkpoint() {
+  Optional<WalIndexCheckpoint> checkpoint() {
     return guarded(
         () ->
             Optional.ofNullable(db.get(CHECKPOINT))
@@ -158,7 +158,7 @@ final class LogIndex implements AutoCloseable {
   }
 
   /** Returns the bytes of live and of deleted but retained events in each WAL segment. */
-  LogSpace space() {
+  WalSpaceUsage space() {
     return space;
   }
 
@@ -174,7 +174,7 @@ final class LogIndex implements AutoCloseable {
         () -> {
           space.clear();
           try (var pending = new IndexBatch(db, force)) {
-            var count = new LogSpaceScanner(Set.copyOf(segments), pending, space, byNumber);
+            var count = new WalSpaceUsageScanner(Set.copyOf(segments), pending, space, byNumber);
             scan(IndexCodec.EVENT, count::read);
             for (var state : byNumber.values()) {
               evictBelow(pending, state, count.retainedFrom(state), Integer.MAX_VALUE);
@@ -190,7 +190,7 @@ final class LogIndex implements AutoCloseable {
    *
    * @param sync true to make the index durable up to {@code next.forced()}
    */
-  void apply(List<IndexChange> changes, Checkpoint next, boolean sync) {
+  void apply(List<IndexChange> changes, WalIndexCheckpoint next, boolean sync) {
     run(
         () -> {
           try (var pending = new IndexBatch(db, force)) {

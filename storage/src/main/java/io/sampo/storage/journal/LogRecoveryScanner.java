@@ -51,7 +51,7 @@ final class LogRecoveryScanner {
    *     must fsync
    * @throws StorageException if the log is corrupt
    */
-  Checkpoint follow(List<Integer> segments, LogPosition start) throws IOException {
+  WalIndexCheckpoint follow(List<Integer> segments, LogPosition start) throws IOException {
     boundary = start;
     for (int segment : segments) {
       if (segment < start.segment()) {
@@ -62,8 +62,8 @@ final class LogRecoveryScanner {
         follow(files.map(segment, arena), segment, from, segment == segments.getLast());
       }
     }
-    index.apply(changes, new Checkpoint(boundary, lastOffset, lastCrc, proven), false);
-    return new Checkpoint(boundary, lastOffset, lastCrc, boundary);
+    index.apply(changes, new WalIndexCheckpoint(boundary, lastOffset, lastCrc, proven), false);
+    return new WalIndexCheckpoint(boundary, lastOffset, lastCrc, boundary);
   }
 
   /** Returns the torn tail to truncate, or {@code null}. */
@@ -113,7 +113,7 @@ final class LogRecoveryScanner {
     lastOffset = record.offset();
     lastCrc = record.crc();
     if (changes.size() >= BATCH) {
-      index.apply(changes, new Checkpoint(boundary, lastOffset, lastCrc, proven), false);
+      index.apply(changes, new WalIndexCheckpoint(boundary, lastOffset, lastCrc, proven), false);
       changes.clear();
     }
   }

@@ -38,7 +38,8 @@ final class Recovery {
    *
    * @param closedSegments the sizes in bytes of all segments but the last
    */
-  record Recovered(LogIndex index, NavigableMap<Integer, Long> closedSegments, Checkpoint end) {}
+  record Recovered(
+      LogIndex index, NavigableMap<Integer, Long> closedSegments, WalIndexCheckpoint end) {}
 
   /**
    * Finds the end of the log and updates the index. The caller must truncate any torn tail before
@@ -89,10 +90,10 @@ final class Recovery {
       LOG.warn(
           "log segment {} was never finished, its {} bytes are cut off", files.path(segment), size);
       files.delete(segment);
-      ValueLog.createSegment(files, segment);
+      WalWriter.createSegment(files, segment);
     }
     if (segments.isEmpty()) {
-      ValueLog.createSegment(files, 1);
+      WalWriter.createSegment(files, 1);
       return List.of(1);
     }
     return segments;
@@ -173,7 +174,7 @@ final class Recovery {
     return null;
   }
 
-  private static String beyondTheEnd(Checkpoint checkpoint) {
+  private static String beyondTheEnd(WalIndexCheckpoint checkpoint) {
     return "reaches to segment %d byte %d, beyond the end of the log (what was acknowledged there is lost)"
         .formatted(checkpoint.indexed().segment(), checkpoint.indexed().offset());
   }
@@ -189,7 +190,7 @@ final class Recovery {
       var before = index.checkpoint();
       var first = LogPosition.startOf(segments.getFirst());
       var start = index.durable().orElse(first);
-      var proven = before.map(Checkpoint::forced).orElse(first);
+      var proven = before.map(WalIndexCheckpoint::forced).orElse(first);
 
       var follower = new LogRecoveryScanner(files, index, proven);
       var end = follower.follow(segments, existing(start, segments));

@@ -16,13 +16,13 @@ final class Replay {
   /** Index entries fetched per lookup, so that the index is not locked for long. */
   private static final int CHUNK = 256;
 
-  private final IndexHolder indexes;
+  private final WalIndexHolder indexes;
   private final LogFiles files;
   private final String persistenceId;
   private int mappedSegment;
   private @Nullable ByteBuffer mapped;
 
-  Replay(IndexHolder indexes, LogFiles files, String persistenceId) {
+  Replay(WalIndexHolder indexes, LogFiles files, String persistenceId) {
     this.indexes = indexes;
     this.files = files;
     this.persistenceId = persistenceId;

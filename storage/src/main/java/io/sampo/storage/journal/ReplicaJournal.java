@@ -27,7 +27,7 @@ import scala.jdk.javaapi.FutureConverters;
 
 /**
  * The Pekko Persistence journal plug-in: one WAL for all persistence ids of a node, configured in
- * {@code sampo.journal}. Pekko instantiates it; other code uses {@link ReplicaLog}.
+ * {@code sampo.journal}. Pekko instantiates it; other code uses {@link JournalExtension}.
  *
  * <p>If recovery fails, every request fails with the reason, so that persistent actors fail
  * immediately rather than by timeout.
@@ -53,7 +53,7 @@ public final class ReplicaJournal extends AsyncWriteJournal {
   public ReplicaJournal(Config config) {
     this.system = (ExtendedActorSystem) context().system();
     this.serialization = SerializationExtension.get(system);
-    var log = ReplicaLog.get(system);
+    var log = JournalExtension.get(system);
     var settings = settings(config, log);
     this.replays =
         Executors.newFixedThreadPool(
@@ -62,16 +62,16 @@ public final class ReplicaJournal extends AsyncWriteJournal {
     this.started = start(settings, log);
   }
 
-  private static JournalSettings settings(Config config, ReplicaLog log) {
+  private static JournalSettings settings(Config config, JournalExtension log) {
     try {
-      return SettingsReader.read(config);
+      return JournalSettingsReader.read(config);
     } catch (RuntimeException e) {
       log.failed(e);
       throw e;
     }
   }
 
-  private static Started start(JournalSettings settings, ReplicaLog log) {
+  private static Started start(JournalSettings settings, JournalExtension log) {
     try {
       var journal = Journal.open(settings, log.listeners(), System::nanoTime);
       log.succeeded(journal);

@@ -4,7 +4,7 @@ import io.sampo.storage.io.FreeSpace;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
-import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.io.WriteOnceFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -131,7 +131,7 @@ public final class LevelDbStore implements KeyValueStore {
       store.scan(new byte[0], (_, _) -> {}); // verifies every checksum
     }
     disk.forceFolder(copy);
-    WholeFiles.publish(copy, folder.resolve(JAVA));
+    WriteOnceFiles.publish(copy, folder.resolve(JAVA));
     LOG.info("Converted {} for the pure-Java LevelDB: this machine lacks the native one", folder);
   }
 

@@ -1,6 +1,6 @@
 package io.sampo.storage.memory;
 
-import io.sampo.storage.system.SystemFunction;
+import io.sampo.storage.system.LibcFunction;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
@@ -18,7 +18,7 @@ public final class LargePages {
    * benefit; pages that are already cached stay as they are.
    */
   public static void fetch(MemorySegment mapped) {
-    if (SystemFunction.IS_LINUX && SystemCalls.advise(mapped, SystemCalls.HUGE_PAGES)) {
+    if (LibcFunction.IS_LINUX && SystemCalls.advise(mapped, SystemCalls.HUGE_PAGES)) {
       SystemCalls.advise(mapped, SystemCalls.POPULATE_READ);
     }
   }

@@ -1,6 +1,6 @@
 package io.sampo.storage.memory;
 
-import io.sampo.storage.system.SystemFunction;
+import io.sampo.storage.system.LibcFunction;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -30,14 +30,14 @@ final class SystemCalls {
   private static final FunctionDescriptor RANGE =
       FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_LONG);
 
-  private static final SystemFunction ADVISE =
-      SystemFunction.named("madvise", RANGE.appendArgumentLayouts(ValueLayout.JAVA_INT));
+  private static final LibcFunction ADVISE =
+      LibcFunction.named("madvise", RANGE.appendArgumentLayouts(ValueLayout.JAVA_INT));
 
-  private static final SystemFunction LOCK = SystemFunction.named("mlock", RANGE);
-  private static final SystemFunction UNLOCK = SystemFunction.named("munlock", RANGE);
-  private static final SystemFunction UNMAP = SystemFunction.named("munmap", RANGE);
-  private static final SystemFunction MAP =
-      SystemFunction.named(
+  private static final LibcFunction LOCK = LibcFunction.named("mlock", RANGE);
+  private static final LibcFunction UNLOCK = LibcFunction.named("munlock", RANGE);
+  private static final LibcFunction UNMAP = LibcFunction.named("munmap", RANGE);
+  private static final LibcFunction MAP =
+      LibcFunction.named(
           "mmap",
           FunctionDescriptor.of(
               ValueLayout.ADDRESS,
@@ -65,7 +65,7 @@ final class SystemCalls {
 
   /** Maps anonymous memory, which is committed on first write. Returns {@code null} on failure. */
   static @Nullable MemorySegment map(long bytes) {
-    if (!SystemFunction.IS_LINUX) {
+    if (!LibcFunction.IS_LINUX) {
       return null;
     }
     var mapped = MAP.call(MemorySegment.NULL, bytes, READ_WRITE, ANONYMOUS, -1, 0L);

@@ -36,7 +36,7 @@ public sealed interface UpdateOperation {
   record DeletePayload(List<PointId> ids, List<JsonPath> keys) implements UpdateOperation {}
 
   /** Sets or removes whole top-level keys, individually per point. Each id occurs once. */
-  record PutPayloadKeys(List<PayloadKeys> points) implements UpdateOperation {}
+  record PutPayloadKeys(List<PayloadKeyEdit> points) implements UpdateOperation {}
 
   /** Empties the payload. */
   record ClearPayload(List<PointId> ids) implements UpdateOperation {}
@@ -57,7 +57,7 @@ public sealed interface UpdateOperation {
    * Merges points copied from another replica by last-writer-wins, using their own timestamps and
    * not this operation's. Idempotent.
    */
-  record MergePoints(List<PointState> points) implements UpdateOperation {}
+  record MergePoints(List<ReplicatedPoint> points) implements UpdateOperation {}
 
   /** Drops all points and tombstones, however recent. Vector names and payload indexes remain. */
   record Reset() implements UpdateOperation {}

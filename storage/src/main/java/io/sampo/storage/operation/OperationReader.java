@@ -2,13 +2,13 @@ package io.sampo.storage.operation;
 
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
-import io.sampo.storage.model.PayloadKeys;
+import io.sampo.storage.model.PayloadKeyEdit;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointStamps;
-import io.sampo.storage.model.PointState;
 import io.sampo.storage.model.PointVectors;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
@@ -42,7 +42,7 @@ final class OperationReader {
 
   LoggedOperation read() {
     int version = octet("version");
-    if (version != WireCodes.VERSION) {
+    if (version != OperationWireCodes.VERSION) {
       throw new OperationFormatException(new Problem.UnknownVersion(version));
     }
     int code = octet("code");
@@ -58,24 +58,29 @@ final class OperationReader {
 
   private UpdateOperation body(int code) {
     return switch (code) {
-      case WireCodes.UPSERT -> new UpdateOperation.Upsert(list(this::point));
-      case WireCodes.DELETE_POINTS -> new UpdateOperation.DeletePoints(ids());
-      case WireCodes.UPDATE_VECTORS -> new UpdateOperation.UpdateVectors(list(this::pointVectors));
-      case WireCodes.DELETE_VECTORS -> new UpdateOperation.DeleteVectors(ids(), list(this::text));
-      case WireCodes.SET_PAYLOAD ->
+      case OperationWireCodes.UPSERT -> new UpdateOperation.Upsert(list(this::point));
+      case OperationWireCodes.DELETE_POINTS -> new UpdateOperation.DeletePoints(ids());
+      case OperationWireCodes.UPDATE_VECTORS ->
+          new UpdateOperation.UpdateVectors(list(this::pointVectors));
+      case OperationWireCodes.DELETE_VECTORS ->
+          new UpdateOperation.DeleteVectors(ids(), list(this::text));
+      case OperationWireCodes.SET_PAYLOAD ->
           new UpdateOperation.SetPayload(ids(), payload(), nullable(this::path));
-      case WireCodes.OVERWRITE_PAYLOAD -> new UpdateOperation.OverwritePayload(ids(), payload());
-      case WireCodes.DELETE_PAYLOAD -> new UpdateOperation.DeletePayload(ids(), list(this::path));
-      case WireCodes.CLEAR_PAYLOAD -> new UpdateOperation.ClearPayload(ids());
-      case WireCodes.CREATE_FIELD_INDEX -> new UpdateOperation.CreateFieldIndex(path(), schema());
-      case WireCodes.DELETE_FIELD_INDEX -> new UpdateOperation.DeleteFieldIndex(path());
-      case WireCodes.CREATE_VECTOR_NAME ->
+      case OperationWireCodes.OVERWRITE_PAYLOAD ->
+          new UpdateOperation.OverwritePayload(ids(), payload());
+      case OperationWireCodes.DELETE_PAYLOAD ->
+          new UpdateOperation.DeletePayload(ids(), list(this::path));
+      case OperationWireCodes.CLEAR_PAYLOAD -> new UpdateOperation.ClearPayload(ids());
+      case OperationWireCodes.CREATE_FIELD_INDEX ->
+          new UpdateOperation.CreateFieldIndex(path(), schema());
+      case OperationWireCodes.DELETE_FIELD_INDEX -> new UpdateOperation.DeleteFieldIndex(path());
+      case OperationWireCodes.CREATE_VECTOR_NAME ->
           new UpdateOperation.CreateVectorName(text(), newVector());
-      case WireCodes.DELETE_VECTOR_NAME -> new UpdateOperation.DeleteVectorName(text());
-      case WireCodes.PUT_PAYLOAD_KEYS ->
+      case OperationWireCodes.DELETE_VECTOR_NAME -> new UpdateOperation.DeleteVectorName(text());
+      case OperationWireCodes.PUT_PAYLOAD_KEYS ->
           new UpdateOperation.PutPayloadKeys(list(this::payloadKeys));
-      case WireCodes.MERGE_POINTS -> new UpdateOperation.MergePoints(list(this::state));
-      case WireCodes.RESET -> new UpdateOperation.Reset();
+      case OperationWireCodes.MERGE_POINTS -> new UpdateOperation.MergePoints(list(this::state));
+      case OperationWireCodes.RESET -> new UpdateOperation.Reset();
       default -> throw unknown("operation", code);
     };
   }
@@ -85,11 +90,11 @@ final class OperationReader {
     return new Stamp(new PeerId(in.getLong()), in.getInt(), in.getLong(), in.getLong());
   }
 
-  private PayloadKeys payloadKeys() {
-    return new PayloadKeys(id(), payload(), list(this::text));
+  private PayloadKeyEdit payloadKeys() {
+    return new PayloadKeyEdit(id(), payload(), list(this::text));
   }
 
-  private PointState state() {
+  private ReplicatedPoint state() {
     var id = id();
     var stamps =
         new PointStamps(
@@ -98,7 +103,7 @@ final class OperationReader {
             nullable(this::stamp),
             stampsBy(this::text),
             stampsBy(this::vectorName));
-    return new PointState(id, stamps, payload(), vectors());
+    return new ReplicatedPoint(id, stamps, payload(), vectors());
   }
 
   private Map<String, Stamp> stampsBy(Supplier<String> name) {
@@ -125,11 +130,11 @@ final class OperationReader {
   private PointId id() {
     int code = octet("id");
     return switch (code) {
-      case WireCodes.ID_NUMBER -> {
+      case OperationWireCodes.ID_NUMBER -> {
         need(8, "id");
         yield new PointId.Num(in.getLong());
       }
-      case WireCodes.ID_UUID -> {
+      case OperationWireCodes.ID_UUID -> {
         need(16, "id");
         yield new PointId.Uuid(in.getLong(), in.getLong());
       }
@@ -168,9 +173,9 @@ final class OperationReader {
   private VectorValue vector() {
     int code = octet("vector");
     return switch (code) {
-      case WireCodes.VECTOR_DENSE -> new VectorValue.Dense(floats());
-      case WireCodes.VECTOR_SPARSE -> new VectorValue.Sparse(indices(), floats());
-      case WireCodes.VECTOR_MULTI -> {
+      case OperationWireCodes.VECTOR_DENSE -> new VectorValue.Dense(floats());
+      case OperationWireCodes.VECTOR_SPARSE -> new VectorValue.Sparse(indices(), floats());
+      case OperationWireCodes.VECTOR_MULTI -> {
         int dimension = lengthOf("vector");
         yield new VectorValue.Multi(floats(), dimension);
       }
@@ -216,26 +221,26 @@ final class OperationReader {
   private JsonPath.Step step() {
     int code = octet("path");
     return switch (code) {
-      case WireCodes.STEP_KEY -> new JsonPath.Step.Key(text());
-      case WireCodes.STEP_INDEX -> {
+      case OperationWireCodes.STEP_KEY -> new JsonPath.Step.Key(text());
+      case OperationWireCodes.STEP_INDEX -> {
         need(4, "path");
         yield new JsonPath.Step.Index(in.getInt());
       }
-      case WireCodes.STEP_EACH -> new JsonPath.Step.Each();
+      case OperationWireCodes.STEP_EACH -> new JsonPath.Step.Each();
       default -> throw unknown("path step", code);
     };
   }
 
   private FieldSchema schema() {
-    var type = code(WireCodes.FIELD_TYPE);
-    var nested = skip(WireCodes.NESTED) ? text() : null;
-    boolean scored = skip(WireCodes.SCORED);
+    var type = code(OperationWireCodes.FIELD_TYPE);
+    var nested = skip(OperationWireCodes.NESTED) ? text() : null;
+    boolean scored = skip(OperationWireCodes.SCORED);
     return new FieldSchema(
         type,
         scored || flag(),
         new FieldSchema.Params(
             nullable(this::flag),
-            nullable(() -> code(WireCodes.MEMORY)),
+            nullable(() -> code(OperationWireCodes.MEMORY)),
             nullable(this::flag),
             nullable(this::flag),
             nullable(this::flag),
@@ -257,7 +262,7 @@ final class OperationReader {
 
   private FieldSchema.TextParams textParams(boolean scored) {
     return new FieldSchema.TextParams(
-        nullable(() -> code(WireCodes.TOKENIZER)),
+        nullable(() -> code(OperationWireCodes.TOKENIZER)),
         nullable(this::number),
         nullable(this::number),
         nullable(this::flag),
@@ -271,22 +276,23 @@ final class OperationReader {
   private NewVector newVector() {
     int code = octet("vector");
     return switch (code) {
-      case WireCodes.NEW_DENSE -> {
+      case OperationWireCodes.NEW_DENSE -> {
         need(4, "vector");
         yield new NewVector.Dense(
             in.getInt(),
-            code(WireCodes.DISTANCE),
+            code(OperationWireCodes.DISTANCE),
             flag(),
-            nullable(() -> code(WireCodes.DATATYPE)));
+            nullable(() -> code(OperationWireCodes.DATATYPE)));
       }
-      case WireCodes.NEW_SPARSE ->
+      case OperationWireCodes.NEW_SPARSE ->
           new NewVector.Sparse(
-              nullable(() -> code(WireCodes.MODIFIER)), nullable(() -> code(WireCodes.DATATYPE)));
+              nullable(() -> code(OperationWireCodes.MODIFIER)),
+              nullable(() -> code(OperationWireCodes.DATATYPE)));
       default -> throw unknown("vector", code);
     };
   }
 
-  private <E extends Enum<E>> E code(WireCodes.Codes<E> codes) {
+  private <E extends Enum<E>> E code(OperationWireCodes.Codes<E> codes) {
     int code = octet(codes.what());
     if (code >= codes.constants().size()) {
       throw unknown(codes.what(), code);

@@ -1,9 +1,9 @@
 package io.sampo.storage.operation;
 
-import io.sampo.storage.model.PayloadKeys;
+import io.sampo.storage.model.PayloadKeyEdit;
 import io.sampo.storage.model.Point;
-import io.sampo.storage.model.PointState;
 import io.sampo.storage.model.PointVectors;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
 import java.util.List;
@@ -50,14 +50,14 @@ public final class OperationSize {
           case UpdateOperation.ClearPayload(var ids) -> BYTES_PER_ID * ids.size();
           case UpdateOperation.PutPayloadKeys(var points) -> {
             long sum = 0;
-            for (PayloadKeys keys : points) {
+            for (PayloadKeyEdit keys : points) {
               sum += BYTES_PER_ID + keys.set().cbor().length;
             }
             yield sum;
           }
           case UpdateOperation.MergePoints(var points) -> {
             long sum = 0;
-            for (PointState state : points) {
+            for (ReplicatedPoint state : points) {
               var stamps = state.stamps();
               sum += BYTES_PER_ID + vectors(state.vectors()) + state.payload().cbor().length;
               sum += BYTES_PER_STAMP * (1 + stamps.keys().size() + stamps.vectors().size());
@@ -78,7 +78,8 @@ public final class OperationSize {
     return switch (update) {
       case UpdateOperation.Upsert(var points) -> objectBytes(points, Point::vectors);
       case UpdateOperation.UpdateVectors(var points) -> objectBytes(points, PointVectors::vectors);
-      case UpdateOperation.MergePoints(var points) -> 2 * objectBytes(points, PointState::vectors);
+      case UpdateOperation.MergePoints(var points) ->
+          2 * objectBytes(points, ReplicatedPoint::vectors);
       case UpdateOperation.PutPayloadKeys(var points) -> OBJECT_BYTES_PER_POINT * points.size();
       case UpdateOperation.DeletePoints _,
           UpdateOperation.DeleteVectors _,

@@ -2,11 +2,11 @@ package io.sampo.storage.operation;
 
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
-import io.sampo.storage.model.PayloadKeys;
+import io.sampo.storage.model.PayloadKeyEdit;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.PointState;
 import io.sampo.storage.model.PointVectors;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
@@ -41,7 +41,7 @@ final class OperationWriter {
 
   private void write(LoggedOperation logged) {
     var operation = logged.operation();
-    out.put((byte) WireCodes.VERSION);
+    out.put((byte) OperationWireCodes.VERSION);
     out.put((byte) codeOf(operation));
     out.putLong(logged.number());
     stamp(logged.stamp());
@@ -57,21 +57,21 @@ final class OperationWriter {
 
   private static int codeOf(UpdateOperation operation) {
     return switch (operation) {
-      case UpdateOperation.Upsert _ -> WireCodes.UPSERT;
-      case UpdateOperation.DeletePoints _ -> WireCodes.DELETE_POINTS;
-      case UpdateOperation.UpdateVectors _ -> WireCodes.UPDATE_VECTORS;
-      case UpdateOperation.DeleteVectors _ -> WireCodes.DELETE_VECTORS;
-      case UpdateOperation.SetPayload _ -> WireCodes.SET_PAYLOAD;
-      case UpdateOperation.OverwritePayload _ -> WireCodes.OVERWRITE_PAYLOAD;
-      case UpdateOperation.DeletePayload _ -> WireCodes.DELETE_PAYLOAD;
-      case UpdateOperation.ClearPayload _ -> WireCodes.CLEAR_PAYLOAD;
-      case UpdateOperation.CreateFieldIndex _ -> WireCodes.CREATE_FIELD_INDEX;
-      case UpdateOperation.DeleteFieldIndex _ -> WireCodes.DELETE_FIELD_INDEX;
-      case UpdateOperation.CreateVectorName _ -> WireCodes.CREATE_VECTOR_NAME;
-      case UpdateOperation.DeleteVectorName _ -> WireCodes.DELETE_VECTOR_NAME;
-      case UpdateOperation.PutPayloadKeys _ -> WireCodes.PUT_PAYLOAD_KEYS;
-      case UpdateOperation.MergePoints _ -> WireCodes.MERGE_POINTS;
-      case UpdateOperation.Reset _ -> WireCodes.RESET;
+      case UpdateOperation.Upsert _ -> OperationWireCodes.UPSERT;
+      case UpdateOperation.DeletePoints _ -> OperationWireCodes.DELETE_POINTS;
+      case UpdateOperation.UpdateVectors _ -> OperationWireCodes.UPDATE_VECTORS;
+      case UpdateOperation.DeleteVectors _ -> OperationWireCodes.DELETE_VECTORS;
+      case UpdateOperation.SetPayload _ -> OperationWireCodes.SET_PAYLOAD;
+      case UpdateOperation.OverwritePayload _ -> OperationWireCodes.OVERWRITE_PAYLOAD;
+      case UpdateOperation.DeletePayload _ -> OperationWireCodes.DELETE_PAYLOAD;
+      case UpdateOperation.ClearPayload _ -> OperationWireCodes.CLEAR_PAYLOAD;
+      case UpdateOperation.CreateFieldIndex _ -> OperationWireCodes.CREATE_FIELD_INDEX;
+      case UpdateOperation.DeleteFieldIndex _ -> OperationWireCodes.DELETE_FIELD_INDEX;
+      case UpdateOperation.CreateVectorName _ -> OperationWireCodes.CREATE_VECTOR_NAME;
+      case UpdateOperation.DeleteVectorName _ -> OperationWireCodes.DELETE_VECTOR_NAME;
+      case UpdateOperation.PutPayloadKeys _ -> OperationWireCodes.PUT_PAYLOAD_KEYS;
+      case UpdateOperation.MergePoints _ -> OperationWireCodes.MERGE_POINTS;
+      case UpdateOperation.Reset _ -> OperationWireCodes.RESET;
     };
   }
 
@@ -114,13 +114,13 @@ final class OperationWriter {
     }
   }
 
-  private void payloadKeys(PayloadKeys keys) {
+  private void payloadKeys(PayloadKeyEdit keys) {
     id(keys.id());
     payload(keys.set());
     list(keys.removed(), this::text);
   }
 
-  private void state(PointState state) {
+  private void state(ReplicatedPoint state) {
     id(state.id());
     var stamps = state.stamps();
     stamp(stamps.existence());
@@ -160,11 +160,11 @@ final class OperationWriter {
   private void id(PointId id) {
     switch (id) {
       case PointId.Num(var value) -> {
-        out.put((byte) WireCodes.ID_NUMBER);
+        out.put((byte) OperationWireCodes.ID_NUMBER);
         out.putLong(value);
       }
       case PointId.Uuid(var high, var low) -> {
-        out.put((byte) WireCodes.ID_UUID);
+        out.put((byte) OperationWireCodes.ID_UUID);
         out.putLong(high);
         out.putLong(low);
       }
@@ -193,12 +193,12 @@ final class OperationWriter {
   private void vector(VectorValue vector) {
     switch (vector) {
       case VectorValue.Dense(var values) -> {
-        out.put((byte) WireCodes.VECTOR_DENSE);
+        out.put((byte) OperationWireCodes.VECTOR_DENSE);
         count(values.length);
         floats(values);
       }
       case VectorValue.Sparse(var indices, var values) -> {
-        out.put((byte) WireCodes.VECTOR_SPARSE);
+        out.put((byte) OperationWireCodes.VECTOR_SPARSE);
         count(indices.length);
         room(indices.length);
         out.asIntBuffer().put(indices);
@@ -207,7 +207,7 @@ final class OperationWriter {
         floats(values);
       }
       case VectorValue.Multi(var flat, var dimension) -> {
-        out.put((byte) WireCodes.VECTOR_MULTI);
+        out.put((byte) OperationWireCodes.VECTOR_MULTI);
         count(dimension);
         count(flat.length);
         floats(flat);
@@ -241,29 +241,30 @@ final class OperationWriter {
   private void step(JsonPath.Step step) {
     switch (step) {
       case JsonPath.Step.Key(var name) -> {
-        out.put((byte) WireCodes.STEP_KEY);
+        out.put((byte) OperationWireCodes.STEP_KEY);
         text(name);
       }
       case JsonPath.Step.Index(var index) -> {
-        out.put((byte) WireCodes.STEP_INDEX);
+        out.put((byte) OperationWireCodes.STEP_INDEX);
         out.putInt(index);
       }
-      case JsonPath.Step.Each() -> out.put((byte) WireCodes.STEP_EACH);
+      case JsonPath.Step.Each() -> out.put((byte) OperationWireCodes.STEP_EACH);
     }
   }
 
   private void schema(FieldSchema schema) {
-    code(WireCodes.FIELD_TYPE, schema.type());
+    code(OperationWireCodes.FIELD_TYPE, schema.type());
     // Nested and scored indexes use extra codes, so others stay readable by older peers.
     var nested = schema.params().nested();
     if (nested != null) {
-      out.put((byte) WireCodes.NESTED);
+      out.put((byte) OperationWireCodes.NESTED);
       text(nested);
     }
-    out.put((byte) (schema.text().ranks() ? WireCodes.SCORED : schema.withParams() ? 1 : 0));
+    out.put(
+        (byte) (schema.text().ranks() ? OperationWireCodes.SCORED : schema.withParams() ? 1 : 0));
     var params = schema.params();
     nullable(params.onDisk(), this::flag);
-    nullable(params.memory(), memory -> code(WireCodes.MEMORY, memory));
+    nullable(params.memory(), memory -> code(OperationWireCodes.MEMORY, memory));
     nullable(params.enableHnsw(), this::flag);
     nullable(params.isTenant(), this::flag);
     nullable(params.prefix(), this::flag);
@@ -274,7 +275,7 @@ final class OperationWriter {
   }
 
   private void textParams(FieldSchema.TextParams params) {
-    nullable(params.tokenizer(), tokenizer -> code(WireCodes.TOKENIZER, tokenizer));
+    nullable(params.tokenizer(), tokenizer -> code(OperationWireCodes.TOKENIZER, tokenizer));
     nullable(params.minTokenLen(), out::putLong);
     nullable(params.maxTokenLen(), out::putLong);
     nullable(params.lowercase(), this::flag);
@@ -298,21 +299,21 @@ final class OperationWriter {
   private void newVector(NewVector vector) {
     switch (vector) {
       case NewVector.Dense(var size, var distance, var multivector, var datatype) -> {
-        out.put((byte) WireCodes.NEW_DENSE);
+        out.put((byte) OperationWireCodes.NEW_DENSE);
         out.putInt(size);
-        code(WireCodes.DISTANCE, distance);
+        code(OperationWireCodes.DISTANCE, distance);
         flag(multivector);
-        nullable(datatype, type -> code(WireCodes.DATATYPE, type));
+        nullable(datatype, type -> code(OperationWireCodes.DATATYPE, type));
       }
       case NewVector.Sparse(var modifier, var datatype) -> {
-        out.put((byte) WireCodes.NEW_SPARSE);
-        nullable(modifier, it -> code(WireCodes.MODIFIER, it));
-        nullable(datatype, type -> code(WireCodes.DATATYPE, type));
+        out.put((byte) OperationWireCodes.NEW_SPARSE);
+        nullable(modifier, it -> code(OperationWireCodes.MODIFIER, it));
+        nullable(datatype, type -> code(OperationWireCodes.DATATYPE, type));
       }
     }
   }
 
-  private <E extends Enum<E>> void code(WireCodes.Codes<E> codes, E constant) {
+  private <E extends Enum<E>> void code(OperationWireCodes.Codes<E> codes, E constant) {
     int code = codes.constants().indexOf(constant);
     if (code < 0) {
       throw new IllegalStateException("no code for " + codes.what() + " " + constant);

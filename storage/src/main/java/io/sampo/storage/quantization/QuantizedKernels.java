@@ -1,11 +1,11 @@
 package io.sampo.storage.quantization;
 
-import io.sampo.storage.vector.VectorModule;
+import io.sampo.storage.vector.VectorApiAvailability;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
-/// Integer dot products between the levels of {@link QuantizedCodes} and a quantized query.
+/// Integer dot products between the levels of {@link QuantizedVectorEncoder} and a quantized query.
 /// Stateless and thread-safe; all implementations return identical sums.
 ///
 /// | bits | layout of the levels |
@@ -98,7 +98,7 @@ interface QuantizedKernels {
   /** Lazy initialization holder. */
   final class Holder {
     private static final QuantizedKernels BEST =
-        VectorModule.isUsableForConversions()
+        VectorApiAvailability.isUsableForConversions()
             ? new VectorApiQuantizedKernels()
             : new ScalarQuantizedKernels();
 

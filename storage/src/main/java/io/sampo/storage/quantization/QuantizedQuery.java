@@ -61,13 +61,13 @@ public final class QuantizedQuery {
   /** Quantizes one query, which is preprocessed like the stored vectors. */
   public QuantizedQuery(QuantizedRows rows, float[] query) {
     this(rows);
-    var rotated = new SignCodeQuery(rows.space());
+    var rotated = new BinaryQuantizedQuery(rows.space());
     rotated.set(query);
     set(rotated);
   }
 
   /** Quantizes the rotated query for the following scoring calls. */
-  public void set(SignCodeQuery query) {
+  public void set(BinaryQuantizedQuery query) {
     middle = query.centroidSimilarity();
     weight = query.weight;
     middleDistance = query.centroidDistance();
@@ -91,7 +91,7 @@ public final class QuantizedQuery {
   }
 
   /** Returns the Euclidean quantization error of the current query. */
-  float error(SignCodeQuery query) {
+  float error(BinaryQuantizedQuery query) {
     double squares = 0;
     for (int i = 0; i < numbers.length; i++) {
       float gap = query.rotated[i] - step * numbers[i];
@@ -106,7 +106,9 @@ public final class QuantizedQuery {
    * @param errors the margin in standard errors, times the query's distance from the centroid
    */
   public float bound(int row, float errors) {
-    float times = rows.memory().get(QuantizedCodes.FLOAT, rows.offset(row) + QuantizedCodes.TIMES);
+    float times =
+        rows.memory()
+            .get(QuantizedVectorEncoder.FLOAT, rows.offset(row) + QuantizedVectorEncoder.TIMES);
     return score(row) + ONE_BIT_ERROR * errors * times;
   }
 
@@ -127,10 +129,16 @@ public final class QuantizedQuery {
     if (rows.bits() < Byte.SIZE) {
       return !(distance * MAX_CROWDING < middleDistance);
     }
-    double times = rows.memory().get(QuantizedCodes.FLOAT, rows.offset(row) + QuantizedCodes.TIMES);
+    double times =
+        rows.memory()
+            .get(QuantizedVectorEncoder.FLOAT, rows.offset(row) + QuantizedVectorEncoder.TIMES);
     // Rounding the query shifts the estimates of rows that are close together by the same amount.
     double shift =
-        ROUNDING_ERROR * step * times * Math.sqrt(numbers.length) / QuantizedCodes.half(Byte.SIZE);
+        ROUNDING_ERROR
+            * step
+            * times
+            * Math.sqrt(numbers.length)
+            / QuantizedVectorEncoder.half(Byte.SIZE);
     if (best - low < MIN_DISTANCE * shift) {
       return false;
     }
@@ -153,14 +161,16 @@ public final class QuantizedQuery {
   public float score(int row) {
     var memory = rows.memory();
     long at = rows.offset(row);
-    long levels = at + QuantizedCodes.LEVELS;
+    long levels = at + QuantizedVectorEncoder.LEVELS;
     long sum =
         switch (rows.bits()) {
           case 1 -> QuantizedKernels.signs(planes, memory, levels);
           case 8 -> kernels.bytes(numbers, memory, levels);
           default -> kernels.fields(rows.bits(), numbers, memory, levels);
         };
-    return memory.get(QuantizedCodes.FLOAT, at + QuantizedCodes.TIMES) * (step * (2 * sum - excess))
-        + (memory.get(QuantizedCodes.FLOAT, at + QuantizedCodes.ADD) * weight + middle);
+    return memory.get(QuantizedVectorEncoder.FLOAT, at + QuantizedVectorEncoder.TIMES)
+            * (step * (2 * sum - excess))
+        + (memory.get(QuantizedVectorEncoder.FLOAT, at + QuantizedVectorEncoder.ADD) * weight
+            + middle);
   }
 }

@@ -12,10 +12,10 @@ import java.lang.foreign.MemorySegment;
  * @param bits bits per dimension: 1, 2, 4 or 8
  */
 public record QuantizedRows(
-    MemorySegment memory, long first, long strideBytes, CodeSpace space, int bits) {
+    MemorySegment memory, long first, long strideBytes, QuantizationTransform space, int bits) {
 
   /** Wraps densely packed rows. */
-  public QuantizedRows(MemorySegment memory, CodeSpace space, int bits) {
+  public QuantizedRows(MemorySegment memory, QuantizationTransform space, int bits) {
     this(memory, 0, strideBytes(space.size(), bits), space, bits);
   }
 
@@ -26,7 +26,7 @@ public record QuantizedRows(
 
   /** Returns the bytes of a vector of {@code size} dimensions, quantized to {@code bits} each. */
   public static long strideBytes(int size, int bits) {
-    return QuantizedCodes.bytes(size, bits);
+    return QuantizedVectorEncoder.bytes(size, bits);
   }
 
   /** Returns the size of one encoded row, excluding padding. */
@@ -35,13 +35,14 @@ public record QuantizedRows(
   }
 
   /** Wraps rows that are each followed by error bounds. */
-  public static QuantizedRows withErrorBounds(MemorySegment memory, CodeSpace space, int bits) {
+  public static QuantizedRows withErrorBounds(
+      MemorySegment memory, QuantizationTransform space, int bits) {
     return new QuantizedRows(memory, 0, limitedBytes(space.size(), bits), space, bits);
   }
 
   /** Returns the bytes of one quantized vector followed by its quantization error bounds. */
   public static long limitedBytes(int size, int bits) {
-    return strideBytes(size, bits) + QuantizedCodes.GAPS;
+    return strideBytes(size, bits) + QuantizedVectorEncoder.GAPS;
   }
 
   boolean areLimited() {
@@ -63,13 +64,13 @@ public record QuantizedRows(
       throw new IllegalStateException("with fewer bits there is too little left of a vector");
     }
     long at = offset(row);
-    float times = memory.get(QuantizedCodes.FLOAT, at + QuantizedCodes.TIMES);
+    float times = memory.get(QuantizedVectorEncoder.FLOAT, at + QuantizedVectorEncoder.TIMES);
     QuantizedKernels.best()
         .decode(
             space.encodedCentroid(),
             space.isEuclid() ? times / 2 : times,
             memory,
-            at + QuantizedCodes.LEVELS,
+            at + QuantizedVectorEncoder.LEVELS,
             rotated);
   }
 
@@ -80,7 +81,7 @@ public record QuantizedRows(
   public float centringTerm(int row) {
     return space.isCentred() && !space.isEuclid()
         ? (float)
-            (memory.get(QuantizedCodes.FLOAT, offset(row) + QuantizedCodes.ADD)
+            (memory.get(QuantizedVectorEncoder.FLOAT, offset(row) + QuantizedVectorEncoder.ADD)
                 + space.middleSquared() / 2)
         : 0;
   }
@@ -88,13 +89,13 @@ public record QuantizedRows(
   /** Encodes vectors into rows. Not thread-safe. */
   public static final class Writer {
     private final QuantizedRows rows;
-    private final QuantizedCodes codes;
+    private final QuantizedVectorEncoder codes;
     private final float[] rotated;
     private final float[] spare;
 
     public Writer(QuantizedRows rows) {
       this.rows = rows;
-      codes = new QuantizedCodes(rows.bits, rows.space);
+      codes = new QuantizedVectorEncoder(rows.bits, rows.space);
       rotated = new float[rows.space.size()];
       spare = new float[rows.space.size()];
     }

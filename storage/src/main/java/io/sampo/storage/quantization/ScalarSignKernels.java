@@ -11,23 +11,23 @@ public final class ScalarSignKernels implements SignKernels {
 
   @Override
   public int estimate(
-      SignCodeQuery query, MemorySegment block, long offset, float middle, float floor) {
+      BinaryQuantizedQuery query, MemorySegment block, long offset, float middle, float floor) {
     // Before JIT compilation, an array is many times faster to read than a memory segment.
     var tables = query.tables;
     var signs = query.signs();
     MemorySegment.copy(
-        block, ValueLayout.JAVA_BYTE, offset + SignCodes.BITS, signs, 0, signs.length);
+        block, ValueLayout.JAVA_BYTE, offset + BinaryQuantizedBlock.BITS, signs, 0, signs.length);
     int above = 0;
-    for (int place = 0; place < SignCodes.BLOCK; place++) {
+    for (int place = 0; place < BinaryQuantizedBlock.BLOCK; place++) {
       int sum = 0;
-      int lane = SignCodes.lane(place);
+      int lane = BinaryQuantizedBlock.lane(place);
       var shift = place < 16 ? 0 : 4;
       for (int table = 0; table < tables.length; table += 16) {
         sum += tables[table + ((signs[table + lane] >> shift) & 15)];
       }
       float signed = sum * query.step + query.offset;
       var estimate =
-          block.get(FLOAT, offset + SignCodes.TIMES + 4L * place) * signed
+          block.get(FLOAT, offset + BinaryQuantizedBlock.TIMES + 4L * place) * signed
               + (block.get(FLOAT, offset + 4L * place) * query.weight + middle);
       query.estimates[place] = estimate;
       if (estimate > floor) {
@@ -39,9 +39,14 @@ public final class ScalarSignKernels implements SignKernels {
 
   @Override
   public float bound(
-      SignCodeQuery query, MemorySegment errors, long offset, float slack, float[] bounds, int to) {
+      BinaryQuantizedQuery query,
+      MemorySegment errors,
+      long offset,
+      float slack,
+      float[] bounds,
+      int to) {
     float highest = Float.NEGATIVE_INFINITY;
-    for (int place = 0; place < SignCodes.BLOCK; place++) {
+    for (int place = 0; place < BinaryQuantizedBlock.BLOCK; place++) {
       var error = errors.get(FLOAT, offset + 4L * place);
       bounds[to + place] = error * slack + query.estimates[place];
       highest = Math.max(highest, bounds[to + place]);
@@ -57,7 +62,7 @@ public final class ScalarSignKernels implements SignKernels {
     float product = 0;
     float signed = 0;
     var shift = place < 16 ? 0 : 4;
-    var at = offset + SignCodes.lane(place);
+    var at = offset + BinaryQuantizedBlock.lane(place);
     for (int i = 0; i < middle.length; i += 4, at += 16) {
       int signs = 0;
       for (int j = i; j < i + 4; j++) {
@@ -68,7 +73,7 @@ public final class ScalarSignKernels implements SignKernels {
         signed += gap >= 0 ? middle[j] : -middle[j];
         signs |= gap >= 0 ? 1 << (j - i) : 0;
       }
-      SignCodes.set(block, at, shift, signs);
+      BinaryQuantizedBlock.set(block, at, shift, signs);
     }
     sums[0] = squares;
     sums[1] = absolutes;

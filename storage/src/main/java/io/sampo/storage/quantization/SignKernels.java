@@ -1,25 +1,31 @@
 package io.sampo.storage.quantization;
 
-import io.sampo.storage.vector.VectorModule;
+import io.sampo.storage.vector.VectorApiAvailability;
 import java.lang.foreign.MemorySegment;
 
 /** The hot loops for encoding and scoring binary-quantized vectors. Stateless and thread-safe. */
 public interface SignKernels {
   /**
    * Estimates a query's similarity to a block of 32 binary-quantized vectors, into {@link
-   * SignCodeQuery#estimates}.
+   * BinaryQuantizedQuery#estimates}.
    *
    * @param middle the query's similarity to the vector that they were quantized relative to
    * @return a bit mask of the estimates above {@code floor}
    */
-  int estimate(SignCodeQuery query, MemorySegment block, long offset, float middle, float floor);
+  int estimate(
+      BinaryQuantizedQuery query, MemorySegment block, long offset, float middle, float floor);
 
   /**
    * Turns the query's last 32 estimates into upper bounds by adding {@code slack} standard errors.
    * Writes them to {@code bounds} from index {@code to}, and returns the highest.
    */
   float bound(
-      SignCodeQuery query, MemorySegment errors, long offset, float slack, float[] bounds, int to);
+      BinaryQuantizedQuery query,
+      MemorySegment errors,
+      long offset,
+      float slack,
+      float[] bounds,
+      int to);
 
   /**
    * Writes the sign bits of the residual {@code vector - middle} as vector number {@code place} of
@@ -50,11 +56,11 @@ public interface SignKernels {
   /** Lazy initialization holder. */
   final class Holder {
     private static final SignKernels BEST =
-        VectorModule.isUsableForConversions()
+        VectorApiAvailability.isUsableForConversions()
             ? new VectorApiSignKernels()
             : new ScalarSignKernels();
-    private static final WarmingSignKernels WARMING =
-        new WarmingSignKernels(BEST, System::nanoTime);
+    private static final JitWarmupSignKernels WARMING =
+        new JitWarmupSignKernels(BEST, System::nanoTime);
 
     private Holder() {}
   }

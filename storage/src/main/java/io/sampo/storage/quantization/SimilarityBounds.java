@@ -27,7 +27,7 @@ public final class SimilarityBounds {
    *
    * @param rows quantized rows {@linkplain QuantizedRows#withErrorBounds with error bounds}
    */
-  public SimilarityBounds(QuantizedRows rows, SignCodeQuery query) {
+  public SimilarityBounds(QuantizedRows rows, BinaryQuantizedQuery query) {
     if (!rows.areLimited()) {
       throw new IllegalArgumentException("nothing limits the errors of these codes");
     }
@@ -54,8 +54,8 @@ public final class SimilarityBounds {
   /** Returns an upper bound on the row's similarity. */
   public float upperBound(int row) {
     long at = rows.gaps(row);
-    float far = rows.memory().get(QuantizedCodes.FLOAT, at);
-    float cut = rows.memory().get(QuantizedCodes.FLOAT, at + Float.BYTES);
+    float far = rows.memory().get(QuantizedVectorEncoder.FLOAT, at);
+    float cut = rows.memory().get(QuantizedVectorEncoder.FLOAT, at + Float.BYTES);
     float rowLength = middleLength + far;
     float products = rowLength * (rows.space().isEuclid() ? rowLength : queryLength);
     return query.score(row)

@@ -37,15 +37,21 @@ public final class VectorApiSignKernels implements SignKernels {
 
   @Override
   public int estimate(
-      SignCodeQuery query, MemorySegment block, long offset, float middle, float floor) {
+      BinaryQuantizedQuery query, MemorySegment block, long offset, float middle, float floor) {
     var isLong = query.tables.length > MAX_TABLES;
     if (isLong) {
-      sumLong(query, block, offset + SignCodes.BITS);
+      sumLong(query, block, offset + BinaryQuantizedBlock.BITS);
     } else {
-      sum(query.tables, 0, query.tables.length, block, offset + SignCodes.BITS, query.sums);
+      sum(
+          query.tables,
+          0,
+          query.tables.length,
+          block,
+          offset + BinaryQuantizedBlock.BITS,
+          query.sums);
     }
     var above = 0;
-    for (int place = 0; place != SignCodes.BLOCK; place += LANES) {
+    for (int place = 0; place != BinaryQuantizedBlock.BLOCK; place += LANES) {
       var sums =
           isLong
               ? FloatVector.fromArray(FLOATS, query.longSums, place)
@@ -55,7 +61,7 @@ public final class VectorApiSignKernels implements SignKernels {
       var signed = sums.mul(query.step).add(query.offset);
       var at = offset + 4L * place;
       var estimate =
-          FloatVector.fromMemorySegment(FLOATS, block, at + SignCodes.TIMES, ORDER)
+          FloatVector.fromMemorySegment(FLOATS, block, at + BinaryQuantizedBlock.TIMES, ORDER)
               .mul(signed)
               .add(
                   FloatVector.fromMemorySegment(FLOATS, block, at, ORDER)
@@ -69,9 +75,14 @@ public final class VectorApiSignKernels implements SignKernels {
 
   @Override
   public float bound(
-      SignCodeQuery query, MemorySegment errors, long offset, float slack, float[] bounds, int to) {
+      BinaryQuantizedQuery query,
+      MemorySegment errors,
+      long offset,
+      float slack,
+      float[] bounds,
+      int to) {
     var highest = IntVector.broadcast(INTS, Integer.MIN_VALUE);
-    for (int place = 0; place != SignCodes.BLOCK; place += LANES) {
+    for (int place = 0; place != BinaryQuantizedBlock.BLOCK; place += LANES) {
       var bound =
           FloatVector.fromMemorySegment(FLOATS, errors, offset + 4L * place, ORDER)
               .mul(slack)
@@ -94,12 +105,12 @@ public final class VectorApiSignKernels implements SignKernels {
   }
 
   /** Sums lookup table entries in several passes, for dimensions that would overflow 16 bits. */
-  private static void sumLong(SignCodeQuery query, MemorySegment block, long offset) {
+  private static void sumLong(BinaryQuantizedQuery query, MemorySegment block, long offset) {
     Arrays.fill(query.longSums, 0);
     for (int from = 0; from < query.tables.length; from += MAX_TABLES) {
       int to = Math.min(from + MAX_TABLES, query.tables.length);
       sum(query.tables, from, to, block, offset + from, query.sums);
-      for (int place = 0; place < SignCodes.BLOCK; place++) {
+      for (int place = 0; place < BinaryQuantizedBlock.BLOCK; place++) {
         query.longSums[place] += query.sums[place];
       }
     }
@@ -166,7 +177,7 @@ public final class VectorApiSignKernels implements SignKernels {
     var absolutes = zero;
     var product = zero;
     var signed = zero;
-    var at = offset + SignCodes.lane(place);
+    var at = offset + BinaryQuantizedBlock.lane(place);
     var shift = place < 16 ? 0 : 4;
     for (int i = 0; i != middle.length; i += LANES) {
       var centre = FloatVector.fromArray(FLOATS, middle, i);
@@ -178,7 +189,7 @@ public final class VectorApiSignKernels implements SignKernels {
       signed = signed.add(centre.neg().blend(centre, positive));
       var signs = positive.toLong();
       for (int four = 0; four < LANES; four += 4, at += 16) {
-        SignCodes.set(block, at, shift, (int) ((signs >> four) & 15));
+        BinaryQuantizedBlock.set(block, at, shift, (int) ((signs >> four) & 15));
       }
     }
     sums[0] = squares.reduceLanes(VectorOperators.ADD);

@@ -2,7 +2,7 @@ package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.index.graph.GraphIndex;
-import io.sampo.storage.index.graph.GraphSearchScope;
+import io.sampo.storage.index.graph.GraphSearchFilter;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.UsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorField;
@@ -13,18 +13,18 @@ import org.roaringbitmap.RoaringBitmap;
  * and more neighbors of each positive example until no unseen row can score higher. Falls back to a
  * full scan if negative examples dominate too often.
  */
-final class BestScoreSearch implements Searcher {
+final class BestScoreSearch implements SegmentSearchStrategy {
   /** Factor by which the number of fetched neighbors grows per round. */
   private static final int GROWTH = 4;
 
-  private final ExampleTopKQuery query;
+  private final TopKByExamplesQuery query;
   private final SegmentView view;
   private final int segment;
   private final int slot;
   private final FilterPlan plan;
   private final GraphIndex graph;
   private final int ef;
-  private final Searcher fallback;
+  private final SegmentSearchStrategy fallback;
 
   /**
    * Creates the search for one segment.
@@ -34,14 +34,14 @@ final class BestScoreSearch implements Searcher {
    * @param fallback the full scan to fall back to
    */
   BestScoreSearch(
-      ExampleTopKQuery query,
+      TopKByExamplesQuery query,
       SegmentView view,
       int segment,
       int slot,
       FilterPlan plan,
       GraphIndex graph,
       int ef,
-      Searcher fallback) {
+      SegmentSearchStrategy fallback) {
     this.query = query;
     this.view = view;
     this.segment = segment;
@@ -85,7 +85,7 @@ final class BestScoreSearch implements Searcher {
   /** One round: fetches a fixed number of nearest rows for each positive example. */
   private final class Round {
     private final RoaringBitmap seen = new RoaringBitmap();
-    private final ExampleScorer scorer = new ExampleScorer(query, view, slot);
+    private final ExampleQueryRowScorer scorer = new ExampleQueryRowScorer(query, view, slot);
     private final TopHits best;
 
     /** Upper bound on the similarity of any unseen row to a positive example. */
@@ -105,7 +105,7 @@ final class BestScoreSearch implements Searcher {
         graph.search(
             VectorField.dense(query.field().toQuery(positive)),
             Math.max(ef, most),
-            GraphSearchScope.of(matching::matches),
+            GraphSearchFilter.of(matching::matches),
             most,
             (row, similarity) -> {
               last[0] = similarity;
@@ -122,7 +122,9 @@ final class BestScoreSearch implements Searcher {
 
     /** Returns true if no unseen row can enter the top hits. */
     boolean isComplete(int wanted) {
-      return isFull && best.size() >= wanted && best.floor() >= ExampleScore.scaledSigmoid(bound);
+      return isFull
+          && best.size() >= wanted
+          && best.floor() >= ExampleScoreFunction.scaledSigmoid(bound);
     }
 
     void offer(TopHits hits) {

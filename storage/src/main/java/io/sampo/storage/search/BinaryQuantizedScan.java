@@ -1,15 +1,15 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
-import io.sampo.storage.quantization.SignCodeQuery;
-import io.sampo.storage.quantization.SignCodeTable;
-import io.sampo.storage.quantization.SignCodes;
+import io.sampo.storage.quantization.BinaryQuantizedBlock;
+import io.sampo.storage.quantization.BinaryQuantizedQuery;
+import io.sampo.storage.quantization.BinaryQuantizedTable;
 import io.sampo.storage.quantization.SignKernels;
 import io.sampo.storage.segment.SearchCost;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.UsageMeter.UsageCounter;
 import io.sampo.storage.vector.DenseVectors;
-import io.sampo.storage.vector.Kernels;
+import io.sampo.storage.vector.DistanceKernels;
 import java.util.Arrays;
 
 /**
@@ -17,14 +17,14 @@ import java.util.Arrays;
  * top hits. The estimation error is normally distributed, so the probability of missing a true hit
  * is known.
  */
-public final class BinaryQuantizedScan implements Searcher {
+public final class BinaryQuantizedScan implements SegmentSearchStrategy {
   /** Rows per parallel task, a multiple of the 32-row code block. */
-  private static final int PART = 2048 * SignCodes.BLOCK;
+  private static final int PART = 2048 * BinaryQuantizedBlock.BLOCK;
 
   /** Rows to score exactly first, which raises the pruning threshold for the rest. */
   private static final int FIRST_PASS_ROWS = 32;
 
-  private static final int CHECK_EVERY = 1024 * SignCodes.BLOCK;
+  private static final int CHECK_EVERY = 1024 * BinaryQuantizedBlock.BLOCK;
 
   /** Per-thread score bounds, reused because they would be a search's largest allocation. */
   private static final ThreadLocal<float[]> BOUNDS = ThreadLocal.withInitial(() -> new float[0]);
@@ -35,11 +35,11 @@ public final class BinaryQuantizedScan implements Searcher {
   private final int slot;
   private final FilterPlan plan;
   private final DenseVectors store;
-  private final SignCodeTable table;
+  private final BinaryQuantizedTable table;
   private final long blocks;
   private final float errors;
   private final boolean isComplete;
-  private final Kernels kernels;
+  private final DistanceKernels kernels;
   private final SignKernels codes = SignKernels.forScan();
 
   /**
@@ -56,7 +56,7 @@ public final class BinaryQuantizedScan implements Searcher {
       int slot,
       DenseVectors store,
       FilterPlan plan,
-      SignCodeTable table,
+      BinaryQuantizedTable table,
       long blocks,
       float errors) {
     this.query = query;
@@ -90,12 +90,12 @@ public final class BinaryQuantizedScan implements Searcher {
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
     var matching = new MatchingRows(view, plan, tally);
-    var signs = new SignCodeQuery(table.space());
+    var signs = new BinaryQuantizedQuery(table.space());
     signs.set(query.dense());
-    var promising = new TopEstimates(Math.max(FIRST_PASS_ROWS, query.search().limit()));
-    int first = from - from % SignCodes.BLOCK;
-    var highest = new float[Math.ceilDiv(to - first, SignCodes.BLOCK)];
-    var bounds = bounds(highest.length * SignCodes.BLOCK);
+    var promising = new TopRowsByEstimatedScore(Math.max(FIRST_PASS_ROWS, query.search().limit()));
+    int first = from - from % BinaryQuantizedBlock.BLOCK;
+    var highest = new float[Math.ceilDiv(to - first, BinaryQuantizedBlock.BLOCK)];
+    var bounds = bounds(highest.length * BinaryQuantizedBlock.BLOCK);
     Arrays.fill(highest, Float.NEGATIVE_INFINITY);
     estimate(from, to, matching, signs, bounds, highest, promising);
     // Score the best estimates first, so that the threshold prunes most other rows.
@@ -107,8 +107,8 @@ public final class BinaryQuantizedScan implements Searcher {
       bounds[place] = Float.NEGATIVE_INFINITY;
     }
     for (int block = 0; block < highest.length; block++) {
-      for (int i = block * SignCodes.BLOCK;
-          highest[block] > hits.floor() && i < (block + 1) * SignCodes.BLOCK;
+      for (int i = block * BinaryQuantizedBlock.BLOCK;
+          highest[block] > hits.floor() && i < (block + 1) * BinaryQuantizedBlock.BLOCK;
           i++) {
         int row = first + i;
         if (bounds[i] > hits.floor() && row >= from && row < to && isWanted(matching, row)) {
@@ -120,7 +120,7 @@ public final class BinaryQuantizedScan implements Searcher {
 
   /** Returns a buffer for {@code rows} bounds. It may hold values from earlier searches. */
   private static float[] bounds(int rows) {
-    if (rows > PART + SignCodes.BLOCK) {
+    if (rows > PART + BinaryQuantizedBlock.BLOCK) {
       return new float[rows];
     }
     if (BOUNDS.get().length < rows) {
@@ -133,14 +133,14 @@ public final class BinaryQuantizedScan implements Searcher {
       int from,
       int to,
       MatchingRows matching,
-      SignCodeQuery signs,
+      BinaryQuantizedQuery signs,
       float[] bounds,
       float[] highest,
-      TopEstimates promising) {
+      TopRowsByEstimatedScore promising) {
     var middle = signs.centroidSimilarity();
     var slack = errors * signs.centroidDistance();
-    long errorsAt = SignCodes.bytes(table.space().size());
-    int first = from - from % SignCodes.BLOCK;
+    long errorsAt = BinaryQuantizedBlock.bytes(table.space().size());
+    int first = from - from % BinaryQuantizedBlock.BLOCK;
     int checked = from;
     int row = matching.nextCandidate(from);
     while (row < to) {
@@ -148,10 +148,10 @@ public final class BinaryQuantizedScan implements Searcher {
         query.deadline().check();
         checked = row + CHECK_EVERY;
       }
-      int start = row - row % SignCodes.BLOCK;
+      int start = row - row % BinaryQuantizedBlock.BLOCK;
       long at = table.offset(start);
       int above = codes.estimate(signs, table.memory(), at, middle, promising.floor());
-      highest[(start - first) / SignCodes.BLOCK] =
+      highest[(start - first) / BinaryQuantizedBlock.BLOCK] =
           codes.bound(signs, table.memory(), at + errorsAt, slack, bounds, start - first);
       for (; above != 0; above &= above - 1) {
         int place = Integer.numberOfTrailingZeros(above);
@@ -163,7 +163,7 @@ public final class BinaryQuantizedScan implements Searcher {
           promising.offer(signs.estimates()[place], other);
         }
       }
-      row = matching.nextCandidate(start + SignCodes.BLOCK);
+      row = matching.nextCandidate(start + BinaryQuantizedBlock.BLOCK);
     }
   }
 

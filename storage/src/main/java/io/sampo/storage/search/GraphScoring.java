@@ -1,9 +1,9 @@
 package io.sampo.storage.search;
 
+import io.sampo.storage.index.graph.CustomRowSimilarity;
 import io.sampo.storage.index.graph.GraphIndex;
-import io.sampo.storage.index.graph.GraphSearchScope;
-import io.sampo.storage.index.graph.Similarity;
-import io.sampo.storage.segment.MultivectorSlot;
+import io.sampo.storage.index.graph.GraphSearchFilter;
+import io.sampo.storage.segment.MultivectorFieldStorage;
 import io.sampo.storage.segment.SearchCost;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.vector.MeanVector;
@@ -21,7 +21,7 @@ public sealed interface GraphScoring {
       NearestQuery query,
       GraphIndex graph,
       int ef,
-      GraphSearchScope scope,
+      GraphSearchFilter scope,
       int wanted,
       GraphIndex.Hits hits);
 
@@ -37,7 +37,7 @@ public sealed interface GraphScoring {
         NearestQuery query,
         GraphIndex graph,
         int ef,
-        GraphSearchScope scope,
+        GraphSearchFilter scope,
         int wanted,
         GraphIndex.Hits hits) {
       graph.search(query.dense(), ef, scope, wanted, hits);
@@ -57,7 +57,7 @@ public sealed interface GraphScoring {
         NearestQuery query,
         GraphIndex graph,
         int ef,
-        GraphSearchScope scope,
+        GraphSearchFilter scope,
         int wanted,
         GraphIndex.Hits hits) {
       graph.estimate(query.dense(), ef, scope, wanted, hits);
@@ -66,7 +66,7 @@ public sealed interface GraphScoring {
   }
 
   /** Scores rows by MaxSim, on a graph built from the points' mean vectors. */
-  record Multivectors(MultivectorSlot vectors) implements GraphScoring {
+  record Multivectors(MultivectorFieldStorage vectors) implements GraphScoring {
     /** Multiplier for ef, as links between mean vectors guide a MaxSim search less precisely. */
     private static final int WIDER = 2;
 
@@ -93,13 +93,13 @@ public sealed interface GraphScoring {
         NearestQuery query,
         GraphIndex graph,
         int ef,
-        GraphSearchScope scope,
+        GraphSearchFilter scope,
         int wanted,
         GraphIndex.Hits hits) {
       var multi = VectorField.multi(query.vector());
       var scorer = vectors.scorer(multi);
       var maxSim =
-          new Similarity() {
+          new CustomRowSimilarity() {
             private int scored;
 
             @Override

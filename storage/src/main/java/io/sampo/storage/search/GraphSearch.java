@@ -2,7 +2,7 @@ package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.index.graph.GraphIndex;
-import io.sampo.storage.index.graph.GraphSearchScope;
+import io.sampo.storage.index.graph.GraphSearchFilter;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.UsageMeter.UsageCounter;
 import java.util.function.IntPredicate;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /** Searches the graph index of one segment, on one thread. */
-public final class GraphSearch implements Searcher {
+public final class GraphSearch implements SegmentSearchStrategy {
   /** Maximum entry points for a graph search confined to the rows of one payload value. */
   private static final int MAX_ENTRY_POINTS = 64;
 
@@ -20,7 +20,7 @@ public final class GraphSearch implements Searcher {
   private final FilterPlan plan;
   private final GraphIndex graph;
   private final WalkParams way;
-  private final Searcher fallback;
+  private final SegmentSearchStrategy fallback;
 
   /**
    * The parameters of one graph search.
@@ -52,7 +52,7 @@ public final class GraphSearch implements Searcher {
       FilterPlan plan,
       GraphIndex graph,
       WalkParams way,
-      Searcher fallback) {
+      SegmentSearchStrategy fallback) {
     this.query = query;
     this.view = view;
     this.segment = segment;
@@ -116,7 +116,7 @@ public final class GraphSearch implements Searcher {
     }
   }
 
-  private GraphSearchScope scope(MatchingRows matching) {
+  private GraphSearchFilter scope(MatchingRows matching) {
     var group = way.group();
     boolean isWhole =
         view.live() == view.bound()
@@ -125,7 +125,7 @@ public final class GraphSearch implements Searcher {
                     && plan.exact()
                     && plan.estimate().min() == group.getLongCardinality()));
     @Nullable IntPredicate accepted = isWhole ? null : matching::matches;
-    return new GraphSearchScope(
+    return new GraphSearchFilter(
         accepted, group == null ? null : spread(group), way.skips() && !isWhole);
   }
 

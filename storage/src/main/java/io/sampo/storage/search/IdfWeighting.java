@@ -5,7 +5,7 @@ import io.sampo.storage.index.sparse.Postings;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.SparseVectorSlot;
+import io.sampo.storage.segment.SparseFieldStorage;
 import io.sampo.storage.segment.UsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.shard.Deadline;
@@ -44,7 +44,7 @@ final class IdfWeighting {
     var counted = new IdfWeighting(field, query.indices());
     for (var view : views) {
       int slot = view.slot(field);
-      if (slot >= 0 && view.segment().vectors(slot) instanceof SparseVectorSlot sparse) {
+      if (slot >= 0 && view.segment().vectors(slot) instanceof SparseFieldStorage sparse) {
         if (corpus == null || corpus.equals(Filter.ALL)) {
           counted.addAll(view, slot, sparse, deadline);
         } else {
@@ -55,7 +55,7 @@ final class IdfWeighting {
     return new VectorValue.Sparse(query.indices(), counted.multiplied(query.values()));
   }
 
-  private void addAll(SegmentView view, int slot, SparseVectorSlot sparse, Deadline deadline) {
+  private void addAll(SegmentView view, int slot, SparseFieldStorage sparse, Deadline deadline) {
     var index = sparse.upTo(view.bound(), indices, deadline);
     var here = new int[indices.length];
     for (int i = 0; i < indices.length; i++) {
@@ -68,7 +68,7 @@ final class IdfWeighting {
   }
 
   private void add(
-      SegmentView view, int slot, SparseVectorSlot sparse, Filter corpus, Deadline deadline) {
+      SegmentView view, int slot, SparseFieldStorage sparse, Filter corpus, Deadline deadline) {
     var rows = new RoaringBitmap();
     try (UsageCounter tally = view.segment().place().usage().tally()) {
       new MatchingRows(view, FilterPlan.of(corpus, view, deadline), tally)

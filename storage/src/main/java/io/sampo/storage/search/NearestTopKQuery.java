@@ -2,7 +2,7 @@ package io.sampo.storage.search;
 
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.vector.Scores;
+import io.sampo.storage.vector.ScoreConversion;
 import java.util.List;
 
 /** A nearest-neighbor query for a single vector. */
@@ -28,18 +28,18 @@ record NearestTopKQuery(NearestQuery query) implements TopKQuery {
   }
 
   @Override
-  public List<Searcher> searchers(List<SegmentView> views) {
+  public List<SegmentSearchStrategy> searchers(List<SegmentView> views) {
     return SearchPlan.of(views, query);
   }
 
   @Override
   public float displayed(float score) {
-    return Scores.displayed(query.distance(), score);
+    return ScoreConversion.displayed(query.distance(), score);
   }
 
   @Override
   public boolean accepts(float displayed) {
     var threshold = query.search().scoreThreshold();
-    return threshold == null || Scores.beats(query.distance(), displayed, threshold);
+    return threshold == null || ScoreConversion.beats(query.distance(), displayed, threshold);
   }
 }

@@ -1,7 +1,7 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
-import io.sampo.storage.index.field.OrderedRows;
+import io.sampo.storage.index.field.RangeIndexCursor;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.OrderValue;
@@ -132,10 +132,10 @@ final class OrderedScroll {
   /** Iterates over one segment's matching rows in value order. */
   private final class Cursor {
     private final SegmentView view;
-    private final OrderedRows rows;
+    private final RangeIndexCursor rows;
     private final MatchingRows matching;
 
-    Cursor(SegmentView view, OrderedRows rows, MatchingRows matching) {
+    Cursor(SegmentView view, RangeIndexCursor rows, MatchingRows matching) {
       this.view = view;
       this.rows = rows;
       this.matching = matching;

@@ -4,7 +4,7 @@ import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.index.sparse.Postings;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.SparseVectorSlot;
+import io.sampo.storage.segment.SparseFieldStorage;
 import io.sampo.storage.segment.UsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorField;
 import java.util.Arrays;
@@ -14,7 +14,7 @@ import org.roaringbitmap.PeekableIntIterator;
  * Exact sparse vector search. Accumulates postings for one block of rows at a time, so that the
  * sums stay in the L1 cache. Rows with a score of 0 are not hits.
  */
-final class PostingScan implements Searcher {
+final class PostingScan implements SegmentSearchStrategy {
   private static final int BLOCK = 1 << 12;
 
   /** Postings per parallel task. */
@@ -32,7 +32,7 @@ final class PostingScan implements Searcher {
   private final long count;
 
   PostingScan(
-      NearestQuery query, SegmentView view, int segment, SparseVectorSlot slot, FilterPlan plan) {
+      NearestQuery query, SegmentView view, int segment, SparseFieldStorage slot, FilterPlan plan) {
     this.query = query;
     this.view = view;
     this.segment = segment;

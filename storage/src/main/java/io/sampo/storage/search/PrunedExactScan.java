@@ -1,8 +1,8 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
-import io.sampo.storage.index.graph.PruningCodes;
-import io.sampo.storage.segment.DenseVectorSlot;
+import io.sampo.storage.index.graph.ExactScanPruningVectors;
+import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.SearchCost;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.UsageMeter.UsageCounter;
@@ -11,9 +11,9 @@ import org.roaringbitmap.RoaringBitmap;
 
 /**
  * An exact scan that skips rows whose score upper bound, computed from compact {@link
- * PruningCodes}, cannot beat the current worst hit.
+ * ExactScanPruningVectors}, cannot beat the current worst hit.
  */
-final class PrunedExactScan implements Searcher {
+final class PrunedExactScan implements SegmentSearchStrategy {
   private static final int BLOCK = 64;
 
   /** Rows per parallel task, about 0.25 ms of work. */
@@ -24,8 +24,8 @@ final class PrunedExactScan implements Searcher {
   private final int segment;
   private final int slot;
   private final FilterPlan plan;
-  private final DenseVectorSlot dense;
-  private final PruningCodes outlines;
+  private final DenseFieldStorage dense;
+  private final ExactScanPruningVectors outlines;
 
   PrunedExactScan(
       NearestQuery query,
@@ -33,8 +33,8 @@ final class PrunedExactScan implements Searcher {
       int segment,
       int slot,
       FilterPlan plan,
-      DenseVectorSlot dense,
-      PruningCodes outlines) {
+      DenseFieldStorage dense,
+      ExactScanPruningVectors outlines) {
     this.query = query;
     this.view = view;
     this.segment = segment;

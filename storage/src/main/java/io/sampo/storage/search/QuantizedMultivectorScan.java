@@ -2,11 +2,11 @@ package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.quantization.SignCodeQuery;
-import io.sampo.storage.quantization.SignCodeTable;
-import io.sampo.storage.quantization.SignCodes;
+import io.sampo.storage.quantization.BinaryQuantizedBlock;
+import io.sampo.storage.quantization.BinaryQuantizedQuery;
+import io.sampo.storage.quantization.BinaryQuantizedTable;
 import io.sampo.storage.quantization.SignKernels;
-import io.sampo.storage.segment.MultivectorSlot;
+import io.sampo.storage.segment.MultivectorFieldStorage;
 import io.sampo.storage.segment.RowScorer;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.UsageMeter.UsageCounter;
@@ -17,7 +17,7 @@ import java.util.Arrays;
  * Bounds each multivector's MaxSim score from the 1-bit codes of its vectors, then exactly scores
  * the rows that could be top hits.
  */
-final class QuantizedMultivectorScan implements Searcher {
+final class QuantizedMultivectorScan implements SegmentSearchStrategy {
   /** Error margin in standard errors. One estimate in 160 exceeds it and may be missed. */
   private static final float ERROR_MARGIN = 2.5f;
 
@@ -35,7 +35,7 @@ final class QuantizedMultivectorScan implements Searcher {
   private final NearestQuery query;
   private final SegmentView view;
   private final int segment;
-  private final MultivectorSlot vectors;
+  private final MultivectorFieldStorage vectors;
   private final FilterPlan plan;
   private final long nanosPerPoint;
 
@@ -49,7 +49,7 @@ final class QuantizedMultivectorScan implements Searcher {
       NearestQuery query,
       SegmentView view,
       int segment,
-      MultivectorSlot vectors,
+      MultivectorFieldStorage vectors,
       FilterPlan plan,
       long nanosPerPoint) {
     this.query = query;
@@ -74,7 +74,11 @@ final class QuantizedMultivectorScan implements Searcher {
   public long costNanos() {
     long points = Math.min(plan.estimate().max(), view.bound());
     double blocks =
-        Math.ceil(vectors.first(view.bound()) / (double) SignCodes.BLOCK / view.bound() * points);
+        Math.ceil(
+            vectors.first(view.bound())
+                / (double) BinaryQuantizedBlock.BLOCK
+                / view.bound()
+                * points);
     return (long) (blocks * VectorField.multi(query.vector()).rows() * BLOCK_NANOS)
         + Math.min(points, 4 * FIRST_PASS_ROWS) * nanosPerPoint;
   }
@@ -85,7 +89,7 @@ final class QuantizedMultivectorScan implements Searcher {
     var bounds = new Bounds(vectors.codes(view.bound()));
     var highest = new float[to - from];
     Arrays.fill(highest, Float.NEGATIVE_INFINITY);
-    var promising = new TopEstimates(Math.max(FIRST_PASS_ROWS, query.search().limit()));
+    var promising = new TopRowsByEstimatedScore(Math.max(FIRST_PASS_ROWS, query.search().limit()));
     int checked = from;
     for (int row = matching.nextCandidate(from); row < to; row = matching.nextCandidate(row + 1)) {
       if (row >= checked) {
@@ -131,8 +135,8 @@ final class QuantizedMultivectorScan implements Searcher {
   /** Computes upper bounds on MaxSim scores from 1-bit codes. Not thread-safe. */
   private final class Bounds {
     private final SignKernels kernels = SignKernels.forScan();
-    private final SignCodeTable table;
-    private final SignCodeQuery[] parts;
+    private final BinaryQuantizedTable table;
+    private final BinaryQuantizedQuery[] parts;
     private final float[] middles;
     private final float[] slacks;
 
@@ -144,19 +148,19 @@ final class QuantizedMultivectorScan implements Searcher {
 
     private int block = -1;
 
-    Bounds(SignCodeTable table) {
+    Bounds(BinaryQuantizedTable table) {
       this.table = table;
       VectorValue.Multi multi = VectorField.multi(query.vector());
-      parts = new SignCodeQuery[multi.rows()];
+      parts = new BinaryQuantizedQuery[multi.rows()];
       middles = new float[parts.length];
       slacks = new float[parts.length];
-      bounds = new float[parts.length][SignCodes.BLOCK];
+      bounds = new float[parts.length][BinaryQuantizedBlock.BLOCK];
       highest = new float[parts.length];
       // Independent errors partly cancel: their sum grows with the square root of their count.
       float errors = ERROR_MARGIN / (float) Math.sqrt(parts.length);
       for (int i = 0; i < parts.length; i++) {
         int at = i * multi.dimension();
-        parts[i] = new SignCodeQuery(table.space());
+        parts[i] = new BinaryQuantizedQuery(table.space());
         parts[i].set(Arrays.copyOfRange(multi.flat(), at, at + multi.dimension()));
         middles[i] = parts[i].centroidSimilarity();
         slacks[i] = errors * parts[i].centroidDistance();
@@ -167,9 +171,9 @@ final class QuantizedMultivectorScan implements Searcher {
     float of(int first, int end) {
       Arrays.fill(highest, Float.NEGATIVE_INFINITY);
       for (int vector = first; vector < end; ) {
-        load(vector / SignCodes.BLOCK);
-        int start = vector % SignCodes.BLOCK;
-        int stop = Math.min(SignCodes.BLOCK, start + end - vector);
+        load(vector / BinaryQuantizedBlock.BLOCK);
+        int start = vector % BinaryQuantizedBlock.BLOCK;
+        int stop = Math.min(BinaryQuantizedBlock.BLOCK, start + end - vector);
         for (int part = 0; part < parts.length; part++) {
           for (int place = start; place < stop; place++) {
             highest[part] = Math.max(highest[part], bounds[part][place]);
@@ -189,8 +193,8 @@ final class QuantizedMultivectorScan implements Searcher {
         return;
       }
       block = wanted;
-      long at = table.offset(block * SignCodes.BLOCK);
-      long errorsAt = at + SignCodes.bytes(table.space().size());
+      long at = table.offset(block * BinaryQuantizedBlock.BLOCK);
+      long errorsAt = at + BinaryQuantizedBlock.bytes(table.space().size());
       for (int part = 0; part < parts.length; part++) {
         kernels.estimate(parts[part], table.memory(), at, middles[part], Float.POSITIVE_INFINITY);
         kernels.bound(parts[part], table.memory(), errorsAt, slacks[part], bounds[part], 0);

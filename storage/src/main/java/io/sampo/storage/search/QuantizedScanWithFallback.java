@@ -12,8 +12,12 @@ import io.sampo.storage.segment.UsageMeter.UsageCounter;
  * @param segment index of the view, recorded in hits
  */
 record QuantizedScanWithFallback(
-    Searcher estimating, Searcher exact, LazyQuantizedQuery codes, int wanted, int segment)
-    implements Searcher {
+    SegmentSearchStrategy estimating,
+    SegmentSearchStrategy exact,
+    LazyQuantizedQuery codes,
+    int wanted,
+    int segment)
+    implements SegmentSearchStrategy {
 
   @Override
   public int size() {

@@ -7,7 +7,7 @@ import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.UsageMeter.UsageCounter;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.HeapSizes;
-import io.sampo.storage.shard.SampleOrder;
+import io.sampo.storage.shard.RandomSampleOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -55,7 +55,7 @@ final class RandomSample {
         deadline.check();
       }
       var id = view.id(row);
-      long place = SampleOrder.place(seed, id);
+      long place = RandomSampleOrder.place(seed, id);
       boolean isFull = chosen.size() == limit;
       if ((!isFull || place < chosen.element().place()) && matching.candidateMatches(row)) {
         if (isFull) {

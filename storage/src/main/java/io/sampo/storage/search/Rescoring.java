@@ -3,13 +3,13 @@ package io.sampo.storage.search;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.SearchCost;
 import io.sampo.storage.segment.UsageMeter.UsageCounter;
-import io.sampo.storage.segment.VectorSlot;
+import io.sampo.storage.segment.VectorFieldStorage;
 
 /** Oversamples candidates by quantized score and rescores them with the original vectors. */
-final class Rescoring implements Searcher {
-  private final Searcher estimating;
+final class Rescoring implements SegmentSearchStrategy {
+  private final SegmentSearchStrategy estimating;
   private final int wanted;
-  private final VectorSlot vectors;
+  private final VectorFieldStorage vectors;
   private final VectorValue query;
   private final int segment;
 
@@ -20,7 +20,12 @@ final class Rescoring implements Searcher {
    * @param query the preprocessed query vector
    * @param segment index of the view, recorded in hits
    */
-  Rescoring(Searcher estimating, int wanted, VectorSlot vectors, VectorValue query, int segment) {
+  Rescoring(
+      SegmentSearchStrategy estimating,
+      int wanted,
+      VectorFieldStorage vectors,
+      VectorValue query,
+      int segment) {
     this.estimating = estimating;
     this.wanted = wanted;
     this.vectors = vectors;

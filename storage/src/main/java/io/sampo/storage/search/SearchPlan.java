@@ -4,16 +4,16 @@ import io.sampo.storage.filter.Cardinality;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.QuantizedQueryScorer;
+import io.sampo.storage.quantization.BinaryQuantizedBlock;
 import io.sampo.storage.quantization.QuantizedRows;
-import io.sampo.storage.quantization.SignCodes;
-import io.sampo.storage.segment.DenseVectorSlot;
-import io.sampo.storage.segment.GraphIndexedSlot;
-import io.sampo.storage.segment.MultivectorSlot;
-import io.sampo.storage.segment.PayloadGroups;
+import io.sampo.storage.segment.DenseFieldStorage;
+import io.sampo.storage.segment.GraphIndexedFieldStorage;
+import io.sampo.storage.segment.MultivectorFieldStorage;
+import io.sampo.storage.segment.PayloadValueGrouper;
 import io.sampo.storage.segment.QuantizationPolicy;
 import io.sampo.storage.segment.SearchCost;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.SparseVectorSlot;
+import io.sampo.storage.segment.SparseFieldStorage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -63,7 +63,7 @@ public final class SearchPlan {
    * Returns a searcher for each segment that may contain hits, largest first, because its hits
    * raise the pruning threshold for the smaller ones.
    */
-  public static List<Searcher> of(List<SegmentView> views, NearestQuery given) {
+  public static List<SegmentSearchStrategy> of(List<SegmentView> views, NearestQuery given) {
     var query = given.withIdf(views);
     var plans = new ArrayList<SearchPlan>();
     for (int i : largestFirst(views)) {
@@ -76,7 +76,7 @@ public final class SearchPlan {
     double all = plans.stream().mapToDouble(SearchPlan::expected).sum();
     boolean isApproximate =
         plans.stream().anyMatch(plan -> plan.view.segment().vectors(plan.slot).graph() != null);
-    var searchers = new ArrayList<Searcher>();
+    var searchers = new ArrayList<SegmentSearchStrategy>();
     for (var plan : plans) {
       plan.share = plan.expected() / all;
       plan.isApproximate = isApproximate;
@@ -102,16 +102,18 @@ public final class SearchPlan {
     return numbers;
   }
 
-  private @Nullable Searcher choose() {
+  private @Nullable SegmentSearchStrategy choose() {
     return switch (view.segment().vectors(slot)) {
-      case DenseVectorSlot dense -> choose(dense);
-      case SparseVectorSlot sparse -> choose(sparse);
-      case MultivectorSlot multi -> choose(multi);
+      case DenseFieldStorage dense -> choose(dense);
+      case SparseFieldStorage sparse -> choose(sparse);
+      case MultivectorFieldStorage multi -> choose(multi);
     };
   }
 
-  private @Nullable Searcher choose(MultivectorSlot multi) {
-    var rows = new ScorerScan(query, view, segment, slot, filter, multi.nanosOfOne(query.vector()));
+  private @Nullable SegmentSearchStrategy choose(MultivectorFieldStorage multi) {
+    var rows =
+        new RowByRowScoringScan(
+            query, view, segment, slot, filter, multi.nanosOfOne(query.vector()));
     if (query.search().params().exact()) {
       return rows;
     }
@@ -126,17 +128,17 @@ public final class SearchPlan {
   }
 
   /** Chooses between the inverted index and a scan of filter candidates. Both are exact. */
-  private Searcher choose(SparseVectorSlot sparse) {
+  private SegmentSearchStrategy choose(SparseFieldStorage sparse) {
     var postings = new PostingScan(query, view, segment, sparse, filter);
-    var rows = new ScorerScan(query, view, segment, slot, filter, SearchCost.SPARSE_ROW);
+    var rows = new RowByRowScoringScan(query, view, segment, slot, filter, SearchCost.SPARSE_ROW);
     return filter.candidates() != null && rows.costNanos() < postings.costNanos() ? rows : postings;
   }
 
-  private @Nullable Searcher choose(DenseVectorSlot dense) {
+  private @Nullable SegmentSearchStrategy choose(DenseFieldStorage dense) {
     var params = query.search().params();
     var graph = dense.graph();
     var matching = filter.estimate();
-    var rows = new RowScan(query, view, segment, slot, dense.rows(), filter);
+    var rows = new ExactDenseScan(query, view, segment, slot, dense.rows(), filter);
     if (params.exact()) {
       return exact(rows, dense);
     }
@@ -167,7 +169,7 @@ public final class SearchPlan {
         && view.isLeftOut(query.field(), slot, filter.estimate().max());
   }
 
-  private Searcher exact(RowScan rows, DenseVectorSlot dense) {
+  private SegmentSearchStrategy exact(ExactDenseScan rows, DenseFieldStorage dense) {
     var graph = dense.graph();
     var outlines = graph == null ? null : graph.outlines();
     if (outlines == null) {
@@ -178,11 +180,11 @@ public final class SearchPlan {
   }
 
   /** Returns a scan of the quantized vectors of all matching rows. */
-  private Searcher scan(DenseVectorSlot dense, QuantizedRows compact, int wanted) {
+  private SegmentSearchStrategy scan(DenseFieldStorage dense, QuantizedRows compact, int wanted) {
     var codes = new LazyQuantizedQuery(compact, query.dense());
     long bytes = compact.strideBytes();
     var estimating =
-        new ScorerScan(
+        new RowByRowScoringScan(
             query,
             view,
             segment,
@@ -193,16 +195,17 @@ public final class SearchPlan {
             () -> codes.get()::score);
 
     var exact =
-        new ScorerScan(
+        new RowByRowScoringScan(
             query, view, segment, slot, filter, SearchCost.rows(1, dense.averageBytes(), false));
     return new QuantizedScanWithFallback(estimating, exact, codes, wanted, segment);
   }
 
   /** Returns a scan of a few candidates that uses the quantized vectors stored in the graph. */
-  private Searcher scan(DenseVectorSlot dense, RoaringBitmap few, QuantizedRows own) {
+  private SegmentSearchStrategy scan(
+      DenseFieldStorage dense, RoaringBitmap few, QuantizedRows own) {
     var codes = new LazyQuantizedQuery(own, query.dense());
     var estimating =
-        new CandidateScan(
+        new FilterCandidateScan(
             query,
             view,
             segment,
@@ -212,7 +215,7 @@ public final class SearchPlan {
             own.rowBytes(),
             () -> new QuantizedQueryScorer(own, codes.get())::scores);
     var exact =
-        new CandidateScan(
+        new FilterCandidateScan(
             query,
             view,
             segment,
@@ -225,8 +228,11 @@ public final class SearchPlan {
   }
 
   /** Returns a graph search, or {@code scan} if that is cheaper. */
-  private Searcher cheapest(
-      GraphIndexedSlot vectors, int wanted, GraphScoring steering, Searcher scan) {
+  private SegmentSearchStrategy cheapest(
+      GraphIndexedFieldStorage vectors,
+      int wanted,
+      GraphScoring steering,
+      SegmentSearchStrategy scan) {
     long vectorBytes = Math.min(filter.estimate().max(), view.live()) * vectors.averageBytes();
     if (vectorBytes < view.indexing().fullScanBytes(query.field())) {
       return scan;
@@ -247,9 +253,9 @@ public final class SearchPlan {
    * ef is too large.
    */
   private @Nullable GraphSearch graphSearch(
-      @Nullable GraphIndex graph, int wanted, GraphScoring steering, Searcher scan) {
+      @Nullable GraphIndex graph, int wanted, GraphScoring steering, SegmentSearchStrategy scan) {
     int key = graph == null ? 0 : graph.settings().group();
-    var group = key == 0 ? null : PayloadGroups.of(query.search().filter(), view, key);
+    var group = key == 0 ? null : PayloadValueGrouper.of(query.search().filter(), view, key);
     if (graph == null
         || !graph.isReliable()
         || (key != 0 && (group == null || graph.linked() == 0))) {
@@ -288,15 +294,16 @@ public final class SearchPlan {
   }
 
   /** Returns the cheapest scan, exact or quantized, of a dense vector field. */
-  private Searcher scan(RowScan rows, DenseVectorSlot dense, Cardinality matching) {
+  private SegmentSearchStrategy scan(
+      ExactDenseScan rows, DenseFieldStorage dense, Cardinality matching) {
     var graph = dense.graph();
-    if (!SignCodes.supports(query.distance())
+    if (!BinaryQuantizedBlock.supports(query.distance())
         || (graph == null && view.bound() < MIN_ROWS_FOR_CODES)) {
       return rows;
     }
     long blocks =
         Math.min(
-            view.bound() / SignCodes.BLOCK,
+            view.bound() / BinaryQuantizedBlock.BLOCK,
             filter.candidates() == null ? Long.MAX_VALUE : matching.max());
     long least = Math.min(rows.costNanos(), SearchCost.codes(blocks, dense.rows().effortBytes()));
     var few = filter.candidates();
@@ -329,8 +336,9 @@ public final class SearchPlan {
   }
 
   /** Returns the cheapest scan, exact or quantized, of a multivector field. */
-  private Searcher scan(ScorerScan rows, MultivectorSlot multi) {
-    if (!SignCodes.supports(query.distance()) || multi.first(view.bound()) < MIN_ROWS_FOR_CODES) {
+  private SegmentSearchStrategy scan(RowByRowScoringScan rows, MultivectorFieldStorage multi) {
+    if (!BinaryQuantizedBlock.supports(query.distance())
+        || multi.first(view.bound()) < MIN_ROWS_FOR_CODES) {
       return rows;
     }
     var codes =

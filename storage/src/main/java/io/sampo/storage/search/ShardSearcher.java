@@ -3,7 +3,7 @@ package io.sampo.storage.search;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.digest.DigestBuilder;
 import io.sampo.storage.filter.FilterPlan;
-import io.sampo.storage.memory.MemoryMeter;
+import io.sampo.storage.memory.AllocationCharger;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
@@ -11,20 +11,20 @@ import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
-import io.sampo.storage.model.PointState;
 import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.segment.EngineSettings;
-import io.sampo.storage.segment.PointStates;
+import io.sampo.storage.segment.PointStateMerger;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.UsageMeter;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorSchema;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.ExampleSearch;
-import io.sampo.storage.shard.LocalView;
+import io.sampo.storage.shard.LocalShardView;
 import io.sampo.storage.shard.ReadWatermark;
+import io.sampo.storage.shard.SearchByExampleVectors;
 import io.sampo.storage.shard.ShardRead;
 import io.sampo.storage.shard.TextSearch;
 import io.sampo.storage.shard.VectorSearch;
@@ -57,7 +57,7 @@ public record ShardSearcher(
     List<SegmentView> tombstones,
     EngineSettings settings,
     UsageMeter usage)
-    implements LocalView {
+    implements LocalShardView {
   /** Heap bytes per collected point id: the object plus the references to it. */
   private static final int BYTES_PER_LISTED_ID = 40;
 
@@ -199,7 +199,7 @@ public record ShardSearcher(
     }
   }
 
-  List<PointRecord> ordered(
+  public List<PointRecord> ordered(
       OrderBy order,
       int limit,
       Filter filter,
@@ -226,7 +226,7 @@ public record ShardSearcher(
 
   private List<ScoredPoint> evaluate(ShardRead.EvaluateFormula asked, Deadline deadline) {
     try (var tally = usage.tally()) {
-      return new FormulaScan(asked, tally).of(seen, deadline);
+      return new FormulaRescorer(asked, tally).of(seen, deadline);
     }
   }
 
@@ -236,7 +236,7 @@ public record ShardSearcher(
     }
   }
 
-  long count(Filter filter, boolean exact, Deadline deadline) {
+  public long count(Filter filter, boolean exact, Deadline deadline) {
     try (var tally = usage.tally()) {
       long count = 0;
       for (var view : seen) {
@@ -255,7 +255,7 @@ public record ShardSearcher(
 
   public List<PointId> resolve(Filter filter, Deadline deadline) {
     var ids = new ArrayList<PointId>();
-    var meter = new MemoryMeter(deadline.memory());
+    var meter = new AllocationCharger(deadline.memory());
     try (var tally = usage.tally()) {
       for (var view : segments) {
         new MatchingRows(view, FilterPlan.of(filter, view, deadline), tally)
@@ -271,15 +271,15 @@ public record ShardSearcher(
     return ids;
   }
 
-  public List<PointState> states(@Nullable PointId after, int limit, Deadline deadline) {
+  public List<ReplicatedPoint> states(@Nullable PointId after, int limit, Deadline deadline) {
     return states(after, limit, Filter.ALL, deadline);
   }
 
-  private List<PointState> states(
+  private List<ReplicatedPoint> states(
       @Nullable PointId after, int limit, Filter among, Deadline deadline) {
     var all = new ArrayList<>(segments);
     all.addAll(tombstones);
-    var states = new ArrayList<PointState>();
+    var states = new ArrayList<ReplicatedPoint>();
     // The scroll starts at `after`, which is skipped, so read one extra row.
     var rows = after == null ? limit : limit + 1;
     try (var tally = usage.tally()) {
@@ -288,7 +288,7 @@ public record ShardSearcher(
           && scroll.next(
               (view, row) -> {
                 if (after == null || view.segment().rows().compareId(row, after) > 0) {
-                  states.add(PointStates.read(view.segment(), row, schema, tally));
+                  states.add(PointStateMerger.read(view.segment(), row, schema, tally));
                 }
               })) {
         deadline.check();
@@ -297,7 +297,7 @@ public record ShardSearcher(
     }
   }
 
-  Digest digest(Deadline deadline) {
+  public Digest digest(Deadline deadline) {
     var builder = new DigestBuilder();
     try (var tally = usage.tally()) {
       for (var view : segments) {
@@ -309,34 +309,35 @@ public record ShardSearcher(
                   builder.add(
                       view.id(row),
                       segment.payload(row, tally),
-                      PointStates.vectors(segment, row, schema, tally));
+                      PointStateMerger.vectors(segment, row, schema, tally));
                 });
       }
     }
     return builder.digest();
   }
 
-  CompletionStage<List<ScoredPoint>> search(VectorSearch search, Deadline deadline) {
+  public CompletionStage<List<ScoredPoint>> search(VectorSearch search, Deadline deadline) {
     return search(
         search.using(), field -> new NearestTopKQuery(NearestQuery.of(field, search, deadline)));
   }
 
-  private CompletionStage<List<ScoredPoint>> search(ExampleSearch search, Deadline deadline) {
-    return search(search.using(), field -> ExampleTopKQuery.of(field, search, deadline));
+  private CompletionStage<List<ScoredPoint>> search(
+      SearchByExampleVectors search, Deadline deadline) {
+    return search(search.using(), field -> TopKByExamplesQuery.of(field, search, deadline));
   }
 
   private CompletionStage<List<ScoredPoint>> search(
       String using, Function<VectorField, TopKQuery> query) {
     try {
       var field = schema.require(using);
-      return new ShardSearch(seen, query.apply(field), usage)
+      return new ParallelTopKSearch(seen, query.apply(field), usage)
           .run(settings.search(), settings.searchParallelism());
     } catch (RejectedException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  List<ScoredPoint> complete(
+  public List<ScoredPoint> complete(
       List<ScoredPoint> hits, PayloadSelector payload, VectorSelector vectors, Deadline deadline) {
     try (var tally = usage.tally()) {
       var reader = new PointReader(schema, payload, vectors, deadline, tally);

@@ -4,7 +4,7 @@ import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.shard.Deadline;
 import java.util.List;
 
-/** A top-k query that {@link ShardSearch} runs on all segments of a shard. */
+/** A top-k query that {@link ParallelTopKSearch} runs on all segments of a shard. */
 interface TopKQuery {
   int limit();
 
@@ -17,7 +17,7 @@ interface TopKQuery {
   boolean largerIdFirst();
 
   /** Returns a search strategy for each segment that may contain hits. */
-  List<Searcher> searchers(List<SegmentView> views);
+  List<SegmentSearchStrategy> searchers(List<SegmentView> views);
 
   /** Converts an internal score to the score that clients see. */
   float displayed(float score);

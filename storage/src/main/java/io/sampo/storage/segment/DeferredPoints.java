@@ -2,7 +2,7 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.segment.SegmentFiles.Layout;
-import io.sampo.storage.segment.SegmentGroup.Location;
+import io.sampo.storage.segment.WritableSegmentSet.Location;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -97,7 +97,7 @@ public final class DeferredPoints {
    * replacements are outside {@code segments}. A merge of these segments must retain them.
    */
   public Map<Segment, RoaringBitmap> replacedFromOutside(
-      List<Segment> segments, SegmentGroup group) {
+      List<Segment> segments, WritableSegmentSet group) {
     var rows = new HashMap<Segment, RoaringBitmap>();
     former.forEach(
         (id, row) -> {
@@ -115,7 +115,7 @@ public final class DeferredPoints {
    * Records that a merged segment replaced its sources. Their deferred rows become visible, and
    * serve as the visible version of points that have been updated since.
    */
-  void replaced(List<Segment> old, Segment rewritten, SegmentGroup group) {
+  void replaced(List<Segment> old, Segment rewritten, WritableSegmentSet group) {
     for (var segment : old) {
       count -= segment.seen().deferred();
     }
@@ -145,7 +145,7 @@ public final class DeferredPoints {
   }
 
   /** Returns the point's newest non-deferred row, or {@code null} if none remains. */
-  private static @Nullable Location latestSeen(Location latest, SegmentGroup group) {
+  private static @Nullable Location latestSeen(Location latest, WritableSegmentSet group) {
     var row = latest;
     while (row != null && row.isDeferred()) {
       row = group.before(row);

@@ -1,7 +1,7 @@
 package io.sampo.storage.segment;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.storage.io.FileExtent;
+import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.operation.LoggedOperation;
@@ -173,11 +173,11 @@ public final class ManifestCodec {
     }
   }
 
-  /** Decodes an untrusted manifest from another node and checks its {@link ManifestRules}. */
+  /** Decodes an untrusted manifest from another node and checks its {@link ManifestValidator}. */
   public static Manifest decodeCopy(Path file, byte[] content) {
     var manifest = decode(file, content);
     try {
-      ManifestRules.check(manifest);
+      ManifestValidator.check(manifest);
     } catch (IllegalArgumentException e) {
       throw corrupt(file, BODY_AT, String.valueOf(e.getMessage()));
     }
@@ -218,13 +218,13 @@ public final class ManifestCodec {
   }
 
   private static SegmentEntry segment(Members members) {
-    var extents = new HashMap<String, FileExtent>();
+    var extents = new HashMap<String, ChecksummedLength>();
     var files = Members.of(members.values.get("files"));
     for (var entry : files.values.entrySet()) {
       var file = Members.of(entry.getValue());
       extents.put(
           (String) entry.getKey(),
-          new FileExtent(
+          new ChecksummedLength(
               file.number("length"),
               file.list("crc32c").stream().map(crc -> ((Number) crc).intValue()).toList()));
     }

@@ -1,8 +1,8 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FileExtent;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.io.WriteBuffer;
@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
 
 /**
  * A segment's payload file. Each record holds a 4-byte length, a 4-byte CRC32C, the CBOR payload
- * and optional {@link RowFieldStamps}. An empty record takes no space. One writer thread, any
+ * and optional {@link FieldWriteTimestamps}. An empty record takes no space. One writer thread, any
  * number of readers.
  */
 public record PayloadFile(AppendFile file) {
@@ -28,7 +28,7 @@ public record PayloadFile(AppendFile file) {
     return new PayloadFile(AppendFile.create(disk, path, CHUNK));
   }
 
-  static PayloadFile open(Disk disk, Path path, FileExtent extent, boolean growing) {
+  static PayloadFile open(Disk disk, Path path, ChecksummedLength extent, boolean growing) {
     return new PayloadFile(
         growing
             ? AppendFile.open(disk, path, CHUNK, extent)

@@ -2,10 +2,10 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.index.field.FieldIndexes;
 import io.sampo.storage.io.AppendFile;
-import io.sampo.storage.io.AppendInput;
-import io.sampo.storage.io.AppendOutput;
+import io.sampo.storage.io.AppendFileInputStream;
+import io.sampo.storage.io.AppendFileOutputStream;
+import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FileExtent;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.JsonPath;
@@ -29,7 +29,7 @@ record PayloadIndexFile(AppendFile file) {
   /** Writes the indexes and seals the file. */
   static PayloadIndexFile write(Disk disk, Path path, FieldIndexes indexes) {
     var file = AppendFile.create(disk, path, CHUNK);
-    try (var out = new DataOutputStream(new AppendOutput(file))) {
+    try (var out = new DataOutputStream(new AppendFileOutputStream(file))) {
       indexes.write(out);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -38,13 +38,13 @@ record PayloadIndexFile(AppendFile file) {
     return new PayloadIndexFile(file);
   }
 
-  static PayloadIndexFile open(Disk disk, Path path, FileExtent extent) {
+  static PayloadIndexFile open(Disk disk, Path path, ChecksummedLength extent) {
     return new PayloadIndexFile(AppendFile.openSealed(disk, path, CHUNK, extent));
   }
 
   /** Loads those of the wanted indexes that the file contains. */
   FieldIndexes read(Map<JsonPath, FieldSchema> wanted, Reservation memory) {
-    var bytes = new AppendInput(file, file.lengthBytes());
+    var bytes = new AppendFileInputStream(file, file.lengthBytes());
     try (var in = new DataInputStream(new BufferedInputStream(bytes, 1 << 16))) {
       return FieldIndexes.read(in, wanted, memory);
     } catch (IOException e) {

@@ -2,7 +2,7 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.quantization.QuantizedRows;
-import io.sampo.storage.quantization.Rotation;
+import io.sampo.storage.quantization.RandomRotation;
 import io.sampo.storage.schema.QuantizationConfig;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +44,7 @@ public final class QuantizationPolicy {
                 case null -> 4;
               };
         };
-    int size = Rotation.size(field.size());
+    int size = RandomRotation.size(field.size());
     return QuantizedRows.strideBytes(size, bits) < field.encoding().bytes(field.size()) ? bits : 0;
   }
 

@@ -1,8 +1,8 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FileExtent;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
@@ -20,7 +20,7 @@ import java.nio.file.Path;
 /// | 0, 8 | high and low half of the id (the high half of a numeric id is 0) |
 /// | 16 | number of the operation that wrote the row |
 /// | 24, 32, 40 | the point's existence stamp: hybrid logical time, tick, peer |
-/// | 48, 56 | payload offset and length (0 if empty); top bit set if it has {@link RowFieldStamps} |
+/// | 48, 56 | payload offset and length (0 if empty); top bit set if it has {@link FieldWriteTimestamps} |
 /// | 60 | the stamp's clock |
 /// | 64.. | 64-bit flag words: bit 0 = the id is a UUID, bit 1 + s = the row has vector slot s |
 public final class RowFile {
@@ -48,7 +48,7 @@ public final class RowFile {
     return new RowFile(AppendFile.create(disk, path, chunkBytes(slots)), slots);
   }
 
-  static RowFile open(Disk disk, Path path, int slots, FileExtent extent, boolean growing) {
+  static RowFile open(Disk disk, Path path, int slots, ChecksummedLength extent, boolean growing) {
     var chunk = chunkBytes(slots);
     return new RowFile(
         growing
@@ -172,7 +172,7 @@ public final class RowFile {
     return chunk(row).get(INT, at(row) + 56) & ~HAS_CELLS;
   }
 
-  /** Returns true if {@link RowFieldStamps} follow the row's payload. */
+  /** Returns true if {@link FieldWriteTimestamps} follow the row's payload. */
   public boolean hasCells(int row) {
     return chunk(row).get(INT, at(row) + 56) < 0;
   }

@@ -37,11 +37,11 @@ public final class Segment {
   private final Layout layout;
   private final RowFile rows;
   private final PayloadFile payloads;
-  private final List<VectorSlot> vectors;
+  private final List<VectorFieldStorage> vectors;
   private final DeletedRows deleted;
-  private final IdTable ids;
+  private final PointIdToRowTable ids;
   private final RowsById order;
-  private final HashRangeCache ranges;
+  private final HashRangeRowCache ranges;
   private volatile FieldIndexes indexes;
   private volatile @Nullable PayloadIndexFile indexFile;
   private volatile boolean namesForced;
@@ -58,7 +58,7 @@ public final class Segment {
       Layout layout,
       RowFile rows,
       PayloadFile payloads,
-      List<VectorSlot> vectors,
+      List<VectorFieldStorage> vectors,
       DeletedRows deleted,
       FieldIndexes indexes,
       boolean sorted,
@@ -73,9 +73,9 @@ public final class Segment {
     this.indexes = indexes;
     this.sealed = sealed;
     rowCount = rows.rows();
-    ids = new IdTable(rows, rowCount);
+    ids = new PointIdToRowTable(rows, rowCount);
     order = new RowsById(rows, sorted);
-    ranges = new HashRangeCache(rows::id);
+    ranges = new HashRangeRowCache(rows::id);
   }
 
   /** Creates an empty appendable segment. */
@@ -88,7 +88,7 @@ public final class Segment {
         layout,
         RowFile.create(disk, place.file(SegmentFiles.ROWS), layout.slots().size()),
         PayloadFile.create(disk, place.file(SegmentFiles.PAYLOADS)),
-        layout.slots().stream().map(field -> VectorSlot.create(place, field)).toList(),
+        layout.slots().stream().map(field -> VectorFieldStorage.create(place, field)).toList(),
         DeletedRows.create(disk, place.file(SegmentFiles.DELETED)),
         indexes,
         false,
@@ -137,7 +137,7 @@ public final class Segment {
                 files.extent(SegmentFiles.PAYLOADS),
                 growing),
             layout.slots().stream()
-                .map(field -> VectorSlot.open(place, field, files, growing))
+                .map(field -> VectorFieldStorage.open(place, field, files, growing))
                 .toList(),
             DeletedRows.open(
                 disk,
@@ -166,10 +166,10 @@ public final class Segment {
   /** Charges the segment's heap to the shard's reservation. Call before first use. */
   public Segment reserving(Reservation reservation) {
     memory = reservation;
-    footprintBytes.set(ShardFootprint.ofSegment(layout.slots()));
+    footprintBytes.set(ShardHeapOverhead.ofSegment(layout.slots()));
     reservation.force(footprintBytes.get());
     for (var slot : vectors) {
-      if (slot instanceof SparseVectorSlot sparse) {
+      if (slot instanceof SparseFieldStorage sparse) {
         sparse.reserveFrom(reservation);
       }
     }
@@ -206,7 +206,7 @@ public final class Segment {
     return deleted;
   }
 
-  public IdTable ids() {
+  public PointIdToRowTable ids() {
     return ids;
   }
 
@@ -214,7 +214,7 @@ public final class Segment {
     return order;
   }
 
-  HashRangeCache ranges() {
+  HashRangeRowCache ranges() {
     return ranges;
   }
 
@@ -230,7 +230,7 @@ public final class Segment {
     return payloads;
   }
 
-  public VectorSlot vectors(int slot) {
+  public VectorFieldStorage vectors(int slot) {
     return vectors.get(slot);
   }
 
@@ -321,7 +321,7 @@ public final class Segment {
     return vectors.get(slot).get(row);
   }
 
-  /** A row's payload and its encoded {@link RowFieldStamps}, which may be empty. */
+  /** A row's payload and its encoded {@link FieldWriteTimestamps}, which may be empty. */
   public record Content(Payload payload, byte[] cells) {
     private static final byte[] NO_CELLS = {};
     private static final Content EMPTY = new Content(Payload.EMPTY, NO_CELLS);
@@ -388,7 +388,7 @@ public final class Segment {
     memory.shrink(footprintBytes.getAndSet(0));
     indexes.release();
     for (var slot : vectors) {
-      if (slot instanceof SparseVectorSlot sparse) {
+      if (slot instanceof SparseFieldStorage sparse) {
         sparse.releaseMemory();
       }
     }

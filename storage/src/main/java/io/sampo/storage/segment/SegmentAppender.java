@@ -24,7 +24,7 @@ public final class SegmentAppender {
   private final UsageCounter tally;
   private final WriteBuffer rows = new WriteBuffer(4 << 10);
   private final WriteBuffer payloads = new WriteBuffer(4 << 10);
-  private final VectorBatch[] vectors;
+  private final VectorWriteBuffer[] vectors;
   private final long[] flags;
   private final List<Payload> pending = new ArrayList<>();
 
@@ -33,7 +33,7 @@ public final class SegmentAppender {
     this.segment = segment;
     this.tally = tally;
     flags = segment.rows().newFlags();
-    vectors = new VectorBatch[segment.layout().slots().size()];
+    vectors = new VectorWriteBuffer[segment.layout().slots().size()];
     for (int slot = 0; slot < vectors.length; slot++) {
       vectors[slot] = segment.vectors(slot).newBatch();
     }

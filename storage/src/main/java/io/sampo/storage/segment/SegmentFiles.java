@@ -2,8 +2,8 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FileExtent;
 import io.sampo.storage.vector.VariableLengthRows;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The files of a segment by name, each with its valid length and checksums. */
-public record SegmentFiles(Map<String, FileExtent> extents) {
+public record SegmentFiles(Map<String, ChecksummedLength> extents) {
   public static final String ROWS = "rows";
   public static final String PAYLOADS = "payloads";
   public static final String DELETED = "deleted";
-  static final String INDEXES = "indexes";
+  public static final String INDEXES = "indexes";
 
   private static final String FOLDER = "segment-";
 
@@ -64,7 +64,7 @@ public record SegmentFiles(Map<String, FileExtent> extents) {
 
   /** Captures the current lengths and checksums of the files. Writer thread only. */
   public static SegmentFiles of(Map<String, AppendFile> files) {
-    var extents = new LinkedHashMap<String, FileExtent>();
+    var extents = new LinkedHashMap<String, ChecksummedLength>();
     files.forEach((name, file) -> extents.put(name, file.extent()));
     return new SegmentFiles(extents);
   }
@@ -74,8 +74,8 @@ public record SegmentFiles(Map<String, FileExtent> extents) {
     return GraphIndex.fileNames(name).stream().filter(extents::containsKey).findFirst();
   }
 
-  public FileExtent extent(String name) {
-    return extents.getOrDefault(name, FileExtent.EMPTY);
+  public ChecksummedLength extent(String name) {
+    return extents.getOrDefault(name, ChecksummedLength.EMPTY);
   }
 
   /** Creates empty storage for a variable-length vector field. */

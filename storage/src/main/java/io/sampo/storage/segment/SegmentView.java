@@ -1,6 +1,6 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.filter.SegmentRows;
+import io.sampo.storage.filter.FilterableSegment;
 import io.sampo.storage.index.field.FieldIndexes;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.PointId;
@@ -24,7 +24,7 @@ public record SegmentView(
     int live,
     long operation,
     @Nullable RoaringBitmap former)
-    implements SegmentRows {
+    implements FilterableSegment {
 
   /** Returns true if the row, which must be below {@code bound()}, is visible in this view. */
   public boolean isAlive(int row) {
@@ -47,7 +47,7 @@ public record SegmentView(
    * matching rows to scan.
    */
   public boolean isLeftOut(VectorField field, int slot, long matching) {
-    return segment.vectors(slot) instanceof GraphIndexedSlot vectors
+    return segment.vectors(slot) instanceof GraphIndexedFieldStorage vectors
         && vectors.graph() == null
         && matching * vectors.averageBytes() > indexing.smallScanBytes(field);
   }

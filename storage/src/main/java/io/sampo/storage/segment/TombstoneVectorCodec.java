@@ -4,7 +4,7 @@ import io.sampo.storage.model.VectorValue;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes the vectors that {@link RowFieldStamps} retain for deleted points. Little-endian.
+/// Encodes the vectors that {@link FieldWriteTimestamps} retain for deleted points. Little-endian.
 ///
 /// | 4-byte tag | followed by |
 /// |---|---|

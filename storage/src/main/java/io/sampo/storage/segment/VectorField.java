@@ -7,7 +7,7 @@ import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.Modifier;
 import io.sampo.storage.schema.NewVector;
-import io.sampo.storage.vector.Cosine;
+import io.sampo.storage.vector.CosineNormalizer;
 import io.sampo.storage.vector.RowEncoding;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -116,7 +116,8 @@ public record VectorField(int number, String name, NewVector definition) {
   public VectorValue toStored(VectorValue value) {
     var encoding = encoding();
     boolean normalises = distance() == Distance.COSINE && !encoding.keepsLengths();
-    return changed(value, row -> encoding.rounded(normalises ? Cosine.normalised(row) : row));
+    return changed(
+        value, row -> encoding.rounded(normalises ? CosineNormalizer.normalised(row) : row));
   }
 
   /** Preprocesses a validated query vector for scoring against stored vectors. */
@@ -126,8 +127,8 @@ public record VectorField(int number, String name, NewVector definition) {
       return changed(value, encoding::ofQuery);
     }
     return encoding.keepsLengths()
-        ? changed(value, row -> Cosine.normalised(encoding.ofQuery(row)))
-        : changed(value, row -> encoding.ofQuery(Cosine.normalised(row)));
+        ? changed(value, row -> CosineNormalizer.normalised(encoding.ofQuery(row)))
+        : changed(value, row -> encoding.ofQuery(CosineNormalizer.normalised(row)));
   }
 
   /** Applies {@code change} to each dense vector of a value. Sparse vectors are sorted by index. */

@@ -2,7 +2,7 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.index.field.FieldIndexes;
 import io.sampo.storage.index.graph.GraphSettings;
-import io.sampo.storage.quantization.SignCodes;
+import io.sampo.storage.quantization.BinaryQuantizedBlock;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.Memory;
@@ -63,7 +63,7 @@ public record VectorIndexPolicy(
   }
 
   private @Nullable GraphSettings groups(VectorField field, long vectorBytes) {
-    int key = PayloadGroups.key(payloads.schemas());
+    int key = PayloadValueGrouper.key(payloads.schemas());
     return key == 0 ? null : graph(field, vectorBytes, orZero(hnsw(field).payloadM()), key);
   }
 
@@ -97,7 +97,7 @@ public record VectorIndexPolicy(
    * without quantization.
    */
   private boolean isCoded(VectorField field, HnswConfig hnsw) {
-    if (!field.isPlain() || !SignCodes.supports(field.distance())) {
+    if (!field.isPlain() || !BinaryQuantizedBlock.supports(field.distance())) {
       return false;
     }
     if (hnsw.inlineStorage() != null && (!hnsw.inlineStorage() || quantization(field) != null)) {

@@ -54,7 +54,7 @@ public interface ShardEngine extends AutoCloseable {
   void purgeTombstones(long hltBelow);
 
   /** Returns a consistent read view of exactly the operations applied so far. */
-  LocalView view();
+  LocalShardView view();
 
   /** Returns summary statistics for collection info and telemetry. */
   ShardInfo info();

@@ -10,7 +10,7 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
-import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorSelector;
 import java.util.List;
@@ -64,7 +64,7 @@ public sealed interface ShardRead<A> {
    * @param among a filter on ids only
    */
   record ReadPointStates(@Nullable PointId after, int limit, Filter among)
-      implements SingleThreaded<List<PointState>> {
+      implements SingleThreaded<List<ReplicatedPoint>> {
     public ReadPointStates(@Nullable PointId after, int limit) {
       this(after, limit, Filter.ALL);
     }
@@ -93,7 +93,7 @@ public sealed interface ShardRead<A> {
   }
 
   /** Runs a search by example vectors. Hits come best first, without payload or vectors. */
-  record ByExamples(ExampleSearch search) implements ShardRead<List<ScoredPoint>> {}
+  record ByExamples(SearchByExampleVectors search) implements ShardRead<List<ScoredPoint>> {}
 
   /** Runs a BM25 text search. Hits come best first, without payload or vectors. */
   record SearchText(TextSearch search) implements SingleThreaded<List<ScoredPoint>> {}

@@ -1,7 +1,7 @@
 package io.sampo.storage.snapshot;
 
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.io.WriteOnceFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ public final class Sha256 {
 
   /** Returns the checksum of a file. */
   public static String of(Path file) {
-    try (var in = hashing(WholeFiles.read(file))) {
+    try (var in = hashing(WriteOnceFiles.read(file))) {
       return rest(in);
     } catch (IOException e) {
       throw StorageException.of(file, e);

@@ -1,8 +1,8 @@
 package io.sampo.storage.snapshot;
 
+import io.sampo.storage.io.IncrementalFsync;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.WriteBehind;
 import io.sampo.storage.model.Reservation;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -34,7 +34,7 @@ public final class SnapshotReader {
   private final InputStream in;
   private final Reservation memory;
   private final HashingCopier chunks = new HashingCopier();
-  private final WriteBehind behind = new WriteBehind(LocalDisk.INSTANCE);
+  private final IncrementalFsync behind = new IncrementalFsync(LocalDisk.INSTANCE);
 
   /** Checksums of the files read so far, by name. */
   private final Map<String, String> found = new LinkedHashMap<>();
@@ -55,7 +55,7 @@ public final class SnapshotReader {
   public byte[] first(String name) throws BadSnapshotException {
     try {
       var block = in.readNBytes(Tar.BLOCK);
-      ForeignArchives.reject(block, in);
+      ForeignArchiveDetector.reject(block, in);
       var entry = entry(block);
       if (entry == null || !entry.name().equals(name)) {
         throw new BadSnapshotException("it does not begin with " + name);

@@ -46,8 +46,8 @@ public enum ThreadPriority {
 
   private static final long SCHED_GETATTR = SCHED_SETATTR + 1;
 
-  private static final SystemFunction SYSCALL =
-      SystemFunction.named(
+  private static final LibcFunction SYSCALL =
+      LibcFunction.named(
           "syscall",
           FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, ADDRESS, JAVA_LONG, JAVA_LONG),
           Linker.Option.firstVariadicArg(1));
@@ -68,7 +68,7 @@ public enum ThreadPriority {
 
   /** Applies this priority to the thread of this process with the given OS thread id. */
   public void assign(long thread) {
-    if (!SystemFunction.IS_LINUX || SCHED_SETATTR == 0) {
+    if (!LibcFunction.IS_LINUX || SCHED_SETATTR == 0) {
       return;
     }
     try (var arena = Arena.ofConfined()) {

@@ -6,7 +6,7 @@ import io.sampo.storage.schema.FieldSchema.Stemmer;
 import io.sampo.storage.schema.FieldSchema.Stopwords;
 import io.sampo.storage.schema.FieldSchema.TextParams;
 import io.sampo.storage.schema.FieldSchema.Tokenizer;
-import io.sampo.storage.schema.Languages;
+import io.sampo.storage.schema.TextIndexLanguages;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -53,12 +53,14 @@ record Bm25Options(Map<String, @Nullable Object> options) {
 
   private Stopwords stopwords(String language) {
     return switch (options.get("stopwords")) {
-      case null -> new Stopwords(true, names(List.of(language), Languages.STOPWORDS), List.of());
-      case String name -> new Stopwords(true, names(List.of(name), Languages.STOPWORDS), List.of());
+      case null ->
+          new Stopwords(true, names(List.of(language), TextIndexLanguages.STOPWORDS), List.of());
+      case String name ->
+          new Stopwords(true, names(List.of(name), TextIndexLanguages.STOPWORDS), List.of());
       case Map<?, ?> set ->
           new Stopwords(
               false,
-              names(words(set.get("languages")), Languages.STOPWORDS),
+              names(words(set.get("languages")), TextIndexLanguages.STOPWORDS),
               words(set.get("custom")));
       default -> throw wrong("stopwords");
     };
@@ -72,7 +74,7 @@ record Bm25Options(Map<String, @Nullable Object> options) {
           case Map<?, ?> _ -> "";
           default -> throw wrong("stemmer");
         };
-    return names(List.of(wanted), Languages.SNOWBALL).stream()
+    return names(List.of(wanted), TextIndexLanguages.SNOWBALL).stream()
         .findFirst()
         .map(name -> new Stemmer(SNOWBALL, name))
         .orElse(null);

@@ -23,7 +23,7 @@ final class BlockScaledEncoding implements RowEncoding {
   /** Bits per value. */
   private final int bits;
 
-  private final Kernels kernels = new DecodingKernels(this);
+  private final DistanceKernels kernels = new DecodingKernels(this);
 
   private BlockScaledEncoding(int bits) {
     this.bits = bits;
@@ -116,7 +116,7 @@ final class BlockScaledEncoding implements RowEncoding {
   }
 
   @Override
-  public Kernels kernels() {
+  public DistanceKernels kernels() {
     return kernels;
   }
 }

@@ -4,8 +4,8 @@ import io.sampo.storage.schema.Distance;
 import java.lang.foreign.MemorySegment;
 
 /** Scores rows that are not float32 by decoding each into a thread-local buffer. */
-final class DecodingKernels implements Kernels {
-  private final Kernels kernels = Kernels.best();
+final class DecodingKernels implements DistanceKernels {
+  private final DistanceKernels kernels = DistanceKernels.best();
   private final RowEncoding encoding;
 
   DecodingKernels(RowEncoding encoding) {

@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 /** The {@code float16} encoding: IEEE 754 half precision, rounded to nearest. */
 record Float16() implements RowEncoding {
   static final Float16 INSTANCE = new Float16();
-  private static final Kernels KERNELS = new DecodingKernels(INSTANCE);
+  private static final DistanceKernels KERNELS = new DecodingKernels(INSTANCE);
   private static final ValueLayout.OfShort SHORT =
       ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
@@ -31,7 +31,7 @@ record Float16() implements RowEncoding {
   }
 
   @Override
-  public Kernels kernels() {
+  public DistanceKernels kernels() {
     return KERNELS;
   }
 }

@@ -36,7 +36,7 @@ record Float32() implements RowEncoding {
   }
 
   @Override
-  public Kernels kernels() {
-    return Kernels.best();
+  public DistanceKernels kernels() {
+    return DistanceKernels.best();
   }
 }

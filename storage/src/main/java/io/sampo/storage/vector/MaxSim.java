@@ -11,7 +11,7 @@ import java.util.Arrays;
  */
 public final class MaxSim {
 
-  private final Kernels kernels;
+  private final DistanceKernels kernels;
   private final Distance distance;
   private final float[][] query;
   private final long strideBytes;

@@ -30,6 +30,6 @@ public final class MeanVector {
         mean[i] += share * flat[from + i];
       }
     }
-    return distance(distance) == Distance.COSINE ? Cosine.normalised(mean) : mean;
+    return distance(distance) == Distance.COSINE ? CosineNormalizer.normalised(mean) : mean;
   }
 }

@@ -33,7 +33,7 @@ public sealed interface RowEncoding permits Float32, Float16, Uint8, BlockScaled
   void decode(MemorySegment memory, long offsetBytes, float[] values);
 
   /** Returns the distance kernels for this encoding. */
-  Kernels kernels();
+  DistanceKernels kernels();
 
   /** Returns the cost of scoring one vector, as the equivalent number of float32 bytes. */
   default long effortBytes(int dimension) {
@@ -63,7 +63,7 @@ public sealed interface RowEncoding permits Float32, Float16, Uint8, BlockScaled
   default void decode(Distance distance, MemorySegment memory, long offsetBytes, float[] values) {
     decode(memory, offsetBytes, values);
     if (keepsLengths() && distance == Distance.COSINE) {
-      var normalised = Cosine.normalised(values);
+      var normalised = CosineNormalizer.normalised(values);
       System.arraycopy(normalised, 0, values, 0, values.length);
     }
   }

@@ -9,7 +9,7 @@ import java.nio.ByteOrder;
  * Non-SIMD distance kernels with double-precision sums: the fallback without the Vector API, and
  * the baseline for tests.
  */
-public final class ScalarKernels implements Kernels {
+public final class ScalarKernels implements DistanceKernels {
   private static final ValueLayout.OfFloat FLOAT =
       ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 

@@ -6,7 +6,7 @@ import java.lang.foreign.ValueLayout;
 /** The {@code uint8} encoding: values are truncated and clamped to integers from 0 to 255. */
 record Uint8() implements RowEncoding {
   static final Uint8 INSTANCE = new Uint8();
-  private static final Kernels KERNELS = new DecodingKernels(INSTANCE);
+  private static final DistanceKernels KERNELS = new DecodingKernels(INSTANCE);
   private static final int MAX = 255;
 
   @Override
@@ -35,7 +35,7 @@ record Uint8() implements RowEncoding {
   }
 
   @Override
-  public Kernels kernels() {
+  public DistanceKernels kernels() {
     return KERNELS;
   }
 }

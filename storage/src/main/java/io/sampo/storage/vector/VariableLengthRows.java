@@ -1,8 +1,8 @@
 package io.sampo.storage.vector;
 
 import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FileExtent;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -25,7 +25,12 @@ public record VariableLengthRows(AppendFile content, AppendFile ends) {
 
   /** Opens files made by {@link #create}, for appending. */
   public static VariableLengthRows open(
-      Disk disk, Path content, FileExtent bytes, Path ends, FileExtent rows, long chunkBytes) {
+      Disk disk,
+      Path content,
+      ChecksummedLength bytes,
+      Path ends,
+      ChecksummedLength rows,
+      long chunkBytes) {
     return new VariableLengthRows(
         AppendFile.open(disk, content, chunkBytes, bytes),
         AppendFile.open(disk, ends, ENDS_CHUNK, rows));
@@ -33,7 +38,12 @@ public record VariableLengthRows(AppendFile content, AppendFile ends) {
 
   /** Opens sealed files, read-only. */
   public static VariableLengthRows openSealed(
-      Disk disk, Path content, FileExtent bytes, Path ends, FileExtent rows, long chunkBytes) {
+      Disk disk,
+      Path content,
+      ChecksummedLength bytes,
+      Path ends,
+      ChecksummedLength rows,
+      long chunkBytes) {
     return new VariableLengthRows(
         AppendFile.openSealed(disk, content, chunkBytes, bytes),
         AppendFile.openSealed(disk, ends, ENDS_CHUNK, rows));

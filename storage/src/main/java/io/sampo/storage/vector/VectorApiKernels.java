@@ -19,7 +19,7 @@ import jdk.incubator.vector.VectorSpecies;
  * which is as fast as {@code reduceLanes} and gives the same bits before and after JIT compilation:
  * equal vectors must get equal scores.
  */
-public final class VectorApiKernels implements Kernels {
+public final class VectorApiKernels implements DistanceKernels {
   private static final VectorSpecies<Float> SPECIES = FloatVector.SPECIES_PREFERRED;
   static final int LANES = SPECIES.length();
 

@@ -38,8 +38,8 @@ public record VectorRows(
   }
 
   /** Returns the kernels, special-casing float32 so that the JIT can inline the common case. */
-  private Kernels kernels() {
-    return encoding instanceof Float32 ? Kernels.best() : encoding.kernels();
+  private DistanceKernels kernels() {
+    return encoding instanceof Float32 ? DistanceKernels.best() : encoding.kernels();
   }
 
   /** Returns the number of vectors. */

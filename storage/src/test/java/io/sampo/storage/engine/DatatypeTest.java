@@ -18,7 +18,6 @@ import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.search.EngineHarness;
 import io.sampo.storage.shard.VectorSearch;
 import io.sampo.storage.vector.RowEncoding;
 import java.nio.file.Path;

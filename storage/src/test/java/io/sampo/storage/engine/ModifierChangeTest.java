@@ -14,7 +14,6 @@ import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.SparseVectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.search.EngineHarness;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -24,7 +24,6 @@ import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.search.EngineHarness;
 import io.sampo.storage.shard.Deadline;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -16,7 +16,6 @@ import io.sampo.storage.model.UpdateOperation.DeletePoints;
 import io.sampo.storage.model.UpdateOperation.Upsert;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
-import io.sampo.storage.search.EngineHarness;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.shard.ShardRead;
 import io.sampo.storage.shard.ShardSnapshotFiles;

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** An in-memory segment for filter tests. Every row has the vectors {@code ""} and {@code "v"}. */
-final class TestRows implements SegmentRows {
+final class TestRows implements FilterableSegment {
   static final Deadline NO_TIMEOUT = Deadline.in("test", Duration.ofDays(1));
 
   private final List<PointId> ids = new ArrayList<>();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class VariableResolverTest {
   private static final Expression NUMBER = new Expression.Variable("v");
 
-  private record Point(@Nullable Object value, @Nullable FieldType index) implements FormulaPoint {
+  private record Point(@Nullable Object value, @Nullable FieldType index) implements FormulaInputs {
     @Override
     public float score(int stage) {
       return 0;

@@ -69,7 +69,7 @@ class AppendFileTest {
   @Test
   void aReopenedFileGoesOnWhereItsExtentEnds() throws IOException {
     var bytes = random(2, 2500);
-    FileExtent extent;
+    ChecksummedLength extent;
     try (var file = AppendFile.create(LocalDisk.INSTANCE, path, CHUNK)) {
       file.append(ByteBuffer.wrap(bytes, 0, 1500));
       extent = file.extent();
@@ -91,7 +91,7 @@ class AppendFileTest {
 
   @Test
   void holesAreZerosWithChecksums() throws IOException {
-    FileExtent extent;
+    ChecksummedLength extent;
     try (var file = AppendFile.create(LocalDisk.INSTANCE, path, 1 << 20)) {
       file.append(ByteBuffer.wrap(new byte[] {1}));
       file.appendHole(3_000_000);
@@ -108,7 +108,7 @@ class AppendFileTest {
   @Test
   void damageIsNamedByItsBlock() throws IOException {
     var chunk = ByteBuffer.wrap(random(4, 1 << 20));
-    FileExtent extent;
+    ChecksummedLength extent;
     try (var file = AppendFile.create(LocalDisk.INSTANCE, path, 8 << 20)) {
       for (int i = 0; i < 40; i++) {
         file.append(chunk.clear());
@@ -117,7 +117,7 @@ class AppendFileTest {
     }
     assertThat(extent.blockCrcs()).hasSize(3);
     try (var channel = Files.newByteChannel(path, StandardOpenOption.WRITE)) {
-      channel.position(FileExtent.BLOCK + 5).write(ByteBuffer.wrap(new byte[] {1, 2, 3, 4}));
+      channel.position(ChecksummedLength.BLOCK + 5).write(ByteBuffer.wrap(new byte[] {1, 2, 3, 4}));
     }
     assertThatThrownBy(() -> AppendFile.open(LocalDisk.INSTANCE, path, 8 << 20, extent))
         .isInstanceOfSatisfying(
@@ -126,7 +126,8 @@ class AppendFileTest {
                 assertThat(e.failure())
                     .isInstanceOfSatisfying(
                         StorageFailure.Corrupt.class,
-                        corrupt -> assertThat(corrupt.offsetBytes()).isEqualTo(FileExtent.BLOCK)));
+                        corrupt ->
+                            assertThat(corrupt.offsetBytes()).isEqualTo(ChecksummedLength.BLOCK)));
   }
 
   @Test
@@ -141,11 +142,11 @@ class AppendFileTest {
   void streamsComeBackAsTheyWent() throws IOException {
     var bytes = random(5, 200_000);
     try (var file = AppendFile.create(LocalDisk.INSTANCE, path, CHUNK)) {
-      try (var out = new AppendOutput(file)) {
+      try (var out = new AppendFileOutputStream(file)) {
         out.write(bytes[0]);
         out.write(bytes, 1, bytes.length - 1);
       }
-      try (var in = new AppendInput(file, file.lengthBytes())) {
+      try (var in = new AppendFileInputStream(file, file.lengthBytes())) {
         assertThat(in.readAllBytes()).isEqualTo(bytes);
         assertThat(in.read()).isEqualTo(-1);
       }

@@ -209,9 +209,9 @@ class HistoryFaultTest {
       long last = read.isEmpty() ? first - 1 : read.getLast();
       assertThat(read).isEqualTo(LongStream.rangeClosed(first, last).boxed().toList());
       switch (end) {
-        case HistoryReadResult.Complete(var number) -> assertThat(number).isEqualTo(last);
-        case HistoryReadResult.NotRetained(var later) -> assertThat(later).isGreaterThan(last + 1);
-        case HistoryReadResult.Stopped _ -> throw new AssertionError("nobody stopped");
+        case RetainedReadResult.Complete(var number) -> assertThat(number).isEqualTo(last);
+        case RetainedReadResult.NotRetained(var later) -> assertThat(later).isGreaterThan(last + 1);
+        case RetainedReadResult.Stopped _ -> throw new AssertionError("nobody stopped");
       }
     }
 

@@ -138,13 +138,13 @@ final class JournalFixture {
     long first = journal.firstRetained(pid);
     var numbers = new ArrayList<Long>();
     var end = history(journal, pid, first, Long.MAX_VALUE, numbers);
-    if (end instanceof HistoryReadResult.NotRetained(long later)) {
+    if (end instanceof RetainedReadResult.NotRetained(long later)) {
       assertThat(later).isGreaterThan(first);
       return assertKept(journal, pid);
     }
     long highest = get(journal.highest(pid));
     assertThat(numbers).isEqualTo(LongStream.rangeClosed(first, highest).boxed().toList());
-    assertThat(end).isEqualTo(new HistoryReadResult.Complete(highest));
+    assertThat(end).isEqualTo(new RetainedReadResult.Complete(highest));
     return first;
   }
 
@@ -152,7 +152,7 @@ final class JournalFixture {
    * Reads self-identifying events from the history and adds their sequence numbers to {@code
    * numbers}.
    */
-  static HistoryReadResult history(
+  static RetainedReadResult history(
       Journal journal, String pid, long from, long to, List<Long> numbers) {
     try {
       return journal.history(

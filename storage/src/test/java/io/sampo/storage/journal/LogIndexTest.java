@@ -54,9 +54,9 @@ class LogIndexTest {
     return new IndexChange.Put("a", number, new RecordLocation(1, (int) number * 50, 50));
   }
 
-  private static Checkpoint upTo(int offset) {
+  private static WalIndexCheckpoint upTo(int offset) {
     var end = new LogPosition(1, offset);
-    return new Checkpoint(end, offset - 50, 7, end);
+    return new WalIndexCheckpoint(end, offset - 50, 7, end);
   }
 
   private void force(Path folder) {

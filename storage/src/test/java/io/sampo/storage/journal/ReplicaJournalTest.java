@@ -217,7 +217,7 @@ class ReplicaJournalTest {
     withSystem(
         system -> {
           var stats = new JournalStats();
-          ReplicaLog.get(system).listen(stats);
+          JournalExtension.get(system).listen(stats);
           var done = new ArrayList<CompletableFuture<Void>>();
           for (int a = 0; a < actors; a++) {
             var keeper = keeper(system, "replica-" + a);
@@ -338,12 +338,12 @@ class ReplicaJournalTest {
   void deletedEventsAreReadAsHistory() throws Exception {
     withSystem(
         system -> {
-          var log = ReplicaLog.get(system);
+          var log = JournalExtension.get(system);
           var stats = new JournalStats();
           log.listen(stats);
           assertThatThrownBy(() -> log.firstRetained("a"))
               .isInstanceOf(IllegalStateException.class);
-          get(ReplicaLog.start(system));
+          get(JournalExtension.start(system));
           var talk = JournalProbe.with(system);
           talk.writeAndWait("a", 1, 4);
           talk.write(JournalProbe.event("a", 5, operation(5)));
@@ -354,7 +354,7 @@ class ReplicaJournalTest {
           assertThat(log.firstRetained("a")).isEqualTo(1);
           var read = new ArrayList<>();
           var end = log.history("a", 2, Long.MAX_VALUE, (number, event) -> read.add(event));
-          assertThat(end).isEqualTo(new HistoryReadResult.Complete(5));
+          assertThat(end).isEqualTo(new RetainedReadResult.Complete(5));
           assertThat(read)
               .usingRecursiveComparison()
               .isEqualTo(List.of("a#2", "a#3", "a#4", operation(5)));
@@ -443,7 +443,7 @@ class ReplicaJournalTest {
   void aDamagedLogRejectsEveryRequestWithTheReason() throws Exception {
     withSystem(
         system -> {
-          get(ReplicaLog.start(system));
+          get(JournalExtension.start(system));
           JournalProbe.with(system).writeAndWait("a", 1, 3);
         });
     var segment = JournalFixture.segments(folder).getFirst();
@@ -453,14 +453,14 @@ class ReplicaJournalTest {
 
     withSystem(
         system -> {
-          assertThatThrownBy(() -> get(ReplicaLog.start(system)))
+          assertThatThrownBy(() -> get(JournalExtension.start(system)))
               .hasRootCauseInstanceOf(StorageException.class)
               .rootCause()
               .satisfies(
                   e ->
                       assertThat(((StorageException) e).failure())
                           .isInstanceOf(StorageFailure.Corrupt.class));
-          assertThatThrownBy(() -> ReplicaLog.get(system).firstRetained("a"))
+          assertThatThrownBy(() -> JournalExtension.get(system).firstRetained("a"))
               .isInstanceOf(StorageException.class);
           var talk = JournalProbe.with(system);
           talk.write(JournalProbe.event("a", 4, "late"));

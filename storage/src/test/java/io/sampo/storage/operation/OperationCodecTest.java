@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
-import io.sampo.storage.model.PayloadKeys;
+import io.sampo.storage.model.PayloadKeyEdit;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointStamps;
-import io.sampo.storage.model.PointState;
 import io.sampo.storage.model.PointVectors;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
@@ -107,13 +107,13 @@ class OperationCodecTest {
         new UpdateOperation.DeleteVectorName("image"),
         new UpdateOperation.PutPayloadKeys(
             List.of(
-                new PayloadKeys(UUID_ID, PAYLOAD, List.of("b", "slowo 𐍈")),
-                new PayloadKeys(LARGE, Payload.EMPTY, List.of()))),
+                new PayloadKeyEdit(UUID_ID, PAYLOAD, List.of("b", "slowo 𐍈")),
+                new PayloadKeyEdit(LARGE, Payload.EMPTY, List.of()))),
         new UpdateOperation.MergePoints(
             List.of(
-                PointState.of(LARGE, PointStamps.deleted(STAMP)),
-                new PointState(PointId.num(7), PointStamps.put(STAMP), PAYLOAD, dense),
-                new PointState(
+                ReplicatedPoint.of(LARGE, PointStamps.deleted(STAMP)),
+                new ReplicatedPoint(PointId.num(7), PointStamps.put(STAMP), PAYLOAD, dense),
+                new ReplicatedPoint(
                     UUID_ID,
                     new PointStamps(
                         Stamp.BEGINNING,
@@ -164,12 +164,12 @@ class OperationCodecTest {
   @Test
   void everyEnumConstantHasACode() {
     Stream.of(
-            WireCodes.DISTANCE,
-            WireCodes.DATATYPE,
-            WireCodes.MODIFIER,
-            WireCodes.MEMORY,
-            WireCodes.FIELD_TYPE,
-            WireCodes.TOKENIZER)
+            OperationWireCodes.DISTANCE,
+            OperationWireCodes.DATATYPE,
+            OperationWireCodes.MODIFIER,
+            OperationWireCodes.MEMORY,
+            OperationWireCodes.FIELD_TYPE,
+            OperationWireCodes.TOKENIZER)
         .forEach(
             codes -> {
               var all = codes.constants().getFirst().getDeclaringClass().getEnumConstants();

@@ -53,10 +53,10 @@ final class DeepPayloadTest {
 
     assertThat(PayloadsTest.text(stored))
         .isEqualTo("{\"a\":".repeat(STORED_DEPTH) + 1 + "}".repeat(STORED_DEPTH));
-    var edited = NestedEdit.set(stored, PayloadsTest.payload("{\"b\":2}"), path(1)).set();
+    var edited = TopLevelKeyChanges.set(stored, PayloadsTest.payload("{\"b\":2}"), path(1)).set();
     assertThat(PayloadsTest.text(edited)).endsWith("},\"b\":2}}");
     assertThat(ContentHash.payload(edited)).isNotEqualTo(ContentHash.payload(stored));
-    assertThat(PayloadsTest.text(NestedEdit.delete(edited, List.of(path(3))).set()))
+    assertThat(PayloadsTest.text(TopLevelKeyChanges.delete(edited, List.of(path(3))).set()))
         .isEqualTo("{\"a\":{\"a\":{},\"b\":2}}");
   }
 

@@ -2,8 +2,8 @@ package io.sampo.storage.quantization;
 
 import com.sun.management.ThreadMXBean;
 import io.sampo.storage.schema.Distance;
-import io.sampo.storage.vector.Cosine;
-import io.sampo.storage.vector.Kernels;
+import io.sampo.storage.vector.CosineNormalizer;
+import io.sampo.storage.vector.DistanceKernels;
 import io.sampo.storage.vector.ScalarKernels;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -34,7 +34,8 @@ final class KernelProbe {
 
   /** Prints the kernels in use, a hash of normalised vectors, and each kernel that fails. */
   public static void main(String[] arguments) {
-    for (var kernels : List.of(Kernels.best(), SignKernels.best(), QuantizedKernels.best())) {
+    for (var kernels :
+        List.of(DistanceKernels.best(), SignKernels.best(), QuantizedKernels.best())) {
       System.out.println("uses " + kernels.getClass().getSimpleName());
     }
     System.out.println("cosine " + normalisedHash());
@@ -52,13 +53,13 @@ final class KernelProbe {
       for (int i = 0; i < dimension; i++) {
         vector[i] = (float) random.nextGaussian();
       }
-      hash = 31 * hash + Arrays.hashCode(Cosine.normalised(vector));
+      hash = 31 * hash + Arrays.hashCode(CosineNormalizer.normalised(vector));
     }
     return hash;
   }
 
   private static void probeFloats(MemorySegment rows) {
-    var best = Kernels.best();
+    var best = DistanceKernels.best();
     var scalar = new ScalarKernels();
     var query = vector(DIMENSION);
     for (var distance : List.of(Distance.DOT, Distance.EUCLID)) {
@@ -71,12 +72,14 @@ final class KernelProbe {
         "between",
         scalar.between(Distance.DOT, rows, 0, 400, DIMENSION),
         () -> best.between(Distance.DOT, rows, 0, 400, DIMENSION));
-    var unit = Cosine.normalised(query);
-    probe("normalised", unit[0], COSINE_SCRATCH_BYTES, () -> Cosine.normalised(unit)[0]);
+    var unit = CosineNormalizer.normalised(query);
+    probe("normalised", unit[0], COSINE_SCRATCH_BYTES, () -> CosineNormalizer.normalised(unit)[0]);
   }
 
   private static void probeSigns(MemorySegment block) {
-    var query = new SignCodeQuery(new CodeSpace(Distance.DOT, new float[SIZE], false, 1));
+    var query =
+        new BinaryQuantizedQuery(
+            new QuantizationTransform(Distance.DOT, new float[SIZE], false, 1));
     query.set(vector(SIZE));
     var scalar = new ScalarSignKernels();
     var best = SignKernels.best();
@@ -84,7 +87,7 @@ final class KernelProbe {
         "estimate",
         scalar.estimate(query, block, 0, 1, 0),
         () -> best.estimate(query, block, 0, 1, 0));
-    var bounds = new float[SignCodes.BLOCK];
+    var bounds = new float[BinaryQuantizedBlock.BLOCK];
     probe(
         "bound",
         scalar.bound(query, block, 0, 1, bounds, 0),
@@ -92,7 +95,7 @@ final class KernelProbe {
     var middle = vector(SIZE);
     var vector = vector(SIZE);
     var sums = new float[4];
-    var codes = Arena.global().allocate(SignCodes.bytes(SIZE));
+    var codes = Arena.global().allocate(BinaryQuantizedBlock.bytes(SIZE));
     scalar.encode(middle, vector, codes, 0, 0, sums);
     probe(
         "encode",

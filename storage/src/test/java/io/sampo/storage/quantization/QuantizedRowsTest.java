@@ -36,7 +36,8 @@ class QuantizedRowsTest {
   private static QuantizedRows rows(Arena arena, int dimension, Distance distance, int bits) {
     var middle = new float[dimension];
     Arrays.fill(middle, 1);
-    var space = new CodeSpace(distance, middle, false, (float) Math.sqrt(2 * dimension));
+    var space =
+        new QuantizationTransform(distance, middle, false, (float) Math.sqrt(2 * dimension));
     var memory = arena.allocate(ROWS * QuantizedRows.strideBytes(space.size(), bits));
     return new QuantizedRows(memory, space, bits);
   }
@@ -90,7 +91,7 @@ class QuantizedRowsTest {
       int above = 0;
       for (int round = 0; round < 20; round++) {
         var asked = vector(dimension, 1);
-        var rotated = new SignCodeQuery(rows.space());
+        var rotated = new BinaryQuantizedQuery(rows.space());
         rotated.set(asked);
         var query = new QuantizedQuery(rows, asked);
         float errors = 1.5f * rotated.centroidDistance();
@@ -120,7 +121,7 @@ class QuantizedRowsTest {
       for (int round = 0; round < 40; round++) {
         // A query aligned with a row's quantization error is the worst case.
         var asked = round % 2 == 0 ? vectors[round] : vector(dimension, 1);
-        var rotated = new SignCodeQuery(space);
+        var rotated = new BinaryQuantizedQuery(space);
         rotated.set(asked);
         var limits = new SimilarityBounds(rows, rotated);
         for (int row = 0; row < ROWS; row++) {

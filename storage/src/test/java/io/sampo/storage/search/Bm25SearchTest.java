@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import io.sampo.storage.engine.EngineHarness;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.model.Filter;

@@ -4,6 +4,7 @@ import static io.sampo.storage.engine.SegmentedShardTest.point;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.sampo.storage.engine.EngineHarness;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
@@ -17,9 +18,9 @@ import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.shard.ExampleSearch;
 import io.sampo.storage.shard.QueryExamples;
 import io.sampo.storage.shard.QueryExamples.Rated;
+import io.sampo.storage.shard.SearchByExampleVectors;
 import io.sampo.storage.shard.ShardRead;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -94,7 +95,7 @@ class ExampleSearchTest {
   }
 
   private List<ScoredPoint> search(QueryExamples examples, Filter filter, SearchParams params) {
-    var search = new ExampleSearch("", examples, filter, params, null, 10);
+    var search = new SearchByExampleVectors("", examples, filter, params, null, 10);
     return rig.engine()
         .view()
         .read(new ShardRead.ByExamples(search), EngineHarness.LATE)

@@ -3,6 +3,7 @@ package io.sampo.storage.search;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.sampo.storage.engine.EngineHarness;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.Range;
 import io.sampo.storage.model.FacetHit;

@@ -3,6 +3,7 @@ package io.sampo.storage.search;
 import static io.sampo.storage.engine.SegmentedShardTest.point;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.engine.EngineHarness;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.CollectionInfo;
@@ -17,7 +18,7 @@ import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.segment.DenseVectorSlot;
+import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.shard.ShardStats.GraphStats;
 import io.sampo.storage.shard.ShardStats.VectorStats;
 import io.sampo.storage.shard.VectorSearch;
@@ -160,7 +161,7 @@ class GraphSearchTest {
   private static final class NarrowSearch {
     private final TopHits best;
     private final Set<PointId> expected;
-    private final Searcher searcher;
+    private final SegmentSearchStrategy searcher;
     private final ShardSearcher view;
 
     NarrowSearch(EngineHarness rig, float[] vector) {
@@ -176,7 +177,7 @@ class GraphSearchTest {
       }
       var segment = view.segments().get(number);
       var plan = FilterPlan.of(Filter.ALL, segment, EngineHarness.LATE);
-      var slot = (DenseVectorSlot) segment.segment().vectors(0);
+      var slot = (DenseFieldStorage) segment.segment().vectors(0);
       var way =
           new GraphSearch.WalkParams(
               SearchEf.of(100, 10, 0.001), 10, new GraphScoring.Vectors(), false, null);
@@ -188,7 +189,7 @@ class GraphSearchTest {
               plan,
               Objects.requireNonNull(slot.graph()),
               way,
-              new RowScan(query, segment, number, 0, slot.rows(), plan));
+              new ExactDenseScan(query, segment, number, 0, slot.rows(), plan));
       try (var tally = view.usage().tally()) {
         searcher.search(0, 1, best, tally);
       }

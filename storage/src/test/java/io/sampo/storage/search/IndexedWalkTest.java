@@ -2,6 +2,7 @@ package io.sampo.storage.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.engine.EngineHarness;
 import io.sampo.storage.engine.Folders;
 import io.sampo.storage.engine.ScriptedDisk;
 import io.sampo.storage.engine.ShardModel;
@@ -28,7 +29,7 @@ import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.segment.DenseVectorSlot;
+import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.shard.VectorSearch;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -351,11 +352,11 @@ class IndexedWalkTest {
       for (int i = 0; i < view.segments().size(); i++) {
         var segment = view.segments().get(i);
         var plan = FilterPlan.of(search.filter(), segment, EngineHarness.LATE);
-        var slot = (DenseVectorSlot) segment.segment().vectors(0);
-        var scan = new RowScan(query, segment, i, 0, slot.rows(), plan);
+        var slot = (DenseFieldStorage) segment.segment().vectors(0);
+        var scan = new ExactDenseScan(query, segment, i, 0, slot.rows(), plan);
         var graph = slot.graph();
         int ef = search.filter().equals(Filter.ALL) ? 60 : 480;
-        Searcher searcher =
+        SegmentSearchStrategy searcher =
             graph == null
                 ? scan
                 : new GraphSearch(

@@ -1,5 +1,6 @@
 package io.sampo.storage.search;
 
+import io.sampo.storage.engine.EngineHarness;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Condition;
@@ -17,7 +18,7 @@ import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.segment.DenseVectorSlot;
+import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.UsageMeter;
 import io.sampo.storage.shard.VectorSearch;
@@ -185,18 +186,20 @@ final class PlanBench {
 
   /** A search strategy: creates the searcher for a segment. */
   private interface SearchStrategy {
-    Searcher of(NearestQuery query, SegmentView view);
+    SegmentSearchStrategy of(NearestQuery query, SegmentView view);
   }
 
   private void compare(String name, Function<float[], Filter> filter, ShardSearcher snapshot) {
     var view =
         snapshot.seen().stream().max(Comparator.comparingInt(SegmentView::bound)).orElseThrow();
     int slot = view.slot(snapshot.schema().require(""));
-    var dense = (DenseVectorSlot) view.segment().vectors(slot);
+    var dense = (DenseFieldStorage) view.segment().vectors(slot);
     var graph = Objects.requireNonNull(dense.graph());
     var ways = new LinkedHashMap<String, SearchStrategy>();
     ways.put("planned", (query, of) -> SearchPlan.of(List.of(of), query).getFirst());
-    ways.put("rows", (query, of) -> new RowScan(query, of, 0, slot, dense.rows(), plan(query, of)));
+    ways.put(
+        "rows",
+        (query, of) -> new ExactDenseScan(query, of, 0, slot, dense.rows(), plan(query, of)));
     ways.put(
         "codes",
         (query, of) ->
@@ -208,7 +211,7 @@ final class PlanBench {
           var plan = plan(query, of);
           double share = Math.max(1, plan.estimate().expected()) / (double) of.bound();
           int width = (int) Math.min(EF / share, graph.linked());
-          var rest = new RowScan(query, of, 0, slot, dense.rows(), plan);
+          var rest = new ExactDenseScan(query, of, 0, slot, dense.rows(), plan);
           return new GraphSearch(
               query,
               of,

@@ -3,6 +3,7 @@ package io.sampo.storage.search;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.engine.EngineHarness;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Condition;
@@ -20,7 +21,7 @@ import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.segment.DenseVectorSlot;
+import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.UsageMeter;
 import io.sampo.storage.shard.VectorSearch;
@@ -83,7 +84,7 @@ class PrunedExactScanTest {
 
   /** Returns the matching rows and their scores, best first. */
   private static List<Map.Entry<Integer, Float>> found(
-      Searcher searcher, SegmentView view, NearestQuery query) {
+      SegmentSearchStrategy searcher, SegmentView view, NearestQuery query) {
     var hits =
         new TopHits(
             List.of(view),
@@ -118,7 +119,7 @@ class PrunedExactScanTest {
       var view =
           snapshot.seen().stream().max(Comparator.comparingInt(SegmentView::bound)).orElseThrow();
       var dense =
-          (DenseVectorSlot) view.segment().vectors(view.slot(snapshot.schema().require("")));
+          (DenseFieldStorage) view.segment().vectors(view.slot(snapshot.schema().require("")));
       var kind = Condition.Field.match("kind", new Condition.Match.Int(1));
       // field without a payload index
       var odd = Condition.Field.match("odd", new Condition.Match.Int(1));
@@ -130,7 +131,7 @@ class PrunedExactScanTest {
                 "", new VectorValue.Dense(vector()), filters.get(i % 4), EXACT, null, 1 + i % 25);
         var query = NearestQuery.of(snapshot.schema().require(""), search, EngineHarness.LATE);
         var plan = FilterPlan.of(search.filter(), view, EngineHarness.LATE);
-        var all = new RowScan(query, view, 0, 0, dense.rows(), plan);
+        var all = new ExactDenseScan(query, view, 0, 0, dense.rows(), plan);
         var planned = SearchPlan.of(List.of(view), query).getFirst();
         var outlines = requireNonNull(dense.graph()).outlines();
         var searcher =

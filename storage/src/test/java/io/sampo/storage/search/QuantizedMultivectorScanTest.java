@@ -2,6 +2,7 @@ package io.sampo.storage.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.engine.EngineHarness;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;

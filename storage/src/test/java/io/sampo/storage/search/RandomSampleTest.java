@@ -2,6 +2,7 @@ package io.sampo.storage.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.engine.EngineHarness;
 import io.sampo.storage.engine.SegmentedShardTest;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
@@ -10,7 +11,7 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.Distance;
-import io.sampo.storage.shard.SampleOrder;
+import io.sampo.storage.shard.RandomSampleOrder;
 import io.sampo.storage.shard.ShardRead;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,7 +53,7 @@ class RandomSampleTest {
       var ordered =
           LongStream.range(0, POINTS)
               .mapToObj(PointId::num)
-              .sorted(Comparator.comparingLong(id -> SampleOrder.place(5, id)))
+              .sorted(Comparator.comparingLong(id -> RandomSampleOrder.place(5, id)))
               .toList();
 
       assertThat(sample(rig, 5, Filter.ALL, 10)).isEqualTo(ordered.subList(0, 10));

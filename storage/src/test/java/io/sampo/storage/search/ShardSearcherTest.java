@@ -2,6 +2,7 @@ package io.sampo.storage.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.engine.EngineHarness;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;

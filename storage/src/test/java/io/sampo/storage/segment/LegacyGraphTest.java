@@ -2,11 +2,12 @@ package io.sampo.storage.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.storage.engine.VectorDistribution;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.VectorParams;
+import io.sampo.storage.search.RecallHarness;
+import io.sampo.storage.search.VectorDistribution;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

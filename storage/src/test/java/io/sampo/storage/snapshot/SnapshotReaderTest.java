@@ -3,7 +3,7 @@ package io.sampo.storage.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -47,7 +47,7 @@ class SnapshotReaderTest {
   }
 
   private void extract() throws IOException, BadSnapshotException {
-    try (var in = WholeFiles.read(file)) {
+    try (var in = WriteOnceFiles.read(file)) {
       new SnapshotReader(in, Reservation.UNLIMITED).extract(extracted);
     }
   }
@@ -62,7 +62,7 @@ class SnapshotReaderTest {
       writer.finish();
     }
 
-    try (var in = WholeFiles.read(file)) {
+    try (var in = WriteOnceFiles.read(file)) {
       var reader = new SnapshotReader(in, Reservation.UNLIMITED);
       assertThat(reader.first("first.json")).asString(StandardCharsets.UTF_8).isEqualTo("{}");
       reader.extract(extracted);

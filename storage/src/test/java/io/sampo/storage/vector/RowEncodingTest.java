@@ -95,7 +95,7 @@ class RowEncodingTest {
         for (int row = 0; row < rows; row++) {
           var other = rounded[row];
           if (distance == Distance.COSINE && datatype == Datatype.UINT8) {
-            other = Cosine.normalised(other);
+            other = CosineNormalizer.normalised(other);
           }
           float expected = similarity(distance, query, other);
           var close = within(1e-4f * Math.max(1, Math.abs(expected)));

@@ -5,7 +5,7 @@ import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.shard.ShardRead;
 import java.util.HashSet;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Sends a local replica's points that match a filter to another shard's replica. Thread-safe. */
 public final class FilteredPointSender {
-  private final PointFeed feed;
+  private final ReplicaPointStreamer feed;
   private final MergeClient line;
 
   /** Client for the target replicas. */
@@ -24,13 +24,13 @@ public final class FilteredPointSender {
     /**
      * Upserts or deletes the points on {@code peer} unless it has newer versions; completes on ack.
      */
-    CompletionStage<Void> merge(PeerId peer, ReplicaId replica, List<PointState> points);
+    CompletionStage<Void> merge(PeerId peer, ReplicaId replica, List<ReplicatedPoint> points);
   }
 
   /** The replica that receives the points. */
   public record Target(ReplicaId replica, PeerId peer) {}
 
-  public FilteredPointSender(PointFeed feed, MergeClient line) {
+  public FilteredPointSender(ReplicaPointStreamer feed, MergeClient line) {
     this.feed = feed;
     this.line = line;
   }
@@ -52,7 +52,7 @@ public final class FilteredPointSender {
    * deleted point.
    */
   private CompletionStage<Void> send(
-      ReplicaId source, Target target, Filter filter, List<PointState> points) {
+      ReplicaId source, Target target, Filter filter, List<ReplicatedPoint> points) {
     var alive = new HashSet<PointId>();
     points.stream().filter(point -> point.stamps().alive()).forEach(one -> alive.add(one.id()));
     return feed.read(

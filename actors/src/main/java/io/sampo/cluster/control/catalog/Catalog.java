@@ -57,9 +57,9 @@ public final class Catalog {
     state = next;
     if (next.index() > before.index()) {
       if (!next.collections().equals(before.collections())) {
-        Listeners.notifyEach(collectionListeners, next);
+        ListenerNotifier.notifyEach(collectionListeners, next);
       }
-      Listeners.notifyEach(listeners, next);
+      ListenerNotifier.notifyEach(listeners, next);
       waiting
           .headMap(next.index(), true)
           .values()

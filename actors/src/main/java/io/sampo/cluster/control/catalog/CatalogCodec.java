@@ -50,7 +50,7 @@ public final class CatalogCodec {
             .addMixIn(QuantizationDiff.class, ByKind.class)
             .addMixIn(OptimizationThreads.class, ByKind.class)
             .addMixIn(NewVector.class, ByKind.class)
-            .addModule(new CatalogValuesModule())
+            .addModule(new CatalogJacksonModule())
             .addModule(new SimpleModule().addDeserializer(Object.class, new UserValue()))
             .build();
     events(mapper);
@@ -99,7 +99,7 @@ public final class CatalogCodec {
 
   /** Returns the Jackson module for ids, paths and errors, for use in other mappers. */
   public static Module values() {
-    return new CatalogValuesModule();
+    return new CatalogJacksonModule();
   }
 
   private static void events(ObjectMapper mapper) {

@@ -21,9 +21,10 @@ public record CatalogState(
     SortedMap<String, CollectionEntry> collections,
     SortedMap<String, String> aliases,
     SortedMap<String, String> keys,
-    RecentOutcomes outcomes) {
+    RecentCommandOutcomes outcomes) {
   public static final CatalogState EMPTY =
-      new CatalogState(0, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), RecentOutcomes.NONE);
+      new CatalogState(
+          0, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), RecentCommandOutcomes.NONE);
 
   public CatalogState {
     collections = Collections.unmodifiableSortedMap(new TreeMap<>(collections));
@@ -70,7 +71,7 @@ public record CatalogState(
     return new CatalogState(index + 1, collections, aliases, new TreeMap<>(changed), outcomes);
   }
 
-  CatalogState withOutcomes(RecentOutcomes changed) {
+  CatalogState withOutcomes(RecentCommandOutcomes changed) {
     return new CatalogState(index, collections, aliases, keys, changed);
   }
 }

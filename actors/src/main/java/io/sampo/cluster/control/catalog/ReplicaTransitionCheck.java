@@ -21,11 +21,13 @@ final class ReplicaTransitionCheck {
     }
     var now = state;
     for (var event : events) {
-      var next = CatalogMachine.evolve(now, event);
+      var next = CatalogStateMachine.evolve(now, event);
       var name = collection(event);
       if (name.isPresent()) {
         var found =
-            illegal(CatalogMachine.entry(now, name.get()), CatalogMachine.entry(next, name.get()));
+            illegal(
+                CatalogStateMachine.entry(now, name.get()),
+                CatalogStateMachine.entry(next, name.get()));
         if (found.isPresent()) {
           return found;
         }

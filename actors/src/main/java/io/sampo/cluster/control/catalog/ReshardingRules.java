@@ -118,8 +118,8 @@ public final class ReshardingRules {
 
   /**
    * Returns the new shard's replicas, all Partial until their peers have opened them, because a
-   * peer may still hold an earlier shard with that id. {@link ReshardingStates} then makes them
-   * Resharding.
+   * peer may still hold an earlier shard with that id. {@link ReshardingReplicaStateRules} then
+   * makes them Resharding.
    */
   private static Map<Long, ReplicaState> replicas(StartResharding start) {
     var replicas = new HashMap<Long, ReplicaState>();

@@ -71,12 +71,12 @@ final class ByteReader {
   }
 
   RaftEndpoint member() {
-    return new Endpoint(new MemberId(bytes.getLong()));
+    return new RaftMemberEndpoint(new MemberId(bytes.getLong()));
   }
 
   @Nullable RaftEndpoint memberOrNull() {
     var value = bytes.getLong();
-    return value == 0 ? null : new Endpoint(new MemberId(value));
+    return value == 0 ? null : new RaftMemberEndpoint(new MemberId(value));
   }
 
   List<RaftEndpoint> members() {

@@ -14,7 +14,7 @@ import java.util.Set;
  */
 final class ElectionWorkarounds {
   private final RaftNodeImpl node;
-  private final Endpoint self;
+  private final RaftMemberEndpoint self;
   private final FollowerProgress followers;
   private final Set<MicroRaftWorkaround> guards;
   private final RaftCounters counters;
@@ -22,7 +22,7 @@ final class ElectionWorkarounds {
 
   ElectionWorkarounds(
       RaftNodeImpl node,
-      Endpoint self,
+      RaftMemberEndpoint self,
       FollowerProgress followers,
       Set<MicroRaftWorkaround> guards,
       RaftCounters counters) {

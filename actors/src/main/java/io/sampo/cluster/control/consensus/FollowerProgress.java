@@ -11,10 +11,10 @@ import java.util.function.ToLongFunction;
 /** Exposes the leader's replication progress for each follower. Confined to the Raft thread. */
 final class FollowerProgress {
   private final RaftNodeImpl node;
-  private final ScaledClock clock;
+  private final MicroRaftClock clock;
   private final RaftState state;
 
-  FollowerProgress(RaftNodeImpl node, ScaledClock clock) {
+  FollowerProgress(RaftNodeImpl node, MicroRaftClock clock) {
     this.node = node;
     this.clock = clock;
     this.state = node.state();
@@ -39,7 +39,9 @@ final class FollowerProgress {
     if (leader != null) {
       leader
           .getFollowerStates()
-          .forEach((follower, now) -> values.put(Endpoint.member(follower), what.applyAsLong(now)));
+          .forEach(
+              (follower, now) ->
+                  values.put(RaftMemberEndpoint.member(follower), what.applyAsLong(now)));
     }
     return values;
   }

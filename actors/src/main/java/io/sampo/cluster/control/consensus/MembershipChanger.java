@@ -18,7 +18,7 @@ final class MembershipChanger {
   private static final int MAX_LEARNERS = 2;
 
   private final RaftNodeImpl node;
-  private final Endpoint self;
+  private final RaftMemberEndpoint self;
   private final FollowerProgress followers;
   private final Set<MicroRaftWorkaround> guards;
   private final RaftCounters counters;
@@ -26,7 +26,7 @@ final class MembershipChanger {
 
   MembershipChanger(
       RaftNodeImpl node,
-      Endpoint self,
+      RaftMemberEndpoint self,
       FollowerProgress followers,
       Set<MicroRaftWorkaround> guards,
       RaftCounters counters) {
@@ -61,7 +61,7 @@ final class MembershipChanger {
     new MembershipChangeTask(
             node,
             future,
-            new Endpoint(change.member()),
+            new RaftMemberEndpoint(change.member()),
             mode,
             state.committedGroupMembers().getLogIndex())
         .run();
@@ -75,7 +75,7 @@ final class MembershipChanger {
   private CompletableFuture<?> handOver() {
     var successor =
         followers.matched().entrySet().stream()
-            .filter(follower -> state.isVotingMember(new Endpoint(follower.getKey())))
+            .filter(follower -> state.isVotingMember(new RaftMemberEndpoint(follower.getKey())))
             .max(Map.Entry.comparingByValue());
     if (successor.isEmpty()) {
       return CompletableFuture.failedFuture(
@@ -98,11 +98,12 @@ final class MembershipChanger {
           when now.getMembers().size() - now.getVotingMembers().size() >= MAX_LEARNERS ->
           new ConsensusException(Kind.NOT_NOW, "there are two learners already");
       case MembershipChange.AddLearner _, MembershipChange.Remove _ -> null;
-      case MembershipChange.Promote(var member) -> validatePromotion(new Endpoint(member));
+      case MembershipChange.Promote(var member) ->
+          validatePromotion(new RaftMemberEndpoint(member));
     };
   }
 
-  private @Nullable ConsensusException validatePromotion(Endpoint learner) {
+  private @Nullable ConsensusException validatePromotion(RaftMemberEndpoint learner) {
     if (!state.isKnownMember(learner) || state.isVotingMember(learner)) {
       return new ConsensusException(Kind.REFUSED, learner.member() + " is no learner");
     }
@@ -122,7 +123,7 @@ final class MembershipChanger {
 
   CompletableFuture<?> transferLeadership(MemberId to) {
     var future = new OrderedFuture<Object>();
-    new TransferLeadershipTask(node, new Endpoint(to), future).run();
+    new TransferLeadershipTask(node, new RaftMemberEndpoint(to), future).run();
     return future;
   }
 }

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * is abandoned rather than terminated: its pending tasks are dropped, as in a crash. Confined to
  * the Raft thread; the owner inspects the node after each task.
  */
-final class MicroRaftInstance implements ScaledExecutor.TaskRunner {
+final class MicroRaftInstance implements MicroRaftExecutor.TaskRunner {
   private static final Logger LOG = LoggerFactory.getLogger(MicroRaftInstance.class);
 
   /**
@@ -66,8 +66,8 @@ final class MicroRaftInstance implements ScaledExecutor.TaskRunner {
   private final RaftNodeImpl node;
   private final RaftState state;
   private final RaftMessageFilter ingress;
-  private final Endpoint self;
-  private final ScaledClock clock;
+  private final RaftMemberEndpoint self;
+  private final MicroRaftClock clock;
   private final StableFollowerTracker steady;
   private final FollowerProgress followers;
   private final ElectionWorkarounds elections;
@@ -111,7 +111,7 @@ final class MicroRaftInstance implements ScaledExecutor.TaskRunner {
         guards.contains(MicroRaftWorkaround.CLOSE_SNAPSHOTS)
             ? SnapshotInterval.after(snapshot == null ? 0 : snapshot.getIndex(), wanted)
             : wanted;
-    this.clock = new ScaledClock(thread, pace);
+    this.clock = new MicroRaftClock(thread, pace);
     this.steady = new StableFollowerTracker(pace.heartbeats());
     this.bridge =
         new StateMachineAdapter(
@@ -124,7 +124,7 @@ final class MicroRaftInstance implements ScaledExecutor.TaskRunner {
                 .setGroupId(RaftCodec.GROUP)
                 .setRestoredState(restored)
                 .setConfig(config(interval, pace, restored))
-                .setExecutor(new ScaledExecutor(thread, pace, environment.random(), this))
+                .setExecutor(new MicroRaftExecutor(thread, pace, environment.random(), this))
                 .setClock(clock)
                 .setRandom(environment.random())
                 .setTransport(
@@ -138,7 +138,7 @@ final class MicroRaftInstance implements ScaledExecutor.TaskRunner {
                 .build();
     this.state = node.state();
     this.ingress = new RaftMessageFilter(node, store, guards, counters);
-    this.self = new Endpoint(start.self());
+    this.self = new RaftMemberEndpoint(start.self());
     this.followers = new FollowerProgress(node, clock);
     this.elections = new ElectionWorkarounds(node, self, followers, guards, counters);
     this.changes = new MembershipChanger(node, self, followers, guards, counters);
@@ -164,7 +164,7 @@ final class MicroRaftInstance implements ScaledExecutor.TaskRunner {
       implements Transport {
     @Override
     public void send(RaftEndpoint target, RaftMessage message) {
-      var to = Endpoint.member(target);
+      var to = RaftMemberEndpoint.member(target);
       var bytes = codec.encode(to, message);
       if (bytes.length > RaftTransport.MAX_MESSAGE_BYTES) {
         counters.oversize.increment();
@@ -176,7 +176,7 @@ final class MicroRaftInstance implements ScaledExecutor.TaskRunner {
 
     @Override
     public boolean isReachable(RaftEndpoint endpoint) {
-      return transport.isReachable(Endpoint.member(endpoint));
+      return transport.isReachable(RaftMemberEndpoint.member(endpoint));
     }
   }
 
@@ -327,7 +327,7 @@ final class MicroRaftInstance implements ScaledExecutor.TaskRunner {
         self.member(),
         role(),
         state.term(),
-        Optional.ofNullable(state.leader()).map(Endpoint::member),
+        Optional.ofNullable(state.leader()).map(RaftMemberEndpoint::member),
         members,
         voters,
         // After a restart, MicroRaft's indexes lag behind the persisted state machine.
@@ -351,7 +351,7 @@ final class MicroRaftInstance implements ScaledExecutor.TaskRunner {
 
   private static Set<MemberId> ids(Collection<RaftEndpoint> endpoints) {
     var ids = new LinkedHashSet<MemberId>();
-    endpoints.forEach(endpoint -> ids.add(Endpoint.member(endpoint)));
+    endpoints.forEach(endpoint -> ids.add(RaftMemberEndpoint.member(endpoint)));
     return Set.copyOf(ids);
   }
 }

@@ -99,18 +99,20 @@ final class MicroRaftStore implements RaftStore {
    */
   RestoredRaftState load() {
     var start = RaftBootstrap.storedMember(store).orElseThrow();
-    voting = stored(RaftKeys.voting());
-    var firstMembers = RaftModelCodec.view(RaftStoreCodec.reader(stored(RaftKeys.firstMembers())));
+    voting = stored(RaftStoreKeys.voting());
+    var firstMembers =
+        RaftModelCodec.view(RaftStoreCodec.reader(stored(RaftStoreKeys.firstMembers())));
     store.scan(
-        RaftKeys.chunks(), (_, value) -> add(RaftModelCodec.chunk(RaftStoreCodec.reader(value))));
+        RaftStoreKeys.chunks(),
+        (_, value) -> add(RaftModelCodec.chunk(RaftStoreCodec.reader(value))));
     dropAllButNewestSnapshot();
     var snapshot = snapshots.isEmpty() ? null : snapshots.lastEntry().getValue().entry();
     var entries = entries(snapshot == null ? 0 : snapshot.getIndex());
     var local =
         MODELS
             .createRaftEndpointPersistentStateBuilder()
-            .setLocalEndpoint(new Endpoint(start.self()))
-            .setVoting(votes(new Endpoint(start.self()), firstMembers, snapshot))
+            .setLocalEndpoint(new RaftMemberEndpoint(start.self()))
+            .setVoting(votes(new RaftMemberEndpoint(start.self()), firstMembers, snapshot))
             .build();
     return new RestoredRaftState(
         local, firstMembers, RaftStoreCodec.term(store), snapshot, entries);
@@ -129,7 +131,9 @@ final class MicroRaftStore implements RaftStore {
    * after a crash between the two the snapshot decides. MicroRaft cannot repair the flag itself.
    */
   private boolean votes(
-      Endpoint self, RaftGroupMembersView firstMembers, @Nullable SnapshotEntry snapshot) {
+      RaftMemberEndpoint self,
+      RaftGroupMembersView firstMembers,
+      @Nullable SnapshotEntry snapshot) {
     var noted = RaftStoreCodec.reader(voting).flag();
     if (snapshot == null) {
       return noted;
@@ -162,7 +166,10 @@ final class MicroRaftStore implements RaftStore {
     snapshots.forEach(
         (index, parts) -> {
           if (newest == null || index != newest.longValue()) {
-            parts.chunks.keySet().forEach(number -> left.delete(RaftKeys.chunk(index, number)));
+            parts
+                .chunks
+                .keySet()
+                .forEach(number -> left.delete(RaftStoreKeys.chunk(index, number)));
           }
         });
     snapshots.keySet().removeIf(index -> newest == null || index != newest.longValue());
@@ -183,7 +190,7 @@ final class MicroRaftStore implements RaftStore {
   private List<LogEntry> entries(long snapshotIndex) {
     var entries = new ArrayList<LogEntry>();
     store.scan(
-        RaftKeys.entries(),
+        RaftStoreKeys.entries(),
         (_, value) -> entries.add(RaftModelCodec.entry(RaftStoreCodec.reader(value))));
     first = entries.isEmpty() ? snapshotIndex + 1 : entries.getFirst().getIndex();
     last = first - 1;
@@ -214,7 +221,7 @@ final class MicroRaftStore implements RaftStore {
     var value = RaftStoreCodec.voting(state.isVoting());
     if (!Arrays.equals(value, voting)) {
       voting = value;
-      collected.put(RaftKeys.voting(), value);
+      collected.put(RaftStoreKeys.voting(), value);
       flush();
     }
   }
@@ -228,7 +235,7 @@ final class MicroRaftStore implements RaftStore {
   @Override
   public void persistAndFlushTerm(RaftTermPersistentState state) throws IOException {
     check();
-    collected.put(RaftKeys.term(), RaftStoreCodec.term(state.getTerm(), state.getVotedFor()));
+    collected.put(RaftStoreKeys.term(), RaftStoreCodec.term(state.getTerm(), state.getVotedFor()));
     flush();
   }
 
@@ -240,7 +247,7 @@ final class MicroRaftStore implements RaftStore {
         throw new IOException("entry %d after %d".formatted(entry.getIndex(), last));
       }
       last = entry.getIndex();
-      collected.put(RaftKeys.entry(last), RaftStoreCodec.entry(entry));
+      collected.put(RaftStoreKeys.entry(last), RaftStoreCodec.entry(entry));
     }
   }
 
@@ -268,14 +275,14 @@ final class MicroRaftStore implements RaftStore {
 
   private void truncate(long from, long to) {
     for (var index = from; index <= to; index++) {
-      collected.delete(RaftKeys.entry(index));
+      collected.delete(RaftStoreKeys.entry(index));
     }
   }
 
   private void drop(long snapshot) {
     var parts = snapshots.remove(snapshot);
     if (parts != null) {
-      parts.chunks.keySet().forEach(n -> collected.delete(RaftKeys.chunk(snapshot, n)));
+      parts.chunks.keySet().forEach(n -> collected.delete(RaftStoreKeys.chunk(snapshot, n)));
     }
   }
 
@@ -284,7 +291,7 @@ final class MicroRaftStore implements RaftStore {
     check();
     add(chunk);
     collected.put(
-        RaftKeys.chunk(chunk.getIndex(), chunk.getSnapshotChunkIndex()),
+        RaftStoreKeys.chunk(chunk.getIndex(), chunk.getSnapshotChunkIndex()),
         RaftStoreCodec.chunk(chunk));
   }
 

@@ -59,7 +59,7 @@ enum MicroRaftWorkaround {
   /**
    * With an even number of voters, half of them can commit entries and confirm leadership. Combined
    * with an earlier leader's uncommitted membership change, this loses committed entries. Fixed in
-   * {@link MajorityGate}.
+   * {@link MajorityQuorumEnforcer}.
    */
   MAJORITY,
 

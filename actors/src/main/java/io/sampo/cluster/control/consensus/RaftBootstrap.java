@@ -10,7 +10,7 @@ import java.util.UUID;
 
 /**
  * Offline operations on a member's store: initialize, inspect, reset and force a new cluster. All
- * Raft keys start with {@link #KEY_PREFIX}; the state machine uses other prefixes.
+ * Raft keys start with their own prefix; the state machine uses others.
  */
 public final class RaftBootstrap {
 
@@ -18,7 +18,7 @@ public final class RaftBootstrap {
 
   /** Returns the member id and cluster id persisted in the store, if any. */
   public static Optional<RaftStartMode.Restored> storedMember(KeyValueStore store) {
-    return Optional.ofNullable(store.get(RaftKeys.identity()))
+    return Optional.ofNullable(store.get(RaftStoreKeys.identity()))
         .map(RaftStoreCodec::reader)
         .map(
             in ->
@@ -33,7 +33,7 @@ public final class RaftBootstrap {
 
   private static KeyValueBatch removal(KeyValueStore store) {
     var changes = new KeyValueBatch();
-    store.scan(RaftKeys.all(), (key, _) -> changes.delete(key));
+    store.scan(RaftStoreKeys.all(), (key, _) -> changes.delete(key));
     return changes;
   }
 
@@ -47,13 +47,13 @@ public final class RaftBootstrap {
    * @param cluster a new cluster id, so that messages from old members are ignored
    */
   public static void reinit(
-      KeyValueStore store, MemberId self, UUID cluster, ReplicatedState state) {
+      KeyValueStore store, MemberId self, UUID cluster, RaftStateMachine state) {
     var term = RaftStoreCodec.term(store).getTerm() + 1;
     var index = Math.max(1, state.applied());
-    var only = List.<io.microraft.RaftEndpoint>of(new Endpoint(self));
+    var only = List.<io.microraft.RaftEndpoint>of(new RaftMemberEndpoint(self));
     var changes = removal(store);
     begin(changes, new RaftStartMode.Bootstrap(self, cluster));
-    changes.put(RaftKeys.term(), RaftStoreCodec.term(term, null));
+    changes.put(RaftStoreKeys.term(), RaftStoreCodec.term(term, null));
     var parts = StateMachineAdapter.chunks(index, state);
     for (var number = 0; number < parts.size(); number++) {
       var chunk =
@@ -66,7 +66,7 @@ public final class RaftBootstrap {
               .setGroupMembersView(RaftStoreCodec.view(only, only))
               .setOperation(parts.get(number))
               .build();
-      changes.put(RaftKeys.chunk(index, number), RaftStoreCodec.chunk(chunk));
+      changes.put(RaftStoreKeys.chunk(index, number), RaftStoreCodec.chunk(chunk));
     }
     store.write(changes, true);
   }
@@ -95,10 +95,12 @@ public final class RaftBootstrap {
           case RaftStartMode.Restored restored ->
               throw new IllegalStateException("the store is empty and should hold " + restored);
         };
-    var members = List.<io.microraft.RaftEndpoint>of(new Endpoint(first));
+    var members = List.<io.microraft.RaftEndpoint>of(new RaftMemberEndpoint(first));
     changes
-        .put(RaftKeys.identity(), RaftStoreCodec.identity(start.self(), start.cluster()))
-        .put(RaftKeys.voting(), RaftStoreCodec.voting(first.equals(start.self())))
-        .put(RaftKeys.firstMembers(), RaftStoreCodec.view(RaftStoreCodec.view(members, members)));
+        .put(RaftStoreKeys.identity(), RaftStoreCodec.identity(start.self(), start.cluster()))
+        .put(RaftStoreKeys.voting(), RaftStoreCodec.voting(first.equals(start.self())))
+        .put(
+            RaftStoreKeys.firstMembers(),
+            RaftStoreCodec.view(RaftStoreCodec.view(members, members)));
   }
 }

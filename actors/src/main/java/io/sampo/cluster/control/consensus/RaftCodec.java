@@ -141,7 +141,7 @@ final class RaftCodec {
       }
       var message = message(in);
       in.end();
-      return Endpoint.member(message.getSender()).equals(self)
+      return RaftMemberEndpoint.member(message.getSender()).equals(self)
           ? new Incoming.Foreign()
           : new Incoming.Message(message);
     } catch (BufferUnderflowException | IllegalArgumentException e) {

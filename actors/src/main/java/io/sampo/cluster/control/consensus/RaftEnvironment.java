@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  */
 public record RaftEnvironment(
     Supplier<KeyValueStore> disk,
-    Function<KeyValueStore, ReplicatedState> state,
+    Function<KeyValueStore, RaftStateMachine> state,
     RaftTransport transport,
     RaftThread thread,
     Random random,

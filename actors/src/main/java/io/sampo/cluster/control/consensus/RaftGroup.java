@@ -58,6 +58,6 @@ public interface RaftGroup {
   /** Maximum operation size, chosen so that a batch of entries fits in one transport frame. */
   int MAX_OPERATION_BYTES = 128 << 10;
 
-  /** An applied entry's log index and the result of {@link ReplicatedState#apply}. */
+  /** An applied entry's log index and the result of {@link RaftStateMachine#apply}. */
   record Applied(long index, Object answer) {}
 }

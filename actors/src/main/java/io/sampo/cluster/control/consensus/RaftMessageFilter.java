@@ -33,7 +33,7 @@ final class RaftMessageFilter {
   private final MicroRaftStore store;
   private final Set<MicroRaftWorkaround> guards;
   private final RaftCounters counters;
-  private final MajorityGate gate;
+  private final MajorityQuorumEnforcer gate;
 
   /** Term of the leader whose snapshot chunks are being received. */
   private int snapshotLeaderTerm;
@@ -48,7 +48,7 @@ final class RaftMessageFilter {
     this.store = store;
     this.guards = guards;
     this.counters = counters;
-    this.gate = new MajorityGate(node);
+    this.gate = new MajorityQuorumEnforcer(node);
   }
 
   void handle(RaftMessage message) throws IOException {

@@ -66,7 +66,7 @@ final class RaftStoreCodec {
 
   /** Reads the stored term and vote. The term is 0 for a learner that no leader has contacted. */
   static RaftTermPersistentState term(KeyValueStore store) {
-    var value = store.get(RaftKeys.term());
+    var value = store.get(RaftStoreKeys.term());
     var term = MODELS.createRaftTermPersistentStateBuilder();
     if (value == null) {
       return term.setTerm(0).build();

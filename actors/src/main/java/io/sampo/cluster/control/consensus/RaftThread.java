@@ -18,6 +18,6 @@ public interface RaftThread {
   void end();
 
   static RaftThread named(String name) {
-    return new DedicatedThread(name);
+    return new DedicatedRaftThread(name);
   }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * not roll back.
  */
 final class StateMachineAdapter implements StateMachine {
-  private final ReplicatedState state;
+  private final RaftStateMachine state;
   private final boolean failStop;
   private final Consumer<RuntimeException> failed;
   private long applied;
@@ -29,7 +29,7 @@ final class StateMachineAdapter implements StateMachine {
    * @param failStop true to reject all calls after the first failure; false only in tests
    * @param failed notified of a failure before MicroRaft, which would ignore it
    */
-  StateMachineAdapter(ReplicatedState state, boolean failStop, Consumer<RuntimeException> failed) {
+  StateMachineAdapter(RaftStateMachine state, boolean failStop, Consumer<RuntimeException> failed) {
     this.state = state;
     this.failStop = failStop;
     this.failed = failed;
@@ -73,13 +73,13 @@ final class StateMachineAdapter implements StateMachine {
     }
   }
 
-  static List<byte[]> chunks(long index, ReplicatedState state) {
+  static List<byte[]> chunks(long index, RaftStateMachine state) {
     var parts = state.snapshot();
     var chunks = new ArrayList<byte[]>(parts.size() + 1);
     var reached = Math.max(index, state.applied());
     chunks.add(ByteBuffer.allocate(Long.BYTES).putLong(reached).array());
     for (var part : parts) {
-      if (part.length > ReplicatedState.MAX_CHUNK_BYTES) {
+      if (part.length > RaftStateMachine.MAX_CHUNK_BYTES) {
         throw new IllegalStateException("a part of a snapshot has " + part.length + " bytes");
       }
       chunks.add(part);

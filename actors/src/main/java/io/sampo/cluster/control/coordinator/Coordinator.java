@@ -1,11 +1,11 @@
 package io.sampo.cluster.control.coordinator;
 
 import io.sampo.cluster.control.catalog.CatalogChange;
-import io.sampo.cluster.control.catalog.CatalogMachine;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CommandOutcome;
-import io.sampo.cluster.control.catalog.ReshardingStates;
-import io.sampo.cluster.control.journal.JournalAccess;
+import io.sampo.cluster.control.catalog.ReshardingReplicaStateRules;
+import io.sampo.cluster.control.journal.RaftJournalExtension;
 import io.sampo.cluster.wire.Protocol;
 import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.port.TransferPort;
@@ -76,7 +76,7 @@ public final class Coordinator
   private final TimerScheduler<Command> timers;
   private final Clocks clocks;
   private final Optional<TransferSpawner<Command>> transfers;
-  private final Optional<Supervisors> supervisors;
+  private final Optional<CollectionSupervisorWaker> supervisors;
   private final Optional<TransferMetrics> metrics;
   private final PeerProtocolCheck readers;
   private final long maxCollections;
@@ -91,7 +91,7 @@ public final class Coordinator
     Behavior<Command> behavior =
         Behaviors.setup(
             context -> {
-              JournalAccess.of(context.getSystem()).forget();
+              RaftJournalExtension.of(context.getSystem()).forget();
               return Behaviors.withTimers(
                   timers ->
                       Behaviors.setup(
@@ -115,7 +115,8 @@ public final class Coordinator
     this.timers = timers;
     this.clocks = clocks;
     this.transfers = helpers.map(found -> new TransferSpawner<>(context, found.transfers()));
-    this.supervisors = helpers.map(found -> new Supervisors(context, found.supervisors()));
+    this.supervisors =
+        helpers.map(found -> new CollectionSupervisorWaker(context, found.supervisors()));
     this.metrics = helpers.map(Helpers::metrics);
     this.readers = readers;
     this.maxCollections = maxCollections;
@@ -138,7 +139,7 @@ public final class Coordinator
 
   @Override
   public EventHandler<CatalogState, CatalogChange> eventHandler() {
-    return CatalogMachine::evolve;
+    return CatalogStateMachine::evolve;
   }
 
   @Override
@@ -214,10 +215,11 @@ public final class Coordinator
   }
 
   private CatalogChange decide(CatalogState state, CoordinatorRequest request) {
-    var decision = CatalogMachine.decide(state, request.command(), maxCollections);
+    var decision = CatalogStateMachine.decide(state, request.command(), maxCollections);
     boolean allUpgraded = readers.unsupportedBy(Protocol.CURRENT).isEmpty();
-    var change = ReshardingStates.align(state, decision, allUpgraded).change(request.id());
-    return ChangeLimits.rejection(state, request.command(), change, readers)
+    var change =
+        ReshardingReplicaStateRules.align(state, decision, allUpgraded).change(request.id());
+    return MetadataChangeLimits.rejection(state, request.command(), change, readers)
         .map(
             rejection ->
                 new CatalogChange(request.id(), List.of(), new CommandOutcome(false, rejection)))

@@ -3,7 +3,7 @@ package io.sampo.cluster.control.coordinator;
 import io.sampo.cluster.control.coordinator.Coordinator.Response;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.Service;
+import io.sampo.cluster.wire.PeerRpcService;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -50,7 +50,7 @@ public final class CoordinatorRelay implements CoordinatorLocator {
       BooleanSupplier isIn,
       Supplier<Optional<PeerAddress>> through) {
     network.onRequest(
-        Service.COORDINATE,
+        PeerRpcService.COORDINATE,
         body ->
             inside
                 .ask(CoordinatorCodec.request(body), RELAY_TIMEOUT)
@@ -74,7 +74,7 @@ public final class CoordinatorRelay implements CoordinatorLocator {
   private CompletionStage<Response> ask(
       PeerAddress peer, CoordinatorRequest request, Duration limit) {
     return network
-        .ask(peer, Service.COORDINATE, CoordinatorCodec.write(request), limit)
+        .ask(peer, PeerRpcService.COORDINATE, CoordinatorCodec.write(request), limit)
         .thenApply(CoordinatorCodec::respond);
   }
 }

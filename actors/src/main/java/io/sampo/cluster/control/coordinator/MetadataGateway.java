@@ -76,7 +76,7 @@ public final class MetadataGateway {
    * @param timeout null means {@link #DEFAULT_TIMEOUT}
    */
   public CompletionStage<Boolean> execute(CatalogCommand command, @Nullable Duration timeout) {
-    var tooLarge = ChangeLimits.rejection(command, readers);
+    var tooLarge = MetadataChangeLimits.rejection(command, readers);
     if (tooLarge.isPresent()) {
       return CompletableFuture.failedStage(new RejectedException(tooLarge.get()));
     }

@@ -2,9 +2,9 @@ package io.sampo.cluster.control.formation;
 
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.RaftGroup;
-import io.sampo.cluster.control.formation.ControlClusterMachine.Action;
-import io.sampo.cluster.control.formation.ControlClusterMachine.Observation;
-import io.sampo.cluster.control.formation.ControlClusterMachine.Stage;
+import io.sampo.cluster.control.formation.ControlClusterStateMachine.Action;
+import io.sampo.cluster.control.formation.ControlClusterStateMachine.Observation;
+import io.sampo.cluster.control.formation.ControlClusterStateMachine.Stage;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Manages this peer's membership in the control cluster, the Pekko cluster that hosts the
  * coordinator. It restarts the actor system whenever the peer is downed. One thread carries out the
- * decisions of {@link ControlClusterMachine} and {@link DowningRule} ten times per second, and
+ * decisions of {@link ControlClusterStateMachine} and {@link DowningRule} ten times per second, and
  * every wait has a timeout.
  *
  * @param <T> the message type of the cluster singleton
@@ -73,7 +73,7 @@ public final class ControlPlane<T> implements AutoCloseable {
       Function<ActorSystem<Void>, ActorRef<T>> singleton,
       RaftGroup group,
       ControlClusterLog log,
-      Liveness liveness,
+      PeerLivenessTracker liveness,
       LongSupplier nanoTime,
       Runnable restarted) {}
 
@@ -145,12 +145,12 @@ public final class ControlPlane<T> implements AutoCloseable {
 
   /** Returns true if this peer is Up in the Pekko cluster that hosts the coordinator. */
   public boolean isIn() {
-    return ControlClusterMachine.isIn(seen());
+    return ControlClusterStateMachine.isIn(seen());
   }
 
   /** Returns another member of the coordinator's Pekko cluster, to relay requests through. */
   public Optional<MemberId> relayPeer() {
-    return ControlClusterMachine.relayPeer(seen());
+    return ControlClusterStateMachine.relayPeer(seen());
   }
 
   private Observation seen() {
@@ -213,7 +213,7 @@ public final class ControlPlane<T> implements AutoCloseable {
       now.stageNanos = nanos;
     }
     var seen = seen(now, stage, nanos);
-    act(now, ControlClusterMachine.decide(seen), seen.heartbeats(), nanos);
+    act(now, ControlClusterStateMachine.decide(seen), seen.heartbeats(), nanos);
     if (stage == Stage.UP && seen.raft().leads()) {
       down(now, nanos);
     }

@@ -3,7 +3,7 @@ package io.sampo.cluster.control.formation;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.Service;
+import io.sampo.cluster.wire.PeerRpcService;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
@@ -40,14 +40,14 @@ public final class HeartbeatSender implements AutoCloseable {
    */
   public static HeartbeatSender start(
       PeerNetwork network,
-      Liveness liveness,
+      PeerLivenessTracker liveness,
       BiConsumer<MemberId, PeerAddress> places,
       Supplier<Heartbeat> own,
       Supplier<Collection<PeerAddress>> others,
       InstantSource clock,
       LongSupplier nanoTime) {
     network.onMessage(
-        Service.HEARTBEAT,
+        PeerRpcService.HEARTBEAT,
         (from, body) ->
             Heartbeat.read(body)
                 .ifPresent(
@@ -60,7 +60,7 @@ public final class HeartbeatSender implements AutoCloseable {
         () -> {
           liveness.tick(nanoTime.getAsLong());
           var body = own.get().toBytes();
-          others.get().forEach(to -> network.tell(to, Service.HEARTBEAT, body));
+          others.get().forEach(to -> network.tell(to, PeerRpcService.HEARTBEAT, body));
         });
   }
 

@@ -24,7 +24,7 @@ import scala.jdk.javaapi.FutureConverters;
  * the write rather than reject it, so that the coordinator restarts and reloads.
  */
 public final class RaftJournal extends AsyncWriteJournal {
-  private final JournalAccess access = JournalAccess.of(context().system());
+  private final RaftJournalExtension access = RaftJournalExtension.of(context().system());
 
   /** Creates the journal plug-in; Pekko calls this by reflection. */
   public RaftJournal(Config config) {}

@@ -13,7 +13,7 @@ import scala.jdk.javaapi.FutureConverters;
  * the journal, which fences other writers, and then returns the latest state.
  */
 public final class RaftSnapshotStore extends SnapshotStore {
-  private final JournalAccess access = JournalAccess.of(context().system());
+  private final RaftJournalExtension access = RaftJournalExtension.of(context().system());
 
   @Override
   public Future<Optional<SelectedSnapshot>> doLoadAsync(

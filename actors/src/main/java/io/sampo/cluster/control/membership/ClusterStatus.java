@@ -1,6 +1,6 @@
 package io.sampo.cluster.control.membership;
 
-import io.sampo.cluster.control.metadata.SendFailures;
+import io.sampo.cluster.control.metadata.RaftSendFailures;
 import io.sampo.storage.model.PeerId;
 import java.time.Instant;
 import java.util.Map;
@@ -18,7 +18,7 @@ public record ClusterStatus(
     SortedMap<PeerId, Peer> peers,
     RaftInfo raft,
     ConsensusThread thread,
-    Map<String, SendFailures> sendFailures) {
+    Map<String, RaftSendFailures> sendFailures) {
 
   /** A peer's peer-to-peer URI, with a trailing slash, and the API version that it serves. */
   public record Peer(String uri, String version) {}

@@ -5,10 +5,10 @@ import io.sampo.cluster.control.membership.MembershipMessages.JoinReply;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusRequest;
-import io.sampo.cluster.control.metadata.Peers;
+import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.Service;
+import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.Collection;
@@ -48,7 +48,11 @@ public final class JoinClient {
    *     not report that
    */
   public record Admitted(
-      MemberId member, MemberId leader, UUID cluster, Peers peers, Optional<Boolean> hasReplicas) {}
+      MemberId member,
+      MemberId leader,
+      UUID cluster,
+      PeerRegistry peers,
+      Optional<Boolean> hasReplicas) {}
 
   /** Signals that a join was rejected or timed out. */
   public static final class JoinFailedException extends Exception {
@@ -129,7 +133,7 @@ public final class JoinClient {
     var removed = new CompletableFuture<Boolean>();
     var asked =
         at.stream()
-            .map(address -> network.ask(address, Service.STATUS, body, STATUS_TIMEOUT))
+            .map(address -> network.ask(address, PeerRpcService.STATUS, body, STATUS_TIMEOUT))
             .map(
                 response ->
                     response.thenAccept(
@@ -151,7 +155,7 @@ public final class JoinClient {
       throws ExecutionException, TimeoutException, InterruptedException {
     return MembershipMessages.read(
         network
-            .ask(address, Service.JOIN, body, limit)
+            .ask(address, PeerRpcService.JOIN, body, limit)
             .toCompletableFuture()
             .get(limit.toMillis() + 100, TimeUnit.MILLISECONDS),
         JoinReply.class);

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.metadata.Peers;
+import io.sampo.cluster.control.metadata.PeerRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -40,10 +40,10 @@ final class MembershipMessages {
       long member,
       long leader,
       UUID cluster,
-      Peers peers,
+      PeerRegistry peers,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean hasReplicas) {
     static JoinReply reject(String why) {
-      return new JoinReply(why, 0, 0, new UUID(0, 0), Peers.NONE, null);
+      return new JoinReply(why, 0, 0, new UUID(0, 0), PeerRegistry.NONE, null);
     }
   }
 

@@ -5,7 +5,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.cluster.control.membership.TransferProgress.Records;
-import io.sampo.cluster.data.collection.routing.RemoteReplicas;
+import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -35,7 +35,7 @@ public final class TransferProgressTracker {
 
   private final Catalog catalog;
   private final ReplicaRegistry here;
-  private final RemoteReplicas others;
+  private final RemoteShardClient others;
   private final PeerId self;
   private final FileClient files;
   private final LongSupplier nanoTime;
@@ -44,7 +44,7 @@ public final class TransferProgressTracker {
   public TransferProgressTracker(
       Catalog catalog,
       ReplicaRegistry here,
-      RemoteReplicas others,
+      RemoteShardClient others,
       FileClient files,
       PeerId self,
       LongSupplier nanoTime) {

@@ -4,17 +4,20 @@ import io.sampo.cluster.control.catalog.CatalogState;
 
 /** The complete state of the Raft state machine. Immutable. */
 public record ClusterState(
-    CatalogState catalog, Peers peers, ControlClusterGeneration formation, JournalHead journal) {
+    CatalogState catalog,
+    PeerRegistry peers,
+    ControlClusterGeneration formation,
+    JournalHead journal) {
   public static final ClusterState EMPTY =
       new ClusterState(
-          CatalogState.EMPTY, Peers.NONE, ControlClusterGeneration.NONE, JournalHead.NONE);
+          CatalogState.EMPTY, PeerRegistry.NONE, ControlClusterGeneration.NONE, JournalHead.NONE);
 
   /** Returns the state of a peer that has joined but has not received the log yet. */
-  public static ClusterState of(Peers peers) {
+  public static ClusterState of(PeerRegistry peers) {
     return EMPTY.with(peers);
   }
 
-  public ClusterState with(Peers changed) {
+  public ClusterState with(PeerRegistry changed) {
     return new ClusterState(catalog, changed, formation, journal);
   }
 

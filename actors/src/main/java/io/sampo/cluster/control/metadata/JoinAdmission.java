@@ -12,7 +12,7 @@ import io.sampo.cluster.control.consensus.MemberId;
  * @param member the value of the {@link MemberId} assigned to the peer
  * @param peers the peer registry at admission, which the peer needs to receive the log
  */
-public record JoinAdmission(long member, Peers peers) {
+public record JoinAdmission(long member, PeerRegistry peers) {
   /** Returns {@code applied} if it includes this peer's join, else a state with only the peers. */
   ClusterState visible(ClusterState applied) {
     var self = new MemberId(member);

@@ -31,7 +31,7 @@ public sealed interface LogOperation {
   }
 
   /** Registers a peer, or updates its address or version. */
-  record Announce(Peers.Peer peer) implements LogOperation {}
+  record Announce(PeerRegistry.Peer peer) implements LogOperation {}
 
   /**
    * Records that the coordinator's Pekko cluster is formed anew; rejected unless next in number.

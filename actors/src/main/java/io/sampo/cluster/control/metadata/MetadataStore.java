@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.catalog.RecentOutcomes;
+import io.sampo.cluster.control.catalog.RecentCommandOutcomes;
 import io.sampo.storage.keyvalue.KeyValueBatch;
 import io.sampo.storage.keyvalue.KeyValueStore;
 import java.util.ArrayList;
@@ -38,7 +38,8 @@ public final class MetadataStore {
   private final KeyValueStore store;
 
   /** The cached JSON of recent command results, since each log entry adds only one. */
-  private IdentityHashMap<RecentOutcomes.Known, RawValue> savedOutcomes = new IdentityHashMap<>();
+  private IdentityHashMap<RecentCommandOutcomes.Known, RawValue> savedOutcomes =
+      new IdentityHashMap<>();
 
   /**
    * The small, frequently changing part of the state.
@@ -48,8 +49,8 @@ public final class MetadataStore {
   private record Head(
       long applied,
       long index,
-      RecentOutcomes outcomes,
-      Peers peers,
+      RecentCommandOutcomes outcomes,
+      PeerRegistry peers,
       ControlClusterGeneration formation,
       JournalHead journal) {}
 
@@ -58,7 +59,7 @@ public final class MetadataStore {
       long applied,
       long index,
       WrittenOutcomes outcomes,
-      Peers peers,
+      PeerRegistry peers,
       ControlClusterGeneration formation,
       JournalHead journal) {}
 
@@ -90,9 +91,9 @@ public final class MetadataStore {
   }
 
   /** Loads only the peer registry, without reading any collection. */
-  public Peers peers() {
+  public PeerRegistry peers() {
     var bytes = store.get(HEAD);
-    var peers = bytes == null ? Peers.NONE : LogCodec.read(bytes, Head.class).peers();
+    var peers = bytes == null ? PeerRegistry.NONE : LogCodec.read(bytes, Head.class).peers();
     return admission().map(joined -> joined.visible(ClusterState.of(peers)).peers()).orElse(peers);
   }
 
@@ -134,14 +135,16 @@ public final class MetadataStore {
     store.write(changes, false);
   }
 
-  private WrittenOutcomes written(RecentOutcomes outcomes) {
+  private WrittenOutcomes written(RecentCommandOutcomes outcomes) {
     var before = savedOutcomes;
     savedOutcomes = new IdentityHashMap<>(outcomes.latest().size());
     var latest = new ArrayList<RawValue>();
     for (var known : outcomes.latest()) {
       var json = before.get(known);
       if (json == null) {
-        json = new RawValue(new String(LogCodec.bytes(known, RecentOutcomes.Known.class), UTF_8));
+        json =
+            new RawValue(
+                new String(LogCodec.bytes(known, RecentCommandOutcomes.Known.class), UTF_8));
       }
       savedOutcomes.put(known, json);
       latest.add(json);

@@ -5,7 +5,7 @@ import io.sampo.cluster.control.consensus.ConsensusException.Kind;
 import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.Service;
+import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.storage.shard.Failures;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -46,7 +46,7 @@ public final class ProposalForwarding {
   public static CompletionStage<RaftGroup.Applied> ask(
       PeerNetwork network, PeerAddress leader, byte[] operation, Duration limit) {
     return network
-        .ask(leader, Service.PROPOSE, operation, limit)
+        .ask(leader, PeerRpcService.PROPOSE, operation, limit)
         .handle(
             (body, failure) -> {
               if (failure != null) {

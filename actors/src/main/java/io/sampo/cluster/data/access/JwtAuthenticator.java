@@ -50,11 +50,11 @@ final class JwtAuthenticator {
       // The library also throws unrelated runtime exceptions, for example for a huge `exp`.
       return done(AuthResult.WRONG_KEY);
     }
-    return switch (Claims.of(verified)) {
-      case Claims.Invalid(var text) -> done(new AuthResult.Unauthenticated(text));
-      case Claims.Valid(var rights, var condition) when condition == null ->
+    return switch (JwtAccessClaims.of(verified)) {
+      case JwtAccessClaims.Invalid(var text) -> done(new AuthResult.Unauthenticated(text));
+      case JwtAccessClaims.Valid(var rights, var condition) when condition == null ->
           done(new AuthResult.Authenticated(rights));
-      case Claims.Valid(var rights, var condition) ->
+      case JwtAccessClaims.Valid(var rights, var condition) ->
           existence
               .exists(condition.collection(), condition.filter())
               .handle(

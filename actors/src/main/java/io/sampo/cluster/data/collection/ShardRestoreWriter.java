@@ -2,7 +2,7 @@ package io.sampo.cluster.data.collection;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.placement.HashRing;
-import io.sampo.cluster.data.collection.change.LocalCollections;
+import io.sampo.cluster.data.collection.change.CatalogCollectionsApi;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.collection.routing.ShardRouter;
 import io.sampo.cluster.data.collection.routing.ShardWrite;
@@ -22,7 +22,7 @@ import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.LocalView;
+import io.sampo.storage.shard.LocalShardView;
 import io.sampo.storage.shard.ShardRead;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -52,10 +52,10 @@ public final class ShardRestoreWriter {
 
   private static final Duration PAGE_TIMEOUT = Duration.ofMinutes(1);
 
-  private final LocalCollections collections;
+  private final CatalogCollectionsApi collections;
   private final RoutingTable routes;
 
-  ShardRestoreWriter(LocalCollections collections, RoutingTable routes) {
+  ShardRestoreWriter(CatalogCollectionsApi collections, RoutingTable routes) {
     this.collections = collections;
     this.routes = routes;
   }
@@ -72,7 +72,7 @@ public final class ShardRestoreWriter {
   }
 
   /** Replaces the shard's points with those of {@code from}. Blocks. */
-  public void fill(CollectionEntry entry, ShardId shard, LocalView from) {
+  public void fill(CollectionEntry entry, ShardId shard, LocalShardView from) {
     fill(entry, List.of(shard), List.of(from), true);
   }
 
@@ -83,11 +83,14 @@ public final class ShardRestoreWriter {
    * @param areAll true to delete points that are not in the sources
    */
   public void fill(
-      CollectionEntry entry, List<ShardId> shards, List<? extends LocalView> from, boolean areAll) {
+      CollectionEntry entry,
+      List<ShardId> shards,
+      List<? extends LocalShardView> from,
+      boolean areAll) {
     var ring = new HashRing(shards);
     var routers = new HashMap<ShardId, ShardRouter>();
     shards.forEach(shard -> routers.put(shard, routes.router(entry.replica(shard))));
-    var sources = from.stream().map(LocalView::stored).toList();
+    var sources = from.stream().map(LocalShardView::stored).toList();
     for (var source : sources) {
       write(source, entry.ring(), id -> Objects.requireNonNull(routers.get(ring.owner(id))));
     }
@@ -105,7 +108,7 @@ public final class ShardRestoreWriter {
         Objects.requireNonNullElse(read.payload(), Payload.EMPTY));
   }
 
-  private static void write(LocalView source, long ring, Function<PointId, ShardRouter> ways) {
+  private static void write(LocalShardView source, long ring, Function<PointId, ShardRouter> ways) {
     Queue<CompletableFuture<UpdateResult>> writing = new ArrayDeque<>();
     @Nullable PointId next = null;
     do {
@@ -131,7 +134,7 @@ public final class ShardRestoreWriter {
   }
 
   private static void removeOthers(
-      ShardRouter router, long ring, List<LocalView> sources, Predicate<PointId> belongs) {
+      ShardRouter router, long ring, List<LocalShardView> sources, Predicate<PointId> belongs) {
     @Nullable PointId next = null;
     do {
       var page = router.view().read(page(next, false), deadline()).toCompletableFuture().join();

@@ -5,7 +5,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileNames;
 import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.io.WriteOnceFiles;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -88,7 +88,7 @@ public final class FolderMigration {
       var earlier = folders.collections().resolve(entry.name()).resolve(shard.toString());
       boolean isShared =
           entry.name().equals(".") && state.collections().containsKey(shard.toString());
-      if (WholeFiles.isFolder(earlier) && !isShared && !DISK.exists(folders.of(entry, shard))) {
+      if (WriteOnceFiles.isFolder(earlier) && !isShared && !DISK.exists(folders.of(entry, shard))) {
         DISK.createFolder(folders.of(entry));
         move(earlier, folders.of(entry, shard));
       }
@@ -102,13 +102,13 @@ public final class FolderMigration {
     if (!FileNames.isHashed(name)
         && !state.collections().containsKey(name)
         && !DISK.exists(target)
-        && DISK.exists(folder.resolve(InfoFileWriter.CONFIG))) {
+        && DISK.exists(folder.resolve(CollectionInfoFileWriter.CONFIG))) {
       move(folder, target);
     }
   }
 
   private static void move(Path from, Path to) {
-    WholeFiles.publish(from, to);
+    WriteOnceFiles.publish(from, to);
     LOG.info("Renamed {} to {}, a name that is the same on every file system", from, to);
   }
 }

@@ -2,7 +2,7 @@ package io.sampo.cluster.data.hosting;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.data.collection.write.LocalUpdates;
+import io.sampo.cluster.data.collection.write.InternalWriteService;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.JsonPath;
@@ -29,7 +29,7 @@ public final class PayloadIndexReconciler {
 
   private final Catalog catalog;
   private final ReplicaRegistry replicas;
-  private final LocalUpdates updates;
+  private final InternalWriteService updates;
   private final PeerId self;
   private final Executor executor;
   private final AtomicBoolean waiting = new AtomicBoolean();
@@ -37,7 +37,7 @@ public final class PayloadIndexReconciler {
   public PayloadIndexReconciler(
       Catalog catalog,
       ReplicaRegistry replicas,
-      LocalUpdates updates,
+      InternalWriteService updates,
       PeerId self,
       Executor executor) {
     this.catalog = catalog;

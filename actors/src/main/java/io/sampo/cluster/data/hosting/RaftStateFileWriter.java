@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.RaftGroup;
-import io.sampo.cluster.control.metadata.Metadata;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
@@ -38,12 +38,17 @@ public final class RaftStateFileWriter {
   private final Path file;
   private final PeerId self;
   private final RaftGroup group;
-  private final Metadata metadata;
+  private final ClusterStateHolder metadata;
   private final Executor executor;
   private final AtomicBoolean waiting = new AtomicBoolean();
 
   public RaftStateFileWriter(
-      Disk disk, Path file, PeerId self, RaftGroup group, Metadata metadata, Executor executor) {
+      Disk disk,
+      Path file,
+      PeerId self,
+      RaftGroup group,
+      ClusterStateHolder metadata,
+      Executor executor) {
     this.disk = disk;
     this.file = file;
     this.self = self;

@@ -8,7 +8,7 @@ import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.vector.Scores;
+import io.sampo.storage.vector.ScoreConversion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -89,7 +89,7 @@ public final class DistanceMatrixComputer {
     blockStart = -1;
     var similarities = new float[ids.size()];
     var keys = new long[ids.size()];
-    try (var vectors = new VectorSet(distance, values)) {
+    try (var vectors = new PairwiseVectorScorer(distance, values)) {
       int at = 0;
       for (int row = (int) (start / cellsPerRow); row < ids.size() && at < columns.length; row++) {
         vectors.compare(row, similarities, deadline);
@@ -99,7 +99,7 @@ public final class DistanceMatrixComputer {
         Arrays.sort(keys);
         for (int i = 0; i < cellsPerRow; i++, at++) {
           columns[at] = (int) keys[i];
-          scores[at] = Scores.displayed(distance, similarities[columns[at]]);
+          scores[at] = ScoreConversion.displayed(distance, similarities[columns[at]]);
         }
       }
     }

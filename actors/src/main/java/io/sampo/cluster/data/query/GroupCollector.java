@@ -43,7 +43,7 @@ public final class GroupCollector {
   private static final long GROUP_BYTES = 400;
 
   private final JsonPath groupBy;
-  private final GroupIds ids;
+  private final GroupIdExtractor ids;
   private final int wanted;
   private final int size;
   private final boolean overPrefetch;
@@ -69,7 +69,7 @@ public final class GroupCollector {
     this.size = size;
     this.overPrefetch = overPrefetch;
     this.memory = memory;
-    ids = new GroupIds(groupBy);
+    ids = new GroupIdExtractor(groupBy);
     limit = overPrefetch ? MAX_LIMIT : times(wanted, size);
   }
 

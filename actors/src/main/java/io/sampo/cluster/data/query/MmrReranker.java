@@ -4,7 +4,7 @@ import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.vector.Scores;
+import io.sampo.storage.vector.ScoreConversion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,13 +22,14 @@ public record MmrReranker(String using, Distance distance, float share) {
 
   /** Selects up to {@code limit} candidates, whose vectors must be loaded. Scores are unchanged. */
   public List<ScoredPoint> choose(List<ScoredPoint> candidates, int limit, Deadline deadline) {
-    try (var vectors = new VectorSet(distance, candidates.stream().map(this::vector).toList())) {
+    try (var vectors =
+        new PairwiseVectorScorer(distance, candidates.stream().map(this::vector).toList())) {
       return choose(candidates, vectors, limit, deadline);
     }
   }
 
   private List<ScoredPoint> choose(
-      List<ScoredPoint> candidates, VectorSet vectors, int limit, Deadline deadline) {
+      List<ScoredPoint> candidates, PairwiseVectorScorer vectors, int limit, Deadline deadline) {
     var similarities = new float[candidates.size()];
     var nearestChosen = new float[candidates.size()];
     Arrays.fill(nearestChosen, Float.NEGATIVE_INFINITY);
@@ -55,7 +56,7 @@ public record MmrReranker(String using, Distance distance, float share) {
   }
 
   private float value(ScoredPoint hit, float nearestChosen) {
-    float relevance = Scores.inner(distance, hit.score());
+    float relevance = ScoreConversion.inner(distance, hit.score());
     return nearestChosen == Float.NEGATIVE_INFINITY
         ? relevance
         : (1 - share) * relevance - share * nearestChosen;

@@ -14,8 +14,8 @@ import io.sampo.storage.model.VectorInput;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.search.QueryVectorValidator;
-import io.sampo.storage.shard.ExampleSearch;
 import io.sampo.storage.shard.QueryExamples;
+import io.sampo.storage.shard.SearchByExampleVectors;
 import io.sampo.storage.shard.TextSearch;
 import io.sampo.storage.shard.VectorSearch;
 import java.util.List;
@@ -247,7 +247,7 @@ public final class QueryPlan {
 
   private static ShardQuery byExamples(Prefetch asked, QueryExamples examples, Filter filter) {
     return new ShardQuery.ByExamples(
-        new ExampleSearch(
+        new SearchByExampleVectors(
             asked.using(),
             examples,
             filter,

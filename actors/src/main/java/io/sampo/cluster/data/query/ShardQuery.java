@@ -5,7 +5,7 @@ import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorSelector;
-import io.sampo.storage.shard.ExampleSearch;
+import io.sampo.storage.shard.SearchByExampleVectors;
 import io.sampo.storage.shard.ShardRead;
 import io.sampo.storage.shard.TextSearch;
 import io.sampo.storage.shard.VectorSearch;
@@ -32,7 +32,7 @@ public sealed interface ShardQuery {
   }
 
   /** A recommend, discover, context or feedback search; the caller sets the limit per read. */
-  record ByExamples(ExampleSearch search) implements Scored {
+  record ByExamples(SearchByExampleVectors search) implements Scored {
     @Override
     public Filter filter() {
       return search.filter();
@@ -41,7 +41,7 @@ public sealed interface ShardQuery {
     @Override
     public ShardRead.ByExamples read(Filter filter, int limit) {
       return new ShardRead.ByExamples(
-          new ExampleSearch(
+          new SearchByExampleVectors(
               search.using(),
               search.examples(),
               filter,

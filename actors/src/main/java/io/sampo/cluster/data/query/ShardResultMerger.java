@@ -8,7 +8,7 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.ScrollPage;
-import io.sampo.storage.shard.SampleOrder;
+import io.sampo.storage.shard.RandomSampleOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -89,7 +89,8 @@ public final class ShardResultMerger {
 
   /** Returns the first distinct hits in the pseudo-random order defined by the seed. */
   public static List<ScoredPoint> sampled(List<List<ScoredPoint>> lists, long seed, int limit) {
-    var order = Comparator.comparingLong((ScoredPoint hit) -> SampleOrder.place(seed, hit.id()));
+    var order =
+        Comparator.comparingLong((ScoredPoint hit) -> RandomSampleOrder.place(seed, hit.id()));
     return distinct(lists, order, ScoredPoint::id, limit);
   }
 

@@ -4,7 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
 
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
-import io.sampo.storage.vector.Kernels;
+import io.sampo.storage.vector.DistanceKernels;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
@@ -28,7 +28,7 @@ record Similarity(Distance distance) {
 
   private float rows(float[] one, float[] other) {
     try (var arena = Arena.ofConfined()) {
-      return Kernels.best().score(distance, one, arena.allocateFrom(JAVA_FLOAT, other), 0);
+      return DistanceKernels.best().score(distance, one, arena.allocateFrom(JAVA_FLOAT, other), 0);
     }
   }
 
@@ -46,7 +46,7 @@ record Similarity(Distance distance) {
     float sum = 0;
     for (int at = 0; at < flat.length; at += dimension) {
       System.arraycopy(flat, at, row, 0, dimension);
-      Kernels.best().scan(distance, row, rows, 0, scores.length, scores);
+      DistanceKernels.best().scan(distance, row, rows, 0, scores.length, scores);
       float nearest = Float.NEGATIVE_INFINITY;
       for (float score : scores) {
         nearest = Math.max(nearest, score);

@@ -3,7 +3,7 @@ package io.sampo.cluster.operations.balance;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.metadata.Metadata;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.operations.balance.BalanceReport.Planned;
 import io.sampo.cluster.operations.balance.core.BalancePlanner;
 import io.sampo.cluster.operations.balance.core.BalanceStep;
@@ -88,11 +88,11 @@ public final class Balancer {
       PeerId self,
       BalanceSettings settings,
       boolean listener,
-      Metadata metadata,
+      ClusterStateHolder metadata,
       Predicate<PeerId> isAvailable,
       BooleanSupplier removed,
       Function<CatalogCommand, CompletionStage<Boolean>> propose,
-      Supplier<CompletionStage<List<ReplicaUsage>>> uses,
+      Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
       LongSupplier nanoTime,
       Executor executor) {}
 
@@ -234,7 +234,7 @@ public final class Balancer {
     }
   }
 
-  private synchronized void weigh(List<ReplicaUsage> told) {
+  private synchronized void weigh(List<ReplicaLoadReport> told) {
     weights = weights.next(told, dependencies.nanoTime().getAsLong());
   }
 

@@ -15,9 +15,9 @@ final class PeerUptimeTracker {
   /** The wait after a membership change: a peer that lost its disk is removed, then rejoins. */
   private static final Duration REJOINING = Duration.ofSeconds(5);
 
-  private final ConditionTimer<PeerId> heard;
-  private final ConditionTimer<PeerId> silent;
-  private final ConditionTimer<Set<PeerId>> members;
+  private final ConditionDurationTracker<PeerId> heard;
+  private final ConditionDurationTracker<PeerId> silent;
+  private final ConditionDurationTracker<Set<PeerId>> members;
 
   /** All members seen since this process started, including removed ones. */
   private final Set<PeerId> everKnown = new HashSet<>();
@@ -28,9 +28,9 @@ final class PeerUptimeTracker {
   private boolean hasNewcomer;
 
   PeerUptimeTracker(LongSupplier nanoTime) {
-    heard = new ConditionTimer<>(nanoTime);
-    silent = new ConditionTimer<>(nanoTime);
-    members = new ConditionTimer<>(nanoTime);
+    heard = new ConditionDurationTracker<>(nanoTime);
+    silent = new ConditionDurationTracker<>(nanoTime);
+    members = new ConditionDurationTracker<>(nanoTime);
   }
 
   /**

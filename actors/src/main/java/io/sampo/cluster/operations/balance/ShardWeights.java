@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  */
 record ShardWeights(
     long atNanos,
-    List<ReplicaUsage> replicas,
+    List<ReplicaLoadReport> replicas,
     Map<ReplicaId, Long> bytes,
     Map<ReplicaId, Double> traffic) {
   static final ShardWeights UNKNOWN = new ShardWeights(0, List.of(), Map.of(), Map.of());
@@ -25,10 +25,10 @@ record ShardWeights(
   private static final Duration AVERAGED_OVER = Duration.ofMinutes(10);
 
   /** Returns the weights after new reports. A new or reopened replica's load counts from now. */
-  ShardWeights next(List<ReplicaUsage> told, long nowNanos) {
+  ShardWeights next(List<ReplicaLoadReport> told, long nowNanos) {
     double seconds = Math.max(1, nowNanos - atNanos) / 1e9;
     double kept = Math.exp(-seconds / AVERAGED_OVER.toSeconds());
-    var before = replicas.stream().collect(Collectors.groupingBy(ReplicaUsage::shard));
+    var before = replicas.stream().collect(Collectors.groupingBy(ReplicaLoadReport::shard));
     var sizes = new HashMap<ReplicaId, Long>();
     var rates = new HashMap<ReplicaId, Double>();
     for (var replica : told) {

@@ -19,7 +19,7 @@ final class ShardRecovery {
   private final ShardId shard;
   private final Function<PeerId, Optional<Duration>> silence;
   private final RecoveryBackoff pauses;
-  private final DeadReplicas dead;
+  private final DeadReplicaTracker dead;
 
   /**
    * Creates the state for a shard.
@@ -31,7 +31,7 @@ final class ShardRecovery {
     this.shard = shard;
     this.silence = silence;
     this.pauses = new RecoveryBackoff(nanoTime);
-    this.dead = new DeadReplicas(nanoTime);
+    this.dead = new DeadReplicaTracker(nanoTime);
   }
 
   /** Returns the peers whose replica is neither active nor a listener. */
@@ -47,12 +47,12 @@ final class ShardRecovery {
   /** Records which replicas are Dead now, and resets the backoff of recovered ones. */
   void follow(CollectionEntry entry) {
     pauses.follow(incomplete(entry, shard));
-    dead.follow(Set.copyOf(RecoveryRule.inState(entry, shard, ReplicaState.DEAD)));
+    dead.follow(Set.copyOf(RecoverySelector.inState(entry, shard, ReplicaState.DEAD)));
   }
 
   /** Returns the recovery command to submit now, if any. */
   Optional<RecoverReplica> next(CollectionEntry entry, TransferPolicy policy) {
-    return RecoveryRule.next(
+    return RecoverySelector.next(
         entry, shard, policy, peer -> silence.apply(peer).isPresent(), this::mayBegin);
   }
 

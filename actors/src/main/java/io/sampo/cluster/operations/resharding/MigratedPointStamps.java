@@ -1,7 +1,7 @@
 package io.sampo.cluster.operations.resharding;
 
 import io.sampo.storage.model.PointStamps;
-import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,11 +23,11 @@ public final class MigratedPointStamps {
    *
    * @param resharding the resharding's number, which increases with each one
    */
-  public static PointState given(PointState state, long resharding) {
+  public static ReplicatedPoint given(ReplicatedPoint state, long resharding) {
     long by = 2 * resharding;
     var stamps = state.stamps();
     var payload = stamps.payload();
-    return new PointState(
+    return new ReplicatedPoint(
         state.id(),
         new PointStamps(
             stamps.existence().marksMove() ? Stamp.BEGINNING : later(stamps.existence(), by),
@@ -40,8 +40,8 @@ public final class MigratedPointStamps {
   }
 
   /** Returns the tombstone that deletes a migrated point from its old shard only. */
-  public static PointState forgotten(PointState state) {
-    return PointState.of(state.id(), PointStamps.deleted(state.stamps().existence().mark()));
+  public static ReplicatedPoint forgotten(ReplicatedPoint state) {
+    return ReplicatedPoint.of(state.id(), PointStamps.deleted(state.stamps().existence().mark()));
   }
 
   private static Map<String, Stamp> later(Map<String, Stamp> stamps, long by) {

@@ -34,7 +34,7 @@ public final class ReshardingDriver {
   private final ReshardingPort port;
   private final Owner owner;
   private CollectionEntry entry;
-  private ReshardingRings division;
+  private ReshardingHashRings division;
   private int failures;
 
   /** This stage's last logged failure, to suppress repeats. The last stage may retry for hours. */
@@ -45,7 +45,7 @@ public final class ReshardingDriver {
     this.port = port;
     this.owner = owner;
     this.entry = entry;
-    this.division = ReshardingRings.of(entry).orElseThrow();
+    this.division = ReshardingHashRings.of(entry).orElseThrow();
     work();
   }
 
@@ -64,7 +64,7 @@ public final class ReshardingDriver {
   private void follow(CollectionEntry next) {
     long before = division.change().since();
     entry = next;
-    division = ReshardingRings.of(entry).orElseThrow();
+    division = ReshardingHashRings.of(entry).orElseThrow();
     if (division.change().since() == before) {
       return;
     }
@@ -86,7 +86,7 @@ public final class ReshardingDriver {
       LOG.info("resharding of {}: {}", entry.name(), division.change().stage().label());
     }
     watch(
-        new ReshardingWork(
+        new ReshardingStageRunner(
                 entry,
                 division,
                 port,

@@ -3,7 +3,7 @@ package io.sampo.cluster.operations.snapshot;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
-import io.sampo.storage.engine.ShardFile;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.io.IOException;
@@ -59,8 +59,9 @@ record BackupRecord(
           collections.stream()
               .filter(_ -> peer == owner)
               .flatMap(part -> part.manifests().values().stream())
-              .flatMap(manifest -> ShardFile.of(CollectionBackup.bytes(manifest)).stream())
-              .map(ShardFile::key)
+              .flatMap(
+                  manifest -> ShardSnapshotFileEntry.of(CollectionBackup.bytes(manifest)).stream())
+              .map(ShardSnapshotFileEntry::key)
               .collect(Collectors.toSet()));
     } catch (StorageException _) {
       return Optional.empty();

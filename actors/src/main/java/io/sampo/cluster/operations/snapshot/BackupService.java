@@ -2,15 +2,15 @@ package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.operations.snapshot.ReplicaPinner.PinnedShard;
+import io.sampo.cluster.operations.snapshot.ReplicaFilePinner.PinnedShard;
 import io.sampo.cluster.operations.snapshot.SnapshotStore.StoredFile;
 import io.sampo.shard.actor.SystemScheduler;
-import io.sampo.storage.engine.ShardFile;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FreeSpace;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -84,7 +84,7 @@ final class BackupService implements BackupsApi {
       PeerId self,
       Catalog catalog,
       SnapshotStore store,
-      ReplicaPinner holds,
+      ReplicaFilePinner holds,
       SnapshotRestorer restorer,
       Lock restoreLock,
       MemoryBudget memory,
@@ -152,7 +152,7 @@ final class BackupService implements BackupsApi {
     return named.isEmpty()
         ? state.collections().values()
         : named.stream()
-            .map(name -> SnapshotTargets.entry(state, name))
+            .map(name -> SnapshotCatalogLookup.entry(state, name))
             .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
@@ -168,7 +168,7 @@ final class BackupService implements BackupsApi {
   private HeldCollections hold(List<String> named) {
     var entries = entries(named);
     for (int attempt = 1; ; attempt++) {
-      entries.forEach(SnapshotTargets::requireNotResharding);
+      entries.forEach(SnapshotCatalogLookup::requireNotResharding);
       try {
         return new HeldCollections(entries, dependencies.holds().hold(entries));
       } catch (CompletionException e) {
@@ -208,7 +208,7 @@ final class BackupService implements BackupsApi {
         manifests
             .computeIfAbsent(shard.entry(), _ -> new TreeMap<>())
             .put(shard.shard().value(), new String(manifest, StandardCharsets.UTF_8));
-        for (var file : ShardFile.of(manifest)) {
+        for (var file : ShardSnapshotFileEntry.of(manifest)) {
           size += file.extent().lengthBytes();
           if (known.add(file.key())) {
             keep(shard, file);
@@ -222,7 +222,7 @@ final class BackupService implements BackupsApi {
     }
   }
 
-  private void keep(PinnedShard shard, ShardFile file) {
+  private void keep(PinnedShard shard, ShardSnapshotFileEntry file) {
     var copy = dependencies.temporary().get();
     try {
       shard.files().fetch(file, copy);
@@ -418,7 +418,7 @@ final class BackupService implements BackupsApi {
     for (int place = 0; place < wanted.size(); place++) {
       for (var shard : wanted.get(place).manifests().entrySet()) {
         var manifest = BackupRecord.CollectionBackup.bytes(shard.getValue());
-        var files = into.read(() -> ShardFile.of(manifest));
+        var files = into.read(() -> ShardSnapshotFileEntry.of(manifest));
         long size = files.stream().mapToLong(file -> file.extent().lengthBytes()).sum();
         if (size > space.usableBytes() - space.totalBytes() / RESERVED_SHARE) {
           throw new RejectedException(new Rejection.InsufficientStorage("the backup does not fit"));
@@ -431,17 +431,17 @@ final class BackupService implements BackupsApi {
           }
           fetch(peer, file, to.resolve(file.path()));
         }
-        DISK.replace(to.resolve(ShardFile.MANIFEST), manifest);
+        DISK.replace(to.resolve(ShardSnapshotFileEntry.MANIFEST), manifest);
       }
     }
   }
 
-  private void fetch(long peer, ShardFile file, Path to) throws BadSnapshotException {
+  private void fetch(long peer, ShardSnapshotFileEntry file, Path to) throws BadSnapshotException {
     if (!DISK.exists(to.resolveSibling(""))) {
       DISK.createFolder(to.resolveSibling(""));
     }
     try (var in = dependencies.store().read(place(peer, file.key()));
-        var out = WholeFiles.write(to)) {
+        var out = WriteOnceFiles.write(to)) {
       in.transferTo(out);
     } catch (IOException e) {
       throw StorageException.of(to, e);

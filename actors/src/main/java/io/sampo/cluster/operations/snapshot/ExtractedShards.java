@@ -1,13 +1,13 @@
 package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.shard.actor.ReplicaStateCodec;
-import io.sampo.storage.engine.ShardCheck;
-import io.sampo.storage.engine.ShardFile;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
+import io.sampo.storage.engine.ValidatedShardSnapshot;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
-import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.snapshot.BadSnapshotException;
@@ -27,7 +27,7 @@ record ExtractedShards(Path folder, Reservation memory) {
         var copy = copy(fit, shard);
         long before = memory.bytes();
         manifest(copy);
-        var checked = read(() -> ShardCheck.of(copy));
+        var checked = read(() -> ValidatedShardSnapshot.of(copy));
         memory.shrink(memory.bytes() - before);
         if (!checked.matches(NewVector.of(fit.content().config().params()))) {
           throw new BadSnapshotException(
@@ -41,19 +41,20 @@ record ExtractedShards(Path folder, Reservation memory) {
   }
 
   /** Completes a partial snapshot by adding the files that it shares with the local replica. */
-  void complete(RestorePlan fit, Supplier<PinnedReplica> own) throws BadSnapshotException {
+  void complete(RestorePlan fit, Supplier<PinnedReplicaFiles> own) throws BadSnapshotException {
     var copy = copy(fit, fit.shards().getFirst());
     var manifest = manifest(copy);
-    var files = read(() -> ShardFile.of(manifest));
+    var files = read(() -> ShardSnapshotFileEntry.of(manifest));
     try (var here = own.get()) {
       var known =
-          ShardFile.of(here.manifest()).stream()
-              .collect(Collectors.toMap(ShardFile::key, file -> file, (one, _) -> one));
+          ShardSnapshotFileEntry.of(here.manifest()).stream()
+              .collect(
+                  Collectors.toMap(ShardSnapshotFileEntry::key, file -> file, (one, _) -> one));
       for (var file : files) {
         var to = copy.resolve(file.path());
         if (!DISK.exists(to)) {
           var same = known.get(file.key());
-          if (same == null || WholeFiles.isFile(to.resolveSibling(""))) {
+          if (same == null || WriteOnceFiles.isFile(to.resolveSibling(""))) {
             throw new BadSnapshotException(
                 "it lacks files that this shard does not have, or not any more; have one made for"
                     + " the shard as it is now");
@@ -71,11 +72,11 @@ record ExtractedShards(Path folder, Reservation memory) {
 
   /** Reads the manifest of a shard, and reserves the memory to parse it. */
   private byte[] manifest(Path copy) throws BadSnapshotException {
-    var file = copy.resolve(ShardFile.MANIFEST);
-    if (!WholeFiles.isFile(file)) {
+    var file = copy.resolve(ShardSnapshotFileEntry.MANIFEST);
+    if (!WriteOnceFiles.isFile(file)) {
       throw new BadSnapshotException(folder.relativize(file) + " is missing in it");
     }
-    memory.grow(WholeFiles.size(file));
+    memory.grow(WriteOnceFiles.size(file));
     return JsonMemoryEstimator.reserved(DISK.read(file), memory);
   }
 

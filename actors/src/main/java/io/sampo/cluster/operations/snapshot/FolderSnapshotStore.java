@@ -3,7 +3,7 @@ package io.sampo.cluster.operations.snapshot;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileNames;
 import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -31,12 +31,12 @@ record FolderSnapshotStore(Path folder) implements SnapshotStore {
       var lowerCase = FileNames.resolve(folder, name.toLowerCase(Locale.ROOT));
       var portable = folder.resolve(FileNames.portable(name));
       if (!lowerCase.equals(child)
-          && WholeFiles.isFolder(child)
+          && WriteOnceFiles.isFolder(child)
           && !name.endsWith(SnapshotNames.SUFFIX)
           && DISK.exists(lowerCase)
           && FileNames.isSameFile(child, lowerCase)
           && !DISK.exists(portable)) {
-        WholeFiles.publish(child, portable);
+        WriteOnceFiles.publish(child, portable);
       }
     }
     return new FolderSnapshotStore(folder);
@@ -86,10 +86,11 @@ record FolderSnapshotStore(Path folder) implements SnapshotStore {
   @Override
   public Optional<StoredFile> find(String name) {
     var file = locate(name);
-    return WholeFiles.isFile(file)
-        ? Optional.of(new StoredFile(name, WholeFiles.size(file), WholeFiles.modified(file)))
+    return WriteOnceFiles.isFile(file)
+        ? Optional.of(
+            new StoredFile(name, WriteOnceFiles.size(file), WriteOnceFiles.modified(file)))
         : UnpackedSnapshot.at(file)
-            .map(one -> new StoredFile(name, one.sizeBytes(), WholeFiles.modified(file)));
+            .map(one -> new StoredFile(name, one.sizeBytes(), WriteOnceFiles.modified(file)));
   }
 
   @Override
@@ -99,7 +100,7 @@ record FolderSnapshotStore(Path folder) implements SnapshotStore {
 
   @Override
   public void add(Path file, String name) {
-    WholeFiles.publish(file, place(name));
+    WriteOnceFiles.publish(file, place(name));
   }
 
   @Override

@@ -9,7 +9,7 @@ import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.SystemScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.replication.PeerView;
+import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -32,7 +32,7 @@ public record LostShardRecreator(
     Catalog catalog,
     MetadataGateway gateway,
     ReplicaRegistry replicas,
-    PeerView peers,
+    ClusterMembershipView peers,
     boolean opensShards) {
   private static final Logger LOG = LoggerFactory.getLogger(LostShardRecreator.class);
   private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);

@@ -50,7 +50,7 @@ record RestorePlan(String collection, Content content, int place, List<Integer> 
             case SnapshotScope.OfCollection(var name) -> whole(name, content, place, state);
             case SnapshotScope.OfNode() -> whole(content.name(), content, place, state);
             case SnapshotScope.OfShard(var name, var shard) ->
-                one(SnapshotTargets.entry(state, name), shard, content, place);
+                one(SnapshotCatalogLookup.entry(state, name), shard, content, place);
           });
     }
     var targets = new HashSet<String>();
@@ -93,7 +93,7 @@ record RestorePlan(String collection, Content content, int place, List<Integer> 
       violations.newCollectionName("collection_name", name);
       enforce(violations);
     } else {
-      SnapshotTargets.known(state, scope);
+      SnapshotCatalogLookup.known(state, scope);
     }
   }
 
@@ -114,7 +114,7 @@ record RestorePlan(String collection, Content content, int place, List<Integer> 
 
   private static RestorePlan one(CollectionEntry entry, ShardId shard, Content content, int place)
       throws BadSnapshotException {
-    SnapshotTargets.require(entry, shard);
+    SnapshotCatalogLookup.require(entry, shard);
     compare(entry, content);
     if (!content.shards().contains(shard.value())) {
       throw new BadSnapshotException("it does not hold shard " + shard);
@@ -124,7 +124,7 @@ record RestorePlan(String collection, Content content, int place, List<Integer> 
 
   /** Rejects a snapshot whose vector configuration or sharding differs from the collection's. */
   private static void compare(CollectionEntry entry, Content content) {
-    SnapshotTargets.requireNotResharding(entry);
+    SnapshotCatalogLookup.requireNotResharding(entry);
     if (!NewVector.of(entry.config().params()).equals(NewVector.of(content.config().params()))) {
       throw incompatible("its vectors differ");
     }

@@ -1,6 +1,6 @@
 package io.sampo.cluster.operations.snapshot;
 
-import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.io.IOException;
@@ -28,7 +28,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /** A snapshot store in an S3 bucket. Large files are streamed from disk as multipart uploads. */
-record S3SnapshotStore(BucketSettings settings, S3Client client) implements SnapshotStore {
+record S3SnapshotStore(S3BucketSettings settings, S3Client client) implements SnapshotStore {
   /** A failed part is resent whole, and S3 requires 5 MiB for all parts but the last. */
   private static final long MIN_PART_BYTES = 16L << 20;
 
@@ -38,8 +38,9 @@ record S3SnapshotStore(BucketSettings settings, S3Client client) implements Snap
   private static final Set<ObjectStorageClass> ARCHIVES =
       EnumSet.of(ObjectStorageClass.GLACIER, ObjectStorageClass.DEEP_ARCHIVE);
 
-  static S3SnapshotStore open(BucketSettings settings) {
-    return new S3SnapshotStore(settings, BucketClients.of(settings, BucketClients.FIRST_BACKOFF));
+  static S3SnapshotStore open(S3BucketSettings settings) {
+    return new S3SnapshotStore(
+        settings, S3ClientFactory.of(settings, S3ClientFactory.FIRST_BACKOFF));
   }
 
   @Override
@@ -130,7 +131,7 @@ record S3SnapshotStore(BucketSettings settings, S3Client client) implements Snap
 
   @Override
   public void add(Path file, String name) {
-    long size = WholeFiles.size(file);
+    long size = WriteOnceFiles.size(file);
     if (size <= MIN_PART_BYTES) {
       put(name, part(file, 0, size));
     } else {
@@ -202,7 +203,7 @@ record S3SnapshotStore(BucketSettings settings, S3Client client) implements Snap
   /** Returns a request body that rereads the file range on each retry. */
   private static RequestBody part(Path file, long offsetBytes, long lengthBytes) {
     return RequestBody.fromContentProvider(
-        () -> WholeFiles.read(file, offsetBytes, lengthBytes), lengthBytes, BINARY);
+        () -> WriteOnceFiles.read(file, offsetBytes, lengthBytes), lengthBytes, BINARY);
   }
 
   @Override

@@ -2,7 +2,7 @@ package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.storage.engine.ShardFile;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,10 +23,10 @@ public record ShardManifest(Set<String> files, @Nullable String indexes) {
     files = Set.copyOf(files);
   }
 
-  static ShardManifest of(List<ShardFile> files, CollectionEntry collection) {
+  static ShardManifest of(List<ShardSnapshotFileEntry> files, CollectionEntry collection) {
     var definitions = CatalogCodec.write(new TreeMap<>(collection.indexes()), Map.class);
     return new ShardManifest(
-        files.stream().map(ShardFile::key).collect(Collectors.toSet()),
+        files.stream().map(ShardSnapshotFileEntry::key).collect(Collectors.toSet()),
         UUID.nameUUIDFromBytes(definitions).toString());
   }
 

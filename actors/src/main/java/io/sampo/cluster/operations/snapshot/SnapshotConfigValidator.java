@@ -3,19 +3,19 @@ package io.sampo.cluster.operations.snapshot;
 import io.sampo.cluster.data.collection.api.RequestLimits;
 import io.sampo.cluster.data.collection.api.Rule;
 import io.sampo.cluster.data.collection.api.Violations;
-import io.sampo.storage.index.field.NestedFields;
+import io.sampo.storage.index.field.NestedIndexPaths;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.HnswConfig;
-import io.sampo.storage.schema.Languages;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.QuantizationConfig;
 import io.sampo.storage.schema.SparseVectorParams;
 import io.sampo.storage.schema.StrictModeConfig;
+import io.sampo.storage.schema.TextIndexLanguages;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.schema.WalConfig;
@@ -192,7 +192,7 @@ record SnapshotConfigValidator(Violations violations) {
       return;
     }
     try {
-      NestedFields.check(JsonPath.of(field), schema);
+      NestedIndexPaths.check(JsonPath.of(field), schema);
     } catch (RejectedException | IllegalArgumentException e) {
       violations.add(path, String.valueOf(e.getMessage()));
     }
@@ -204,7 +204,7 @@ record SnapshotConfigValidator(Violations violations) {
     var stopwords = schema.text().stopwords();
     check(
         stopwords == null
-            || (Languages.STOPWORDS.values().containsAll(stopwords.languages())
+            || (TextIndexLanguages.STOPWORDS.values().containsAll(stopwords.languages())
                 && (!stopwords.shortForm() || stopwords.languages().size() == 1)),
         path + ".stopwords",
         "unknown language");
@@ -214,7 +214,7 @@ record SnapshotConfigValidator(Violations violations) {
             || "none".equals(stemmer.type())
             || ("snowball".equals(stemmer.type())
                 && stemmer.language() != null
-                && Languages.SNOWBALL.containsValue(stemmer.language())),
+                && TextIndexLanguages.SNOWBALL.containsValue(stemmer.language())),
         path + ".stemmer",
         "unknown stemmer or language");
   }

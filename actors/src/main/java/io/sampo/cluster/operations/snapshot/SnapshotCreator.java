@@ -4,10 +4,10 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.storage.engine.ShardFile;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
@@ -72,8 +72,8 @@ record SnapshotCreator(ReplicaRegistry replicas, Path frozen) {
 
   private static void link(ShardSnapshotFiles files, Path into) {
     DISK.createFolder(into);
-    WholeFiles.link(files.manifest(), into.resolve(ShardFile.MANIFEST));
-    for (var file : ShardFile.of(DISK.read(files.manifest()))) {
+    WriteOnceFiles.link(files.manifest(), into.resolve(ShardSnapshotFileEntry.MANIFEST));
+    for (var file : ShardSnapshotFileEntry.of(DISK.read(files.manifest()))) {
       var to = into.resolve(file.path());
       DISK.createFolder(to.resolveSibling(""));
       file.place(files.folder().resolve(file.path()), to);
@@ -90,14 +90,14 @@ record SnapshotCreator(ReplicaRegistry replicas, Path frozen) {
     var folder = frozen.resolve(String.valueOf(file.getFileName()));
     try {
       var shard = freeze(parts, folder).getFirst();
-      var files = ShardFile.of(DISK.read(shard.files().manifest()));
+      var files = ShardSnapshotFileEntry.of(DISK.read(shard.files().manifest()));
       if (known.isUpToDateWith(ShardManifest.of(files, parts.getFirst().entry()))) {
         return Optional.empty();
       }
       var left =
           files.stream()
               .filter(one -> known.files().contains(one.key()))
-              .map(ShardFile::path)
+              .map(ShardSnapshotFileEntry::path)
               .collect(Collectors.toSet());
       var header = header(SnapshotHeader.Kind.PARTIAL, header(scope, state, parts).collections());
       return Optional.of(write(header, List.of(shard), left, file));
@@ -152,9 +152,10 @@ record SnapshotCreator(ReplicaRegistry replicas, Path frozen) {
   private List<Part> parts(SnapshotScope scope, CatalogState state) {
     return switch (scope) {
       case SnapshotScope.OfCollection(var name) ->
-          List.of(part(SnapshotTargets.entry(state, name)));
+          List.of(part(SnapshotCatalogLookup.entry(state, name)));
       case SnapshotScope.OfShard(var name, var shard) -> {
-        var entry = SnapshotTargets.requireNotResharding(SnapshotTargets.entry(state, name));
+        var entry =
+            SnapshotCatalogLookup.requireNotResharding(SnapshotCatalogLookup.entry(state, name));
         var replica =
             complete(entry, shard)
                 .orElseThrow(
@@ -169,7 +170,7 @@ record SnapshotCreator(ReplicaRegistry replicas, Path frozen) {
   }
 
   private Part part(CollectionEntry entry) {
-    SnapshotTargets.requireNotResharding(entry);
+    SnapshotCatalogLookup.requireNotResharding(entry);
     var here = new LinkedHashMap<ShardId, ReplicaHandle>();
     entry.shardIds().forEach(shard -> complete(entry, shard).ifPresent(at -> here.put(shard, at)));
     return new Part(entry, here);

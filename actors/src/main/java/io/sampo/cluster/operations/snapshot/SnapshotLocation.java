@@ -1,7 +1,7 @@
 package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.storage.io.FileNames;
-import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
@@ -23,12 +23,12 @@ final class SnapshotLocation {
   }
 
   /** Returns true for an S3 URL if a bucket is configured. */
-  static boolean isInBucket(URI location, Optional<BucketSettings> bucket) {
+  static boolean isInBucket(URI location, Optional<S3BucketSettings> bucket) {
     return bucket.isPresent() && "s3".equalsIgnoreCase(location.getScheme());
   }
 
   /** Returns an S3 URL's object name. Rejects URLs outside the configured bucket and prefix. */
-  static String inBucket(URI location, BucketSettings bucket) {
+  static String inBucket(URI location, S3BucketSettings bucket) {
     var key = Objects.requireNonNullElse(location.getPath(), "").replaceFirst("^/", "");
     if (!bucket.bucket().equals(location.getRawAuthority()) || !key.startsWith(bucket.prefix())) {
       throw new RejectedException(
@@ -56,9 +56,11 @@ final class SnapshotLocation {
       throw new RejectedException(
           new Rejection.BadRequest("Snapshot file \"" + path + "\" does not exist"));
     }
-    var real = WholeFiles.real(stored);
+    var real = WriteOnceFiles.real(stored);
     if (!real.startsWith(
-        WholeFiles.isFolder(snapshots) ? WholeFiles.real(snapshots) : snapshots.toAbsolutePath())) {
+        WriteOnceFiles.isFolder(snapshots)
+            ? WriteOnceFiles.real(snapshots)
+            : snapshots.toAbsolutePath())) {
       throw new RejectedException(
           new Rejection.Forbidden(
               "Snapshot file path must be inside the snapshots directory \"" + snapshots + "\""));
@@ -69,8 +71,8 @@ final class SnapshotLocation {
   /** Maps {@code <snapshots>/<collection>/<file>} to the collection's actual, encoded folder. */
   private static Path byCollectionName(Path path, Path snapshots) {
     var root = snapshots.toAbsolutePath();
-    if (!path.startsWith(root) && WholeFiles.isFolder(root)) {
-      root = WholeFiles.real(root);
+    if (!path.startsWith(root) && WriteOnceFiles.isFolder(root)) {
+      root = WriteOnceFiles.real(root);
     }
     int depth = root.getNameCount();
     if (!path.startsWith(root) || path.getNameCount() < depth + 2) {

@@ -22,7 +22,7 @@ import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import io.sampo.storage.snapshot.Sha256;
 import io.sampo.storage.snapshot.SnapshotReader;
-import io.sampo.transfer.files.LocalFiles;
+import io.sampo.transfer.files.LocalReplicaFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -50,7 +50,7 @@ record SnapshotRestorer(
     CollectionsApi collections,
     ShardRestoreWriter restoration,
     LostShardRecreator lost,
-    LocalFiles files,
+    LocalReplicaFiles files,
     EngineFactory shards) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotRestorer.class);
 
@@ -65,7 +65,7 @@ record SnapshotRestorer(
       InputStream archive,
       Path folder,
       RestoreOptions recovery,
-      Supplier<PinnedReplica> own,
+      Supplier<PinnedReplicaFiles> own,
       Reservation memory) {
     var in = Sha256.hashing(archive);
     in.on(recovery.checksum() != null);
@@ -245,7 +245,7 @@ record SnapshotRestorer(
     if (!collections.exists(name)) {
       join(restoration.create(name, content.config()));
     }
-    var entry = SnapshotTargets.entry(catalog.state(), name);
+    var entry = SnapshotCatalogLookup.entry(catalog.state(), name);
     for (ShardKeyEntry key : content.keys()) {
       if (entry.key(key.key()).isEmpty()) {
         join(
@@ -253,7 +253,7 @@ record SnapshotRestorer(
                 name, new NewShardKey(key.key(), key.shards().size(), null, null, null), null));
       }
     }
-    return SnapshotTargets.entry(catalog.state(), name);
+    return SnapshotCatalogLookup.entry(catalog.state(), name);
   }
 
   /**
@@ -271,12 +271,13 @@ record SnapshotRestorer(
                 join(restoration.createFieldIndex(entry.name(), JsonPath.of(field), schema));
               }
             });
-    return SnapshotTargets.entry(catalog.state(), entry.name());
+    return SnapshotCatalogLookup.entry(catalog.state(), entry.name());
   }
 
   /** Drops the payload indexes that the source of a partial snapshot does not have. */
   private void dropOtherIndexes(RestorePlan fit) {
-    for (var field : SnapshotTargets.entry(catalog.state(), fit.collection()).indexes().keySet()) {
+    for (var field :
+        SnapshotCatalogLookup.entry(catalog.state(), fit.collection()).indexes().keySet()) {
       if (!fit.content().indexes().containsKey(field)) {
         join(collections.deleteFieldIndex(fit.collection(), JsonPath.of(field), WriteOptions.WAIT));
       }

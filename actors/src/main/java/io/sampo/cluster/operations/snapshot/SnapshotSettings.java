@@ -13,7 +13,7 @@ import java.util.Optional;
  *     bucket
  */
 public record SnapshotSettings(
-    Path folder, boolean urlRecoveryEnabled, Optional<BucketSettings> bucket, boolean linked) {
+    Path folder, boolean urlRecoveryEnabled, Optional<S3BucketSettings> bucket, boolean linked) {
   /** Creates settings for archives in a local folder. */
   public SnapshotSettings(Path folder, boolean urlRecoveryEnabled) {
     this(folder, urlRecoveryEnabled, Optional.empty(), false);

@@ -1,6 +1,6 @@
 package io.sampo.cluster.operations.snapshot;
 
-import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.io.WriteOnceFiles;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -39,7 +39,7 @@ interface SnapshotStore {
 
   /** Opens a byte range, which must be within the file. */
   default InputStream read(String name, long offsetBytes, long lengthBytes) {
-    return WholeFiles.part(read(name), Path.of(name), offsetBytes, lengthBytes);
+    return WriteOnceFiles.part(read(name), Path.of(name), offsetBytes, lengthBytes);
   }
 
   /** Durably adds a local file to the store. The source file may be moved. */

@@ -2,7 +2,7 @@ package io.sampo.cluster.operations.telemetry;
 
 import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.control.membership.ClusterStatus;
-import io.sampo.cluster.operations.upkeep.Quotas;
+import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
@@ -36,14 +36,14 @@ public final class NodeTelemetry {
    * @param own Sampo-specific metrics in Prometheus text format
    */
   public record Dependencies(
-      NodeFacts facts,
+      StaticNodeInfo facts,
       TelemetrySource local,
       ClusterApi cluster,
       ResponseRecorder rest,
       ResponseRecorder grpc,
       Supplier<ProcessTelemetry> process,
       Supplier<HostTelemetry> host,
-      Supplier<Quotas.Status> quotas,
+      Supplier<NodeQuotaEnforcer.Status> quotas,
       Supplier<OptionalLong> auditBytes,
       BiFunction<List<CollectionTelemetry>, Anonymization, String> own) {}
 
@@ -55,7 +55,7 @@ public final class NodeTelemetry {
    * @param metadata the free-form cluster metadata
    */
   public record View(
-      NodeFacts facts,
+      StaticNodeInfo facts,
       int collectionCount,
       List<CollectionTelemetry> collections,
       Optional<ClusterStatus> cluster,
@@ -64,7 +64,7 @@ public final class NodeTelemetry {
       ResponseStats grpc,
       ProcessTelemetry process,
       HostTelemetry host,
-      Quotas.Status quotas,
+      NodeQuotaEnforcer.Status quotas,
       OptionalLong auditBytes) {
 
     /** Returns a copy that lists and counts only the visible collections. */

@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Stores the quota configuration under a reserved key of the cluster metadata. */
-public record CatalogQuotaStore(Catalog catalog, MetadataGateway gateway) implements Quotas.Store {
+public record CatalogQuotaStore(Catalog catalog, MetadataGateway gateway)
+    implements NodeQuotaEnforcer.Store {
   /** The metadata key, which is hidden from key listings. */
   public static final String KEY = "sampo/quotas";
 

@@ -4,7 +4,8 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /** Bundles a node's quota checks and issue registry. */
-public record QuotasAndIssues(Quotas quotas, PeerQuotas peers, IssueRegistry issues) {
+public record QuotasAndIssues(
+    NodeQuotaEnforcer quotas, PeerQuotaChecker peers, IssueRegistry issues) {
 
   /**
    * The settings for quotas and issues.

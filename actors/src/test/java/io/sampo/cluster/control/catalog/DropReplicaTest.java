@@ -74,7 +74,7 @@ class DropReplicaTest {
   }
 
   private static String rejection(CatalogState state, CatalogCommand command) {
-    return CatalogMachine.decide(state, command, Long.MAX_VALUE)
+    return CatalogStateMachine.decide(state, command, Long.MAX_VALUE)
         .rejection()
         .map(Rejection::text)
         .orElseThrow();

@@ -31,7 +31,7 @@ class ReplicaTransitionCheckTest {
             COLLECTION_ID, List.of(new ShardId(0)), new PeerId(2), DEAD, ACTIVE);
 
     assertThat(ReplicaTransitionCheck.illegal(ONE_DEAD, List.of(revived))).contains(WHY);
-    assertThatThrownBy(() -> CatalogMachine.decide(ONE_DEAD, revive, 1))
+    assertThatThrownBy(() -> CatalogStateMachine.decide(ONE_DEAD, revive, 1))
         .isInstanceOf(AssertionError.class)
         .hasMessage(WHY);
   }
@@ -40,7 +40,8 @@ class ReplicaTransitionCheckTest {
   @Test
   void anInvalidTransitionInAnOldLogIsStillApplied() {
     assertThat(
-            entry(CatalogMachine.evolve(ONE_DEAD, revived)).stateAt(new PeerId(2), new ShardId(0)))
+            entry(CatalogStateMachine.evolve(ONE_DEAD, revived))
+                .stateAt(new PeerId(2), new ShardId(0)))
         .contains(ACTIVE);
   }
 
@@ -50,6 +51,6 @@ class ReplicaTransitionCheckTest {
         new CatalogCommand.DeclareDead(
             COLLECTION_ID, new ShardId(0), new PeerId(2), DEAD, new PeerId(1));
 
-    assertThat(CatalogMachine.decide(ONE_DEAD, dead, 1).events()).isEmpty();
+    assertThat(CatalogStateMachine.decide(ONE_DEAD, dead, 1).events()).isEmpty();
   }
 }

@@ -48,7 +48,10 @@ class ReshardingRulesTest {
   }
 
   private static String rejection(CatalogState state, CatalogCommand command) {
-    return CatalogMachine.decide(state, command, Long.MAX_VALUE).rejection().orElseThrow().text();
+    return CatalogStateMachine.decide(state, command, Long.MAX_VALUE)
+        .rejection()
+        .orElseThrow()
+        .text();
   }
 
   /** Runs a resharding and returns the catalog state at each stage. */

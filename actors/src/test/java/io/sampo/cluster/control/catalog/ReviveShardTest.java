@@ -42,7 +42,7 @@ class ReviveShardTest {
   void aShardThatAnotherPeerHasIsNotLost() {
     for (var other : List.of(ACTIVE, INITIALIZING)) {
       var decision =
-          CatalogMachine.decide(with(List.of(Map.of(1L, other)), List.of()), revive(2), 1);
+          CatalogStateMachine.decide(with(List.of(Map.of(1L, other)), List.of()), revive(2), 1);
       assertThat(decision.rejection())
           .map(Rejection::text)
           .contains("Bad request: Shard 0 is not lost: another peer has it");

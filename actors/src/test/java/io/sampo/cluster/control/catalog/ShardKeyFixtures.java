@@ -76,7 +76,7 @@ public final class ShardKeyFixtures {
   }
 
   static CatalogState evolve(CatalogState state, CatalogCommand command) {
-    var decision = CatalogMachine.decide(state, command, Long.MAX_VALUE);
+    var decision = CatalogStateMachine.decide(state, command, Long.MAX_VALUE);
     decision
         .rejection()
         .ifPresent(
@@ -85,7 +85,7 @@ public final class ShardKeyFixtures {
             });
     var now = state;
     for (var event : decision.events()) {
-      now = CatalogMachine.evolve(now, event);
+      now = CatalogStateMachine.evolve(now, event);
     }
     return now;
   }

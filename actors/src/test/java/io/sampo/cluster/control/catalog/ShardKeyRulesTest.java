@@ -138,7 +138,7 @@ class ShardKeyRulesTest {
     assertThat(again(state, CatalogState.class)).isEqualTo(state);
 
     var created =
-        CatalogMachine.decide(
+        CatalogStateMachine.decide(
             state, key(new ShardKey.Name("ü😀"), ReplicaState.ACTIVE, List.of(List.of(5))), 9);
     for (var event : created.events()) {
       assertThat(again(event, CatalogEvent.class)).isEqualTo(event);
@@ -172,7 +172,7 @@ class ShardKeyRulesTest {
   }
 
   private String rejection(CatalogCommand command) {
-    var decision = CatalogMachine.decide(state, command, Long.MAX_VALUE);
+    var decision = CatalogStateMachine.decide(state, command, Long.MAX_VALUE);
     assertThat(decision.events()).isEmpty();
     return decision.rejection().orElseThrow().text();
   }

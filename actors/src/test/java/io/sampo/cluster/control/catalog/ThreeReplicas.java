@@ -35,6 +35,6 @@ public final class ThreeReplicas {
         new TreeMap<>(Map.of("c", entry)),
         new TreeMap<>(),
         new TreeMap<>(),
-        RecentOutcomes.NONE);
+        RecentCommandOutcomes.NONE);
   }
 }

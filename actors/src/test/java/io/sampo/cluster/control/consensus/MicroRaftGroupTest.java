@@ -339,7 +339,7 @@ class MicroRaftGroupTest {
                 disk::open,
                 store -> {
                   var register = new RecordingStateMachine(store);
-                  return new ReplicatedState() {
+                  return new RaftStateMachine() {
                     @Override
                     public Object apply(long index, byte[] operation) {
                       if (bugs.getAndSet(false)) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class MicroRaftStoreTest {
   private static final MemberId SELF = MemberId.of(new PeerId(1), 0);
   private static final RaftStartMode START = new RaftStartMode.Bootstrap(SELF, new UUID(1, 2));
-  private static final List<RaftEndpoint> MEMBERS = List.of(new Endpoint(SELF));
+  private static final List<RaftEndpoint> MEMBERS = List.of(new RaftMemberEndpoint(SELF));
 
   private final CrashingDisk disk = new CrashingDisk();
   private final List<RuntimeException> failures = new ArrayList<>();
@@ -123,13 +123,14 @@ class MicroRaftStoreTest {
             MODELS
                 .createRaftTermPersistentStateBuilder()
                 .setTerm(7)
-                .setVotedFor(new Endpoint(SELF))
+                .setVotedFor(new RaftMemberEndpoint(SELF))
                 .build());
 
     var state = reopen();
 
     assertThat(state.getTermPersistentState().getTerm()).isEqualTo(7);
-    assertThat(state.getTermPersistentState().getVotedFor()).isEqualTo(new Endpoint(SELF));
+    assertThat(state.getTermPersistentState().getVotedFor())
+        .isEqualTo(new RaftMemberEndpoint(SELF));
     assertThat(indexes(state)).containsExactly(1L, 2L);
   }
 
@@ -175,8 +176,8 @@ class MicroRaftStoreTest {
     assertThat(indexes(state)).containsExactly(8L, 9L, 10L);
     var keys = new ArrayList<byte[]>();
     disk.crash(new Random(1));
-    disk.open().scan(RaftKeys.chunks(), (key, _) -> keys.add(key));
-    assertThat(keys).containsExactly(RaftKeys.chunk(8, 0), RaftKeys.chunk(8, 1));
+    disk.open().scan(RaftStoreKeys.chunks(), (key, _) -> keys.add(key));
+    assertThat(keys).containsExactly(RaftStoreKeys.chunk(8, 0), RaftStoreKeys.chunk(8, 1));
   }
 
   @Test
@@ -238,7 +239,7 @@ class MicroRaftStoreTest {
     store().flush();
     disk.crash(new Random(1));
     var damaged = disk.open();
-    damaged.write(new KeyValueBatch().delete(RaftKeys.entry(3)), true);
+    damaged.write(new KeyValueBatch().delete(RaftStoreKeys.entry(3)), true);
     damaged.close();
 
     assertThatThrownBy(this::open).isInstanceOf(IllegalStateException.class);

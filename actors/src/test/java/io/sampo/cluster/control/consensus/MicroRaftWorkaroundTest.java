@@ -54,7 +54,7 @@ class MicroRaftWorkaroundTest {
   private @Nullable RecordingStateMachine register;
 
   private static RaftEndpoint endpoint(int member) {
-    return new Endpoint(MemberId.of(new PeerId(member), 0));
+    return new RaftMemberEndpoint(MemberId.of(new PeerId(member), 0));
   }
 
   private static List<RaftEndpoint> endpoints(int... members) {
@@ -78,13 +78,16 @@ class MicroRaftWorkaroundTest {
     var changes =
         new KeyValueBatch()
             .put(
-                RaftKeys.identity(), RaftStoreCodec.identity(Endpoint.member(endpoint(1)), CLUSTER))
-            .put(RaftKeys.voting(), RaftStoreCodec.voting(voters.contains(endpoint(1))))
-            .put(RaftKeys.firstMembers(), RaftStoreCodec.view(RaftStoreCodec.view(voters, voters)))
-            .put(RaftKeys.term(), RaftStoreCodec.term(1, null));
+                RaftStoreKeys.identity(),
+                RaftStoreCodec.identity(RaftMemberEndpoint.member(endpoint(1)), CLUSTER))
+            .put(RaftStoreKeys.voting(), RaftStoreCodec.voting(voters.contains(endpoint(1))))
+            .put(
+                RaftStoreKeys.firstMembers(),
+                RaftStoreCodec.view(RaftStoreCodec.view(voters, voters)))
+            .put(RaftStoreKeys.term(), RaftStoreCodec.term(1, null));
     for (var chunk : snapshot) {
       changes.put(
-          RaftKeys.chunk(chunk.getIndex(), chunk.getSnapshotChunkIndex()),
+          RaftStoreKeys.chunk(chunk.getIndex(), chunk.getSnapshotChunkIndex()),
           RaftStoreCodec.chunk(chunk));
     }
     try (var store = disk.open()) {
@@ -98,7 +101,7 @@ class MicroRaftWorkaroundTest {
     var thread = new SimThread(scheduler);
     var started =
         MicroRaftGroup.start(
-            new RaftStartMode.Restored(Endpoint.member(endpoint(1)), CLUSTER),
+            new RaftStartMode.Restored(RaftMemberEndpoint.member(endpoint(1)), CLUSTER),
             new RaftSettings(Duration.ofSeconds(1), 100),
             new RaftEnvironment(
                 disk::open,
@@ -139,8 +142,10 @@ class MicroRaftWorkaroundTest {
   }
 
   private void receive(RaftMessage message) {
-    var sender = Endpoint.member(message.getSender());
-    group().receive(new RaftCodec(CLUSTER, sender).encode(Endpoint.member(endpoint(1)), message));
+    var sender = RaftMemberEndpoint.member(message.getSender());
+    group()
+        .receive(
+            new RaftCodec(CLUSTER, sender).encode(RaftMemberEndpoint.member(endpoint(1)), message));
     pass(1);
   }
 
@@ -383,12 +388,15 @@ class MicroRaftWorkaroundTest {
     start(off);
     pass(10);
     var added =
-        future(group().change(new MembershipChange.AddLearner(Endpoint.member(endpoint(2)))));
+        future(
+            group()
+                .change(new MembershipChange.AddLearner(RaftMemberEndpoint.member(endpoint(2)))));
     pass(10);
     assertThat(added).isCompleted();
 
     var promoted =
-        future(group().change(new MembershipChange.Promote(Endpoint.member(endpoint(2)))));
+        future(
+            group().change(new MembershipChange.Promote(RaftMemberEndpoint.member(endpoint(2)))));
     pass(10);
 
     assertThat(promoted.isCompletedExceptionally()).isEqualTo(rejected);
@@ -398,7 +406,7 @@ class MicroRaftWorkaroundTest {
           .isInstanceOfSatisfying(
               ConsensusException.class, e -> assertThat(e.kind()).isEqualTo(Kind.NOT_NOW));
       receive(appended(2, 2, group().view().last(), last(AppendEntriesRequest.class)));
-      group().change(new MembershipChange.Promote(Endpoint.member(endpoint(2))));
+      group().change(new MembershipChange.Promote(RaftMemberEndpoint.member(endpoint(2))));
       pass(10);
       assertThat(group().view().voters()).hasSize(2);
     }
@@ -411,8 +419,8 @@ class MicroRaftWorkaroundTest {
     start(off);
     var term = elect();
     receive(appended(2, term, 1, last(AppendEntriesRequest.class)));
-    group().change(new MembershipChange.AddLearner(Endpoint.member(endpoint(4))));
-    group().change(new MembershipChange.AddLearner(Endpoint.member(endpoint(5))));
+    group().change(new MembershipChange.AddLearner(RaftMemberEndpoint.member(endpoint(4))));
+    group().change(new MembershipChange.AddLearner(RaftMemberEndpoint.member(endpoint(5))));
     pass(5);
     receive(appended(2, term, 2, last(AppendEntriesRequest.class)));
     var proposal = future(group().propose("a".getBytes(UTF_8)));
@@ -564,7 +572,7 @@ class MicroRaftWorkaroundTest {
     store(endpoints(1, 2, 3));
     start(off);
     receive(append(1, 0, 0, 0));
-    assertThat(group().view().leader()).contains(Endpoint.member(endpoint(2)));
+    assertThat(group().view().leader()).contains(RaftMemberEndpoint.member(endpoint(2)));
     pass(900);
     sent.clear();
 

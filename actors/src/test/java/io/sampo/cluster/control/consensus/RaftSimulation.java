@@ -215,7 +215,7 @@ final class RaftSimulation {
   }
 
   private static boolean isVote(KeyValueBatch changes) {
-    return changes.list().stream().allMatch(one -> Arrays.equals(one.key(), RaftKeys.term()));
+    return changes.list().stream().allMatch(one -> Arrays.equals(one.key(), RaftStoreKeys.term()));
   }
 
   // --- random actions

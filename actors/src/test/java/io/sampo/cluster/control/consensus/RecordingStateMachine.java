@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.List;
 
 /** A test state machine that stores every applied operation with its log index. */
-final class RecordingStateMachine implements ReplicatedState {
+final class RecordingStateMachine implements RaftStateMachine {
   private static final byte[] APPLIED = {'a'};
   private static final byte OPERATION = 'o';
   private static final int PART_OPERATIONS = 7;

@@ -191,7 +191,7 @@ final class SimMember {
   }
 
   /** A state machine wrapper that records applied operations in the history. */
-  private final class HistoryRecorder implements ReplicatedState {
+  private final class HistoryRecorder implements RaftStateMachine {
     private final RecordingStateMachine state;
 
     HistoryRecorder(RecordingStateMachine state) {

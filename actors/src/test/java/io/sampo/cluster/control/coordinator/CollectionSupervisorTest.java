@@ -209,7 +209,7 @@ class CollectionSupervisorTest {
           system.systemActorOf(
               Behaviors.setup(
                   context -> {
-                    var supervisors = new Supervisors(context, region);
+                    var supervisors = new CollectionSupervisorWaker(context, region);
                     return Behaviors.<CatalogState>receiveMessage(
                         next -> {
                           supervisors.follow(next);

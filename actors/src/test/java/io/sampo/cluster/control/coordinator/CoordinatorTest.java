@@ -24,16 +24,16 @@ import io.sampo.cluster.control.consensus.RaftThread;
 import io.sampo.cluster.control.consensus.RaftTransport;
 import io.sampo.cluster.control.coordinator.Coordinator.Command;
 import io.sampo.cluster.control.coordinator.Coordinator.Response;
-import io.sampo.cluster.control.journal.JournalAccess;
-import io.sampo.cluster.control.journal.LogClient;
+import io.sampo.cluster.control.journal.RaftJournalExtension;
+import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.metadata.ClusterState;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.LogCodec;
 import io.sampo.cluster.control.metadata.LogOperation;
 import io.sampo.cluster.control.metadata.LogResult;
 import io.sampo.cluster.control.metadata.MemoryStore;
-import io.sampo.cluster.control.metadata.Metadata;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
-import io.sampo.cluster.control.metadata.MetadataState;
+import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
@@ -69,7 +69,7 @@ class CoordinatorTest {
   /** A Raft log operation and its result. */
   private record AppliedOperation(LogOperation operation, LogResult response) {}
 
-  private final Metadata metadata = new Metadata(ClusterState.EMPTY);
+  private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
   private final BlockingQueue<AppliedOperation> log = new LinkedBlockingQueue<>();
   private final RaftGroup raft = log(metadata);
   private final FakeGroup group =
@@ -81,14 +81,14 @@ class CoordinatorTest {
   private final ActorTestKit second = ActorTestKit.create("second", ConfigFactory.load());
   private final TestProbe<Response> probe = first.createTestProbe();
 
-  private static RaftGroup log(Metadata metadata) {
+  private static RaftGroup log(ClusterStateHolder metadata) {
     var store = new MemoryStore();
     return MicroRaftGroup.start(
         new RaftStartMode.Bootstrap(member(1), new UUID(3, 4)),
         new RaftSettings(Duration.ofSeconds(2), 128),
         new RaftEnvironment(
             () -> store,
-            opened -> new MetadataState(opened, metadata),
+            opened -> new MetadataStateMachine(opened, metadata),
             new RaftTransport() {
               @Override
               public void send(MemberId to, byte[] message) {}
@@ -143,9 +143,9 @@ class CoordinatorTest {
   }
 
   private ActorRef<Command> coordinator(ActorTestKit kit) {
-    JournalAccess.of(kit.system())
+    RaftJournalExtension.of(kit.system())
         .connect(
-            new LogClient(
+            new RaftProposalClient(
                 group, (_, _, _) -> failure(Kind.UNKNOWN), System::nanoTime, RaftListener.NONE),
             metadata,
             new UUID(5, kit == first ? 1 : 2));

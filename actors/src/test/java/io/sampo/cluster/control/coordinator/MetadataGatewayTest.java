@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogEvent;
-import io.sampo.cluster.control.catalog.CatalogMachine;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CommandOutcome;
 import io.sampo.cluster.control.consensus.FakeGroup;
 import io.sampo.cluster.control.coordinator.Coordinator.Response;
@@ -194,7 +194,7 @@ class MetadataGatewayTest {
     assertThat(result).isNotDone();
 
     catalog.publish(
-        CatalogMachine.evolve(CatalogState.EMPTY, new CatalogEvent.KeySet(1, "k", "1")));
+        CatalogStateMachine.evolve(CatalogState.EMPTY, new CatalogEvent.KeySet(1, "k", "1")));
 
     assertThat(result.join()).isTrue();
   }

@@ -8,8 +8,8 @@ import static io.sampo.shard.model.ReplicaState.PARTIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.catalog.CatalogMachine;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.cluster.operations.telemetry.TestInstruments;
 import io.sampo.transfer.model.TransferMethod;
@@ -32,7 +32,7 @@ class TransferMetricsTest {
   private void decide(CatalogCommand command) {
     assertThat(entry(ONE_TRANSFER).transfers()).hasSize(1);
     var change =
-        CatalogMachine.decide(ONE_TRANSFER, command, Long.MAX_VALUE).change(new UUID(1, 1));
+        CatalogStateMachine.decide(ONE_TRANSFER, command, Long.MAX_VALUE).change(new UUID(1, 1));
     assertThat(change.events()).isNotEmpty();
     metrics.count(ONE_TRANSFER, change.events());
   }

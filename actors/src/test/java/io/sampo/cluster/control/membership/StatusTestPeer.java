@@ -3,18 +3,18 @@ package io.sampo.cluster.control.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.catalog.CatalogMachine;
+import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.consensus.FakeGroup;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.RaftView;
 import io.sampo.cluster.control.consensus.RaftView.Condition;
 import io.sampo.cluster.control.metadata.ClusterState;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.LogCodec;
 import io.sampo.cluster.control.metadata.LogOperation;
 import io.sampo.cluster.control.metadata.MemoryStore;
-import io.sampo.cluster.control.metadata.Metadata;
-import io.sampo.cluster.control.metadata.MetadataState;
-import io.sampo.cluster.control.metadata.Peers;
+import io.sampo.cluster.control.metadata.MetadataStateMachine;
+import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.shard.actor.ReplicaRegistry;
@@ -32,12 +32,12 @@ final class StatusTestPeer implements AutoCloseable {
   private static final UUID WRITER = new UUID(2, 2);
 
   private final TestPeer network = TestPeer.start();
-  private final Metadata metadata = new Metadata(ClusterState.EMPTY);
-  private final MetadataState state = new MetadataState(new MemoryStore(), metadata);
+  private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
+  private final MetadataStateMachine state = new MetadataStateMachine(new MemoryStore(), metadata);
   private final ReplicaRegistry replicas = new ReplicaRegistry();
   private final MemberId self;
   private final FakeGroup group;
-  private final StatusService status;
+  private final PeerStatusService status;
   private volatile RaftView view;
   private long index;
 
@@ -47,8 +47,8 @@ final class StatusTestPeer implements AutoCloseable {
     this.view = view;
     this.group = new FakeGroup(view).see(() -> this.view);
     this.status =
-        StatusService.start(
-            new StatusService.Dependencies(
+        PeerStatusService.start(
+            new PeerStatusService.Dependencies(
                 group,
                 metadata,
                 replicas,
@@ -68,7 +68,7 @@ final class StatusTestPeer implements AutoCloseable {
     return view;
   }
 
-  StatusService status() {
+  PeerStatusService status() {
     return status;
   }
 
@@ -80,7 +80,8 @@ final class StatusTestPeer implements AutoCloseable {
   void knows(MemberId member, PeerAddress at) {
     apply(
         new LogOperation.Announce(
-            new Peers.Peer(member.value(), "http://" + at, VERSION, new UUID(1, member.value()))));
+            new PeerRegistry.Peer(
+                member.value(), "http://" + at, VERSION, new UUID(1, member.value()))));
   }
 
   void knowsItself() {
@@ -91,7 +92,8 @@ final class StatusTestPeer implements AutoCloseable {
   void executes(CatalogCommand command) {
     apply(new LogOperation.Acquire(null, WRITER));
     var change =
-        CatalogMachine.decide(metadata.catalog().state(), command, Long.MAX_VALUE).change(WRITER);
+        CatalogStateMachine.decide(metadata.catalog().state(), command, Long.MAX_VALUE)
+            .change(WRITER);
     var head = metadata.state().journal();
     apply(new LogOperation.Append(head.epoch(), WRITER, head.sequence(), List.of(change)));
     assertThat(metadata.catalog().state().collections()).isNotEmpty();
@@ -101,8 +103,8 @@ final class StatusTestPeer implements AutoCloseable {
     state.apply(++index, LogCodec.write(operation));
   }
 
-  Readiness.Dependencies readiness(boolean joined) {
-    return new Readiness.Dependencies(group, metadata, status, self.peer(), replicas, joined);
+  ReadinessCheck.Dependencies readiness(boolean joined) {
+    return new ReadinessCheck.Dependencies(group, metadata, status, self.peer(), replicas, joined);
   }
 
   /** Returns a copy of the view with the given commit index, applied index and condition. */

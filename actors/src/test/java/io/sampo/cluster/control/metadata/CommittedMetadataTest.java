@@ -2,8 +2,8 @@ package io.sampo.cluster.control.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.control.catalog.CatalogMachine;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 /** Tests that any committed metadata can be applied, stored and loaded again. */
 class CommittedMetadataTest {
   private final MemoryStore store = new MemoryStore();
-  private final Metadata metadata = new Metadata(ClusterState.EMPTY);
-  private final MetadataState state = new MetadataState(store, metadata);
+  private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
+  private final MetadataStateMachine state = new MetadataStateMachine(store, metadata);
 
   private void commitCollection(@Nullable Map<String, @Nullable Object> values) {
     var change =
-        CatalogMachine.decide(
+        CatalogStateMachine.decide(
                 CatalogState.EMPTY, MetadataFixtures.collection("c", values), Long.MAX_VALUE)
             .change(MetadataFixtures.id(1));
     state.apply(
@@ -39,10 +39,10 @@ class CommittedMetadataTest {
 
     commitCollection(values);
 
-    var restarted = new Metadata(ClusterState.EMPTY);
-    assertThat(new MetadataState(store, restarted).applied()).isEqualTo(1);
-    var follower = new Metadata(ClusterState.EMPTY);
-    new MetadataState(new MemoryStore(), follower).install(1, state.snapshot());
+    var restarted = new ClusterStateHolder(ClusterState.EMPTY);
+    assertThat(new MetadataStateMachine(store, restarted).applied()).isEqualTo(1);
+    var follower = new ClusterStateHolder(ClusterState.EMPTY);
+    new MetadataStateMachine(new MemoryStore(), follower).install(1, state.snapshot());
     for (var copy : List.of(metadata, restarted, follower)) {
       assertThat(copy.catalog().state().resolve("c").orElseThrow().config().metadata())
           .isEqualTo(values);

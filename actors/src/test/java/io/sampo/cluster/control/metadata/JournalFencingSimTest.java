@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.control.catalog.CatalogChange;
 import io.sampo.cluster.control.catalog.CatalogEvent.KeySet;
 import io.sampo.cluster.control.catalog.CommandOutcome;
+import io.sampo.cluster.control.metadata.ClusterStateTransitions.Step;
 import io.sampo.cluster.control.metadata.LogOperation.Acquire;
 import io.sampo.cluster.control.metadata.LogOperation.Append;
-import io.sampo.cluster.control.metadata.MetadataMachine.Step;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -39,7 +39,7 @@ class JournalFencingSimTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void theHistoryIsOneSequenceWhoeverWrites(long seed) {
-    var sim = new Sim(seed, MetadataMachine::apply);
+    var sim = new Sim(seed, ClusterStateTransitions::apply);
     for (int step = 0; step < STEPS; step++) {
       sim.step();
       assertThat(sim.violation).as("seed %d, step %d", seed, step).isEmpty();
@@ -53,7 +53,7 @@ class JournalFencingSimTest {
     assertThat(
             findsViolation(
                 (state, operation) ->
-                    MetadataMachine.apply(
+                    ClusterStateTransitions.apply(
                         state,
                         operation instanceof Append append
                             ? new Append(
@@ -71,7 +71,7 @@ class JournalFencingSimTest {
     assertThat(
             findsViolation(
                 (state, operation) ->
-                    MetadataMachine.apply(
+                    ClusterStateTransitions.apply(
                         state,
                         operation instanceof Append append
                             ? new Append(
@@ -89,7 +89,7 @@ class JournalFencingSimTest {
     assertThat(
             findsViolation(
                 (state, operation) ->
-                    MetadataMachine.apply(
+                    ClusterStateTransitions.apply(
                         state,
                         operation instanceof Acquire(var held, _)
                             ? new Acquire(held, id(state.journal().epoch()))

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.control.catalog.CatalogChange;
-import io.sampo.cluster.control.catalog.CatalogMachine;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CommandOutcome;
 import io.sampo.storage.model.Rejection;
 import java.io.UncheckedIOException;
@@ -21,7 +21,7 @@ class LogCodecTest {
   @Test
   void everyOperationRoundTrips() {
     var made =
-        CatalogMachine.decide(
+        CatalogStateMachine.decide(
                 CatalogState.EMPTY,
                 MetadataFixtures.collection("c", MetadataFixtures.userMetadata()),
                 Long.MAX_VALUE)

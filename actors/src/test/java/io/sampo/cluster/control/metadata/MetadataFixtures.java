@@ -44,14 +44,14 @@ public final class MetadataFixtures {
     return MemberId.of(new PeerId(peer), life);
   }
 
-  static Peers.Peer peer(long peer, int life) {
-    return new Peers.Peer(member(peer, life).value(), "http://p" + peer, "1.19.0", id(peer));
+  static PeerRegistry.Peer peer(long peer, int life) {
+    return new PeerRegistry.Peer(member(peer, life).value(), "http://p" + peer, "1.19.0", id(peer));
   }
 
   static ClusterState after(ClusterState state, LogOperation... operations) {
     var now = state;
     for (var operation : operations) {
-      now = MetadataMachine.apply(now, operation).state();
+      now = ClusterStateTransitions.apply(now, operation).state();
     }
     return now;
   }

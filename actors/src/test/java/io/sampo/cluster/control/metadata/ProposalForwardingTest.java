@@ -10,7 +10,7 @@ import io.sampo.cluster.control.consensus.ConsensusException;
 import io.sampo.cluster.control.consensus.ConsensusException.Kind;
 import io.sampo.cluster.control.consensus.FakeGroup;
 import io.sampo.cluster.control.consensus.RaftGroup.Applied;
-import io.sampo.cluster.wire.Service;
+import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.TestPeer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +37,9 @@ class ProposalForwardingTest {
   }
 
   private void serve() {
-    leader.network().onRequest(Service.PROPOSE, body -> ProposalForwarding.serve(group, body));
+    leader
+        .network()
+        .onRequest(PeerRpcService.PROPOSE, body -> ProposalForwarding.serve(group, body));
   }
 
   private CompletionStage<Applied> ask(Duration limit) {
@@ -85,7 +87,7 @@ class ProposalForwardingTest {
 
   @Test
   void withoutAResponseItIsUnknownWhetherItWasDone() {
-    leader.network().onRequest(Service.PROPOSE, _ -> new CompletableFuture<>());
+    leader.network().onRequest(PeerRpcService.PROPOSE, _ -> new CompletableFuture<>());
 
     assertFails(ask(Duration.ofMillis(200)), Kind.UNKNOWN);
   }

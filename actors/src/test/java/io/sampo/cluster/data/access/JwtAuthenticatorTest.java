@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class JwtAuthenticatorTest {
-  private static final ApiKeys KEYS =
-      ApiKeys.of(List.of("full", "next"), Optional.of("reader"), true);
+  private static final ApiKeyAuthenticator KEYS =
+      ApiKeyAuthenticator.of(List.of("full", "next"), Optional.of("reader"), true);
   private static final AuthResult EXPIRED = new AuthResult.Rejected("ExpiredSignature");
 
   /** Looks up points in {@code users}, the only collection that exists. */
@@ -77,7 +77,7 @@ class JwtAuthenticatorTest {
     assertThat(judge(unsigned)).isEqualTo(AuthResult.WRONG_KEY);
     assertThat(judge("a.b.c")).isEqualTo(AuthResult.WRONG_KEY);
     assertThat(judge("guess")).isEqualTo(AuthResult.WRONG_KEY);
-    var closed = ApiKeys.of(List.of("full"), Optional.empty(), false);
+    var closed = ApiKeyAuthenticator.of(List.of("full"), Optional.empty(), false);
     assertThat(
             closed
                 .authenticate(Optional.of(token("full", "{}")), Optional.empty(), USERS)

@@ -2,8 +2,8 @@ package io.sampo.cluster.data.hosting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.control.catalog.CatalogMachine;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.storage.io.FileNames;
@@ -23,16 +23,16 @@ class FolderMigrationTest {
 
   private CollectionEntry create(String name) {
     var change =
-        CatalogMachine.decide(state, MetadataFixtures.collection(name, null), Long.MAX_VALUE)
+        CatalogStateMachine.decide(state, MetadataFixtures.collection(name, null), Long.MAX_VALUE)
             .change(new UUID(0, state.index()));
-    state = CatalogMachine.evolve(state, change);
+    state = CatalogStateMachine.evolve(state, change);
     return state.resolve(name).orElseThrow();
   }
 
   private void writeEarlier(String folder, String content) throws IOException {
     var collection = FileNames.resolve(storage, "collections/" + folder);
     Files.writeString(Files.createDirectories(collection.resolve("0")).resolve("data"), content);
-    Files.writeString(collection.resolve(InfoFileWriter.CONFIG), "{}");
+    Files.writeString(collection.resolve(CollectionInfoFileWriter.CONFIG), "{}");
   }
 
   private Path data(CollectionEntry entry) {

@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.catalog.CatalogMachine;
+import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.metadata.ClusterState;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.LogCodec;
 import io.sampo.cluster.control.metadata.LogOperation;
 import io.sampo.cluster.control.metadata.MemoryStore;
-import io.sampo.cluster.control.metadata.Metadata;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
-import io.sampo.cluster.control.metadata.MetadataState;
-import io.sampo.cluster.control.metadata.Peers;
+import io.sampo.cluster.control.metadata.MetadataStateMachine;
+import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.operations.balance.BalanceReport.Planned;
 import io.sampo.cluster.operations.balance.core.BalanceStep;
 import io.sampo.shard.model.ReplicaId;
@@ -47,8 +47,8 @@ class BalancerTest {
   private static final UUID LIFE = new UUID(1, 2);
   private static final Duration GRACE = Duration.ofMinutes(10);
 
-  private final Metadata metadata = new Metadata(ClusterState.EMPTY);
-  private final MetadataState state = new MetadataState(new MemoryStore(), metadata);
+  private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
+  private final MetadataStateMachine state = new MetadataStateMachine(new MemoryStore(), metadata);
   private final Set<PeerId> here = new HashSet<>();
   private final List<CatalogCommand> done = new ArrayList<>();
   private long index;
@@ -74,13 +74,13 @@ class BalancerTest {
     var member = MemberId.of(new PeerId(peer), 0).value();
     log(
         new LogOperation.Announce(
-            new Peers.Peer(member, "http://127.0.0.1:" + peer, "1", new UUID(0, peer))));
+            new PeerRegistry.Peer(member, "http://127.0.0.1:" + peer, "1", new UUID(0, peer))));
     here.add(new PeerId(peer));
   }
 
   private CompletionStage<Boolean> execute(CatalogCommand command) {
     var change =
-        CatalogMachine.decide(metadata.catalog().state(), command, Long.MAX_VALUE)
+        CatalogStateMachine.decide(metadata.catalog().state(), command, Long.MAX_VALUE)
             .change(new UUID(8, ++commands));
     var rejection = change.outcome().refusal();
     if (rejection != null) {
@@ -231,8 +231,8 @@ class BalancerTest {
     assertThat(metadata.catalog().state().keys()).isEmpty();
   }
 
-  private List<ReplicaUsage> uses() {
-    var uses = new ArrayList<ReplicaUsage>();
+  private List<ReplicaLoadReport> uses() {
+    var uses = new ArrayList<ReplicaLoadReport>();
     searched.forEach(
         (shard, bytes) ->
             replicas()
@@ -240,7 +240,7 @@ class BalancerTest {
                 .forEach(
                     peer ->
                         uses.add(
-                            new ReplicaUsage(
+                            new ReplicaLoadReport(
                                 new ReplicaId(LIFE, new ShardId(shard)),
                                 new PeerId(peer),
                                 0,

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointStamps;
-import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
 import java.util.Arrays;
 import java.util.List;
@@ -27,8 +27,8 @@ class MigratedPointStampsTest {
 
   private boolean keyWritten;
 
-  private static PointState state(PointStamps stamps) {
-    return PointState.of(PointId.num(1), stamps);
+  private static ReplicatedPoint state(PointStamps stamps) {
+    return ReplicatedPoint.of(PointId.num(1), stamps);
   }
 
   private Stamp now() {

@@ -34,9 +34,9 @@ class S3SnapshotStoreTest {
   private static S3SnapshotStore store(ScriptedServer server) {
     var endpoint = URI.create("http://" + LoopbackNames.WITH_UNDERSCORE + ":" + server.port());
     var settings =
-        new BucketSettings(
+        new S3BucketSettings(
             "b", "", "us-east-1", "key", "secret", Optional.of("token"), Optional.of(endpoint));
-    return new S3SnapshotStore(settings, BucketClients.of(settings, Duration.ofNanos(1)));
+    return new S3SnapshotStore(settings, S3ClientFactory.of(settings, Duration.ofNanos(1)));
   }
 
   @Test
@@ -70,7 +70,7 @@ class S3SnapshotStoreTest {
   void retriesAreBounded() throws IOException {
     try (var server = new ScriptedServer(SLOW_DOWN)) {
       assertThatThrownBy(() -> store(server).write("a", CONTENT)).hasMessageContaining("503");
-      assertThat(server.requests()).hasSize(BucketClients.MAX_ATTEMPTS);
+      assertThat(server.requests()).hasSize(S3ClientFactory.MAX_ATTEMPTS);
     }
   }
 

@@ -39,13 +39,13 @@ public final class TestBucket implements AutoCloseable {
   }
 
   /** Returns client settings with the given secret key and object prefix. */
-  public BucketSettings settings(String secret, String prefix) {
+  public S3BucketSettings settings(String secret, String prefix) {
     return settings(secret, prefix, "127.0.0.1");
   }
 
   /** Returns client settings that reach the bucket by another local host name. */
-  BucketSettings settings(String secret, String prefix, String host) {
-    return new BucketSettings(
+  S3BucketSettings settings(String secret, String prefix, String host) {
+    return new S3BucketSettings(
         NAME,
         prefix,
         "us-east-1",
@@ -55,7 +55,7 @@ public final class TestBucket implements AutoCloseable {
   }
 
   /** Returns client settings with valid credentials and no prefix. */
-  public BucketSettings settings() {
+  public S3BucketSettings settings() {
     return settings("secret", "");
   }
 

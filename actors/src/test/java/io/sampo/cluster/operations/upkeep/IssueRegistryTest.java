@@ -3,8 +3,8 @@ package io.sampo.cluster.operations.upkeep;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogEvent;
-import io.sampo.cluster.control.catalog.CatalogMachine;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.schema.CollectionConfig;
@@ -42,7 +42,7 @@ class IssueRegistryTest {
 
   private void collection(String name, Map<String, FieldSchema> indexes) {
     state =
-        CatalogMachine.evolve(
+        CatalogStateMachine.evolve(
             state,
             new CatalogEvent.CollectionCreated(
                 state.index() + 1,

@@ -3,8 +3,8 @@ package io.sampo.http.json.request;
 import io.sampo.cluster.data.collection.api.RequestLimits;
 import io.sampo.cluster.data.collection.api.Rule;
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonFields;
-import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.FacetRequest;
 import io.sampo.storage.model.GroupRequest;
@@ -23,18 +23,18 @@ public final class AggregationReader {
 
   /** Reads a facet request; validation errors go to {@code at}. */
   public static FacetRequest facet(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "FacetRequest");
+    var fields = JsonObjectAccessor.of(json, "FacetRequest");
     var place = at.member("facet_request");
-    var key = fields.required("key", PathParser::path);
+    var key = fields.required("key", PayloadPathParser::path);
     int limit = QueryReader.limit(fields, place);
     var filter = QueryReader.filter(fields, place);
-    fields.or("exact", JsonValues::bool, false);
+    fields.or("exact", JsonValueConverters::bool, false);
     return new FacetRequest(key, limit, filter, QueryReader.shardKey(fields));
   }
 
   /** Reads a grouped query. An offset in the request is ignored. */
   public static GroupRequest queryGroups(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "QueryGroupsRequest");
+    var fields = JsonObjectAccessor.of(json, "QueryGroupsRequest");
     var place = at.member("search_group_request");
     var query = QueryReader.request(fields.without("limit", "offset"), place);
     return groups(fields, place.member("group_request"), false, query);
@@ -42,7 +42,7 @@ public final class AggregationReader {
 
   /** Reads a legacy grouped search, in which {@code limit} and {@code group_size} are required. */
   public static GroupRequest searchGroups(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "SearchGroupsRequest");
+    var fields = JsonObjectAccessor.of(json, "SearchGroupsRequest");
     var place = at.member("search_group_request");
     var vector = LegacySearchReader.vector(fields, place);
     var nearest = new Query.Nearest(vector.input(), null);
@@ -52,21 +52,21 @@ public final class AggregationReader {
 
   /** Reads a legacy grouped recommendation. As in Qdrant, its sizes are not validated. */
   public static GroupRequest recommendGroups(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "RecommendGroupsRequest");
+    var fields = JsonObjectAccessor.of(json, "RecommendGroupsRequest");
     var examples = LegacySearchReader.recommendation(fields, at, at);
     var query = LegacySearchReader.request(fields, at, examples, QueryReader.using(fields), 0, 0);
     return groups(fields, ValidationPath.root(), true, query);
   }
 
   private static GroupRequest groups(
-      JsonFields fields, ValidationPath at, boolean sizesRequired, QueryRequest query) {
-    var groupBy = fields.required("group_by", PathParser::path);
+      JsonObjectAccessor fields, ValidationPath at, boolean sizesRequired, QueryRequest query) {
+    var groupBy = fields.required("group_by", PayloadPathParser::path);
     if (sizesRequired) {
-      fields.required("limit", JsonValues::smallCount);
-      fields.required("group_size", JsonValues::smallCount);
+      fields.required("limit", JsonValueConverters::smallCount);
+      fields.required("group_size", JsonValueConverters::smallCount);
     }
-    var limit = fields.optional("limit", JsonValues::smallCount, at, Rule.atLeast(1));
-    var size = fields.optional("group_size", JsonValues::smallCount, at, Rule.atLeast(1));
+    var limit = fields.optional("limit", JsonValueConverters::smallCount, at, Rule.atLeast(1));
+    var size = fields.optional("group_size", JsonValueConverters::smallCount, at, Rule.atLeast(1));
     var lookup = fields.optional("with_lookup", AggregationReader::lookup);
     return new GroupRequest(
         query.limitedTo(Objects.requireNonNullElse(limit, RequestLimits.DEFAULT_LIMIT)),
@@ -76,29 +76,32 @@ public final class AggregationReader {
   }
 
   private static WithLookup lookup(Json json) {
-    return JsonValues.variant(
-        JsonValues.noVariantOf("WithLookupInterface"),
+    return JsonValueConverters.variant(
+        JsonValueConverters.noVariantOf("WithLookupInterface"),
         json,
         value -> {
           if (value instanceof Json.Text(var collection)) {
             return new WithLookup(collection, PayloadSelector.ALL, VectorSelector.NONE);
           }
-          var fields = JsonFields.of(value, "WithLookup");
+          var fields = JsonObjectAccessor.of(value, "WithLookup");
           return new WithLookup(
-              fields.required("collection", JsonValues::text),
-              SelectorReader.payload(fields, PayloadSelector.ALL),
-              SelectorReader.vectors(fields));
+              fields.required("collection", JsonValueConverters::text),
+              PayloadVectorSelectorReader.payload(fields, PayloadSelector.ALL),
+              PayloadVectorSelectorReader.vectors(fields));
         });
   }
 
   /** Reads a distance matrix request; validation errors go to {@code at}. */
   public static MatrixRequest matrix(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "SearchMatrixRequest");
+    var fields = JsonObjectAccessor.of(json, "SearchMatrixRequest");
     var place = at.member("search_request");
     var sample =
         fields.optional(
-            "sample", JsonValues::smallCount, place, Rule.atLeast(RequestLimits.MIN_MATRIX_SAMPLE));
-    var limit = fields.optional("limit", JsonValues::smallCount, place, Rule.atLeast(1));
+            "sample",
+            JsonValueConverters::smallCount,
+            place,
+            Rule.atLeast(RequestLimits.MIN_MATRIX_SAMPLE));
+    var limit = fields.optional("limit", JsonValueConverters::smallCount, place, Rule.atLeast(1));
     var filter = QueryReader.filter(fields, place);
     QueryReader.params(fields, place);
     return new MatrixRequest(

@@ -1,13 +1,13 @@
 package io.sampo.http.json.request;
 
 import io.sampo.cluster.data.collection.api.NewShardKey;
+import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
 import io.sampo.cluster.data.collection.api.ReshardingChange;
 import io.sampo.cluster.data.collection.api.ReshardingChange.Step;
-import io.sampo.cluster.data.collection.api.ShardChange;
-import io.sampo.http.json.FormatException;
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonFields;
-import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.JsonFormatException;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Filter;
@@ -41,9 +41,9 @@ public final class ClusterOperationReader {
   }
 
   private static ReshardingChange resharding(Json json) {
-    var fields = JsonFields.of(json, "StartResharding");
+    var fields = JsonObjectAccessor.of(json, "StartResharding");
     return new ReshardingChange.Start(
-        fields.required("direction", value -> JsonValues.enumValue(value, Direction.class))
+        fields.required("direction", value -> JsonValueConverters.enumValue(value, Direction.class))
             == Direction.UP,
         fields.optional("uuid", ClusterOperationReader::uuid),
         fields.optional("peer_id", ClusterOperationReader::peer),
@@ -58,27 +58,27 @@ public final class ClusterOperationReader {
 
   private static UUID uuid(Json json) {
     try {
-      return UUID.fromString(JsonValues.text(json));
+      return UUID.fromString(JsonValueConverters.text(json));
     } catch (IllegalArgumentException _) {
       throw json.typeMismatch("a UUID");
     }
   }
 
   private static ReshardingChange migrated(Json json) {
-    var fields = JsonFields.of(json, "FinishMigratingPoints");
+    var fields = JsonObjectAccessor.of(json, "FinishMigratingPoints");
     fields.optional("peer_id", ClusterOperationReader::peer);
-    var shard = fields.optional("shard_id", JsonValues::u32);
+    var shard = fields.optional("shard_id", JsonValueConverters::u32);
     return new ReshardingChange.Await(
         Step.POINTS_MIGRATED, shard == null ? null : new ShardId(shard));
   }
 
   /** Reads the body of {@code POST /collections/{c}/cluster}. */
-  public static ShardOperation operation(Json json, ValidationPath at) {
-    return JsonValues.variant(
-        JsonValues.noVariantOf("ClusterOperations"),
+  public static ClusterOperationRequest operation(Json json, ValidationPath at) {
+    return JsonValueConverters.variant(
+        JsonValueConverters.noVariantOf("ClusterOperations"),
         json,
         value -> {
-          var fields = JsonFields.of(value, "ClusterOperations");
+          var fields = JsonObjectAccessor.of(value, "ClusterOperations");
           if (fields.has("move_shard")) {
             return transfer(fields, "move_shard", false, at);
           }
@@ -90,7 +90,7 @@ public final class ClusterOperationReader {
                 fields,
                 "abort_transfer",
                 at,
-                (one, place) -> new ShardChange.Abort(route(one, place)));
+                (one, place) -> new ReplicaChangeRequest.Abort(route(one, place)));
           }
           if (fields.has("drop_replica")) {
             return change(
@@ -98,7 +98,7 @@ public final class ClusterOperationReader {
                 "drop_replica",
                 at,
                 (one, _) ->
-                    new ShardChange.Drop(
+                    new ReplicaChangeRequest.Drop(
                         shard(one), one.required("peer_id", ClusterOperationReader::peer)));
           }
           if (fields.has("restart_transfer")) {
@@ -107,68 +107,70 @@ public final class ClusterOperationReader {
                 "restart_transfer",
                 at,
                 (one, place) ->
-                    new ShardChange.Restart(
+                    new ReplicaChangeRequest.Restart(
                         route(one, place), one.required("method", ClusterOperationReader::method)));
           }
           if (fields.has("replicate_points")) {
             return change(fields, "replicate_points", at, ClusterOperationReader::copy);
           }
           if (fields.has("create_sharding_key")) {
-            return new ShardOperation.CreateKey(
+            return new ClusterOperationRequest.CreateKey(
                 fields.required("create_sharding_key", key -> newKey(key, at)));
           }
           if (fields.has("drop_sharding_key")) {
-            return new ShardOperation.DropKey(
+            return new ClusterOperationRequest.DropKey(
                 fields.required("drop_sharding_key", key -> dropped(key, at)));
           }
           if (fields.has("start_resharding")) {
-            return new ShardOperation.Reshard(
+            return new ClusterOperationRequest.Reshard(
                 fields.required("start_resharding", ClusterOperationReader::resharding));
           }
           if (fields.has("finish_migrating_points")) {
-            return new ShardOperation.Reshard(
+            return new ClusterOperationRequest.Reshard(
                 fields.required("finish_migrating_points", ClusterOperationReader::migrated));
           }
           for (var step : STEPS.entrySet()) {
             if (fields.has(step.getKey())) {
-              fields.required(step.getKey(), empty -> JsonFields.of(empty, step.getKey()));
-              return new ShardOperation.Reshard(step.getValue());
+              fields.required(step.getKey(), empty -> JsonObjectAccessor.of(empty, step.getKey()));
+              return new ClusterOperationRequest.Reshard(step.getValue());
             }
           }
-          throw new FormatException("no operation");
+          throw new JsonFormatException("no operation");
         });
   }
 
-  private static ShardOperation transfer(
-      JsonFields all, String name, boolean keepsSource, ValidationPath at) {
+  private static ClusterOperationRequest transfer(
+      JsonObjectAccessor all, String name, boolean keepsSource, ValidationPath at) {
     var change =
         all.required(
             name,
             json -> {
-              var one = JsonFields.of(json, name);
-              return new ShardChange.Transfer(
+              var one = JsonObjectAccessor.of(json, name);
+              return new ReplicaChangeRequest.Transfer(
                   route(one, at.member(name)),
                   keepsSource,
                   one.optional("method", ClusterOperationReader::method));
             });
     var to = change.way().toShard();
     return to != null && change.method() == TransferMethod.RESHARDING_STREAM_RECORDS
-        ? new ShardOperation.Reshard(new ReshardingChange.MigratePoints(change.way().shard(), to))
-        : new ShardOperation.Change(change);
+        ? new ClusterOperationRequest.Reshard(
+            new ReshardingChange.MigratePoints(change.way().shard(), to))
+        : new ClusterOperationRequest.Change(change);
   }
 
-  private static ShardOperation change(
-      JsonFields all,
+  private static ClusterOperationRequest change(
+      JsonObjectAccessor all,
       String name,
       ValidationPath at,
-      BiFunction<JsonFields, ValidationPath, ShardChange> reader) {
-    return new ShardOperation.Change(
-        all.required(name, json -> reader.apply(JsonFields.of(json, name), at.member(name))));
+      BiFunction<JsonObjectAccessor, ValidationPath, ReplicaChangeRequest> reader) {
+    return new ClusterOperationRequest.Change(
+        all.required(
+            name, json -> reader.apply(JsonObjectAccessor.of(json, name), at.member(name))));
   }
 
-  private static ShardChange copy(JsonFields fields, ValidationPath at) {
+  private static ReplicaChangeRequest copy(JsonObjectAccessor fields, ValidationPath at) {
     var copy =
-        new ShardChange.CopyPoints(
+        new ReplicaChangeRequest.CopyPoints(
             fields.required("from_shard_key", ClusterOperationReader::key),
             fields.required("to_shard_key", ClusterOperationReader::key),
             Objects.requireNonNullElse(
@@ -179,14 +181,15 @@ public final class ClusterOperationReader {
     return copy;
   }
 
-  private static ShardId shard(JsonFields fields) {
-    return new ShardId(fields.required("shard_id", JsonValues::u32));
+  private static ShardId shard(JsonObjectAccessor fields) {
+    return new ShardId(fields.required("shard_id", JsonValueConverters::u32));
   }
 
-  private static ShardChange.TransferRoute route(JsonFields fields, ValidationPath at) {
-    var to = fields.optional("to_shard_id", JsonValues::u32);
+  private static ReplicaChangeRequest.TransferRoute route(
+      JsonObjectAccessor fields, ValidationPath at) {
+    var to = fields.optional("to_shard_id", JsonValueConverters::u32);
     var route =
-        new ShardChange.TransferRoute(
+        new ReplicaChangeRequest.TransferRoute(
             shard(fields),
             to == null ? null : new ShardId(to),
             fields.required("from_peer_id", ClusterOperationReader::peer),
@@ -196,28 +199,30 @@ public final class ClusterOperationReader {
   }
 
   private static TransferMethod method(Json json) {
-    return JsonValues.enumValue(json, TransferMethod.class);
+    return JsonValueConverters.enumValue(json, TransferMethod.class);
   }
 
   /** Reads a request to create a shard key. */
   public static NewShardKey newKey(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "CreateShardingKey");
+    var fields = JsonObjectAccessor.of(json, "CreateShardingKey");
     return new NewShardKey(
         fields.required("shard_key", ClusterOperationReader::key),
-        fields.optional("shards_number", JsonValues::nonZeroU32),
-        fields.optional("replication_factor", JsonValues::nonZeroU32),
-        fields.optional("placement", peers -> JsonValues.list(peers, ClusterOperationReader::peer)),
+        fields.optional("shards_number", JsonValueConverters::nonZeroU32),
+        fields.optional("replication_factor", JsonValueConverters::nonZeroU32),
+        fields.optional(
+            "placement", peers -> JsonValueConverters.list(peers, ClusterOperationReader::peer)),
         fields.optional("initial_state", ClusterOperationReader::state));
   }
 
   /** Reads a request to delete a shard key. */
   public static ShardKey dropped(Json json, ValidationPath at) {
-    return JsonFields.of(json, "DropShardingKey")
+    return JsonObjectAccessor.of(json, "DropShardingKey")
         .required("shard_key", ClusterOperationReader::key);
   }
 
   private static ShardKey key(Json json) {
-    return JsonValues.variant(JsonValues.noVariantOf("ShardKey"), json, IdReader::shardKey);
+    return JsonValueConverters.variant(
+        JsonValueConverters.noVariantOf("ShardKey"), json, IdReader::shardKey);
   }
 
   private static PeerId peer(Json json) {
@@ -230,13 +235,13 @@ public final class ClusterOperationReader {
   }
 
   private static ReplicaState state(Json json) {
-    var text = JsonValues.text(json);
+    var text = JsonValueConverters.text(json);
     for (var state : ReplicaState.values()) {
       if (state.label().equals(text)) {
         return state;
       }
     }
-    throw new FormatException(
+    throw new JsonFormatException(
         "unknown variant `"
             + text
             + "`, expected "

@@ -3,8 +3,8 @@ package io.sampo.http.json.request;
 import io.sampo.cluster.data.collection.api.RequestLimits;
 import io.sampo.cluster.data.collection.api.Rule;
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonFields;
-import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.schema.CollectionDiff;
@@ -33,7 +33,7 @@ public final class CollectionReader {
   /** Reads a request to create a collection. */
   @SuppressWarnings("NullAway") // javac drops type annotations of compact constructors: metadata
   public static NewCollection create(Json json, ValidationPath at) {
-    var fields = withOldNames(JsonFields.of(json, "CreateCollection"));
+    var fields = withOldNames(JsonObjectAccessor.of(json, "CreateCollection"));
     return new NewCollection(
         fields.or(
             "vectors",
@@ -43,12 +43,12 @@ public final class CollectionReader {
             fields.optional(
                 "sparse_vectors", s -> VectorConfigReader.sparse(s, at.member("sparse_vectors"))),
             Map.of()),
-        fields.optional("shard_number", JsonValues::u32, at, Rule.atLeast(1)),
+        fields.optional("shard_number", JsonValueConverters::u32, at, Rule.atLeast(1)),
         fields.optional(
-            "sharding_method", word -> JsonValues.enumValue(word, ShardingMethod.class)),
-        fields.optional("replication_factor", JsonValues::u32, at, Rule.atLeast(1)),
-        fields.optional("write_consistency_factor", JsonValues::u32, at, Rule.atLeast(1)),
-        fields.optional("on_disk_payload", JsonValues::bool),
+            "sharding_method", word -> JsonValueConverters.enumValue(word, ShardingMethod.class)),
+        fields.optional("replication_factor", JsonValueConverters::u32, at, Rule.atLeast(1)),
+        fields.optional("write_consistency_factor", JsonValueConverters::u32, at, Rule.atLeast(1)),
+        fields.optional("on_disk_payload", JsonValueConverters::bool),
         payloadMemory(fields, at.member("payload")),
         orElse(hnsw(fields, at), HnswConfig.UNSET),
         orElse(optimizers(fields, at), OptimizersConfig.UNSET),
@@ -65,12 +65,12 @@ public final class CollectionReader {
 
   /** Reads a request to update a collection; validation errors go to {@code at}. */
   public static CollectionDiff diff(Json json, ValidationPath at) {
-    var fields = withOldNames(JsonFields.of(json, "UpdateCollection"));
+    var fields = withOldNames(JsonObjectAccessor.of(json, "UpdateCollection"));
     return new CollectionDiff(
         fields.optional(
             "vectors",
             vectors ->
-                JsonValues.map(
+                JsonValueConverters.map(
                     vectors, vector -> vectorDiff(vector, at.member("vectors").member("?")))),
         fields.optional(
             "sparse_vectors",
@@ -92,16 +92,17 @@ public final class CollectionReader {
 
   /** Reads the actions of an alias update. */
   public static List<AliasAction> aliasActions(Json json, ValidationPath at) {
-    return JsonFields.of(json, "ChangeAliasesOperation")
-        .required("actions", actions -> JsonValues.list(actions, CollectionReader::aliasAction));
+    return JsonObjectAccessor.of(json, "ChangeAliasesOperation")
+        .required(
+            "actions", actions -> JsonValueConverters.list(actions, CollectionReader::aliasAction));
   }
 
   private static AliasAction aliasAction(Json json) {
-    return JsonValues.variant(
-        JsonValues.noVariantOf("AliasOperations"),
+    return JsonValueConverters.variant(
+        JsonValueConverters.noVariantOf("AliasOperations"),
         json,
         value -> {
-          var fields = JsonFields.of(value, "AliasOperations");
+          var fields = JsonObjectAccessor.of(value, "AliasOperations");
           if (fields.has("create_alias")) {
             return fields.required("create_alias", CollectionReader::createAlias);
           }
@@ -113,79 +114,85 @@ public final class CollectionReader {
   }
 
   private static AliasAction createAlias(Json json) {
-    var fields = JsonFields.of(json, "CreateAlias");
+    var fields = JsonObjectAccessor.of(json, "CreateAlias");
     return new AliasAction.Create(
-        fields.required("collection_name", JsonValues::text),
-        fields.required("alias_name", JsonValues::text));
+        fields.required("collection_name", JsonValueConverters::text),
+        fields.required("alias_name", JsonValueConverters::text));
   }
 
   private static AliasAction deleteAlias(Json json) {
     return new AliasAction.Delete(
-        JsonFields.of(json, "DeleteAlias").required("alias_name", JsonValues::text));
+        JsonObjectAccessor.of(json, "DeleteAlias")
+            .required("alias_name", JsonValueConverters::text));
   }
 
   private static AliasAction renameAlias(Json json) {
-    var fields = JsonFields.of(json, "RenameAlias");
+    var fields = JsonObjectAccessor.of(json, "RenameAlias");
     return new AliasAction.Rename(
-        fields.required("old_alias_name", JsonValues::text),
-        fields.required("new_alias_name", JsonValues::text));
+        fields.required("old_alias_name", JsonValueConverters::text),
+        fields.required("new_alias_name", JsonValueConverters::text));
   }
 
-  private static JsonFields withOldNames(JsonFields fields) {
+  private static JsonObjectAccessor withOldNames(JsonObjectAccessor fields) {
     return fields
         .alias("optimizers_config", "optimizer_config")
         .alias("quantization_config", "quantization");
   }
 
-  private static @Nullable HnswConfig hnsw(JsonFields fields, ValidationPath at) {
+  private static @Nullable HnswConfig hnsw(JsonObjectAccessor fields, ValidationPath at) {
     return fields.optional(
         "hnsw_config", hnsw -> VectorConfigReader.hnsw(hnsw, at.member("hnsw_config")));
   }
 
-  private static @Nullable OptimizersConfig optimizers(JsonFields fields, ValidationPath at) {
+  private static @Nullable OptimizersConfig optimizers(
+      JsonObjectAccessor fields, ValidationPath at) {
     return fields.optional(
         "optimizers_config", config -> optimizers(config, at.member("optimizers_config")));
   }
 
   private static OptimizersConfig optimizers(Json json, ValidationPath at) {
     var fields =
-        JsonFields.of(json, "OptimizersConfigDiff")
+        JsonObjectAccessor.of(json, "OptimizersConfigDiff")
             .alias("max_segment_size", "max_segment_size_kb")
             .alias("memmap_threshold", "memmap_threshold_kb")
             .alias("indexing_threshold", "indexing_threshold_kb");
     return new OptimizersConfig(
-        fields.optional("deleted_threshold", JsonValues::f64, at, RequestLimits.FRACTION),
+        fields.optional("deleted_threshold", JsonValueConverters::f64, at, RequestLimits.FRACTION),
         fields.optional(
-            "vacuum_min_vector_number", JsonValues::count, at, RequestLimits.VACUUM_MIN_VECTORS),
-        fields.optional("default_segment_number", JsonValues::count),
-        fields.optional("max_segment_size", JsonValues::count, at, Rule.atLeast(1L)),
-        fields.optional("memmap_threshold", JsonValues::count),
-        fields.optional("indexing_threshold", JsonValues::count),
-        fields.optional("flush_interval_sec", JsonValues::count),
+            "vacuum_min_vector_number",
+            JsonValueConverters::count,
+            at,
+            RequestLimits.VACUUM_MIN_VECTORS),
+        fields.optional("default_segment_number", JsonValueConverters::count),
+        fields.optional("max_segment_size", JsonValueConverters::count, at, Rule.atLeast(1L)),
+        fields.optional("memmap_threshold", JsonValueConverters::count),
+        fields.optional("indexing_threshold", JsonValueConverters::count),
+        fields.optional("flush_interval_sec", JsonValueConverters::count),
         fields.optional("max_optimization_threads", CollectionReader::threads),
-        fields.optional("prevent_unoptimized", JsonValues::bool));
+        fields.optional("prevent_unoptimized", JsonValueConverters::bool));
   }
 
   private static OptimizationThreads threads(Json json) {
-    return JsonValues.variant(
-        JsonValues.noVariantOf("MaxOptimizationThreads"),
+    return JsonValueConverters.variant(
+        JsonValueConverters.noVariantOf("MaxOptimizationThreads"),
         json,
         value ->
             value instanceof Json.Text(var word) && word.equals("auto")
                 ? new OptimizationThreads.Auto()
-                : new OptimizationThreads.Fixed(JsonValues.count(value)));
+                : new OptimizationThreads.Fixed(JsonValueConverters.count(value)));
   }
 
   private static WalConfig wal(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "WalConfigDiff");
+    var fields = JsonObjectAccessor.of(json, "WalConfigDiff");
     return new WalConfig(
-        fields.optional("wal_capacity_mb", JsonValues::count, at, Rule.atLeast(1L)),
-        fields.optional("wal_segments_ahead", JsonValues::count),
-        fields.optional("wal_retain_closed", JsonValues::count, at, Rule.atLeast(1L)));
+        fields.optional("wal_capacity_mb", JsonValueConverters::count, at, Rule.atLeast(1L)),
+        fields.optional("wal_segments_ahead", JsonValueConverters::count),
+        fields.optional("wal_retain_closed", JsonValueConverters::count, at, Rule.atLeast(1L)));
   }
 
-  private static @Nullable Memory payloadMemory(JsonFields fields, ValidationPath at) {
-    var payload = fields.optional("payload", json -> JsonFields.of(json, "PayloadStorageParams"));
+  private static @Nullable Memory payloadMemory(JsonObjectAccessor fields, ValidationPath at) {
+    var payload =
+        fields.optional("payload", json -> JsonObjectAccessor.of(json, "PayloadStorageParams"));
     return payload == null
         ? null
         : payload.optional("memory", VectorConfigReader::memory, at, RequestLimits.PAYLOAD_MEMORY);
@@ -193,78 +200,81 @@ public final class CollectionReader {
 
   private static VectorDiff vectorDiff(Json json, ValidationPath at) {
     var fields =
-        JsonFields.of(json, "VectorParamsDiff").alias("quantization_config", "quantization");
+        JsonObjectAccessor.of(json, "VectorParamsDiff")
+            .alias("quantization_config", "quantization");
     return new VectorDiff(
         fields.optional(
             "hnsw_config", hnsw -> VectorConfigReader.hnsw(hnsw, at.member("hnsw_config"))),
         fields.optional(
             "quantization_config",
             config -> QuantizationReader.diff(config, at.member("quantization_config"))),
-        fields.optional("on_disk", JsonValues::bool),
+        fields.optional("on_disk", JsonValueConverters::bool),
         VectorConfigReader.denseMemory(fields, at));
   }
 
   private static ParamsDiff paramsDiff(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "CollectionParamsDiff");
+    var fields = JsonObjectAccessor.of(json, "CollectionParamsDiff");
     return new ParamsDiff(
-        fields.optional("replication_factor", JsonValues::nonZeroU32),
-        fields.optional("write_consistency_factor", JsonValues::nonZeroU32),
-        fields.optional("read_fan_out_factor", JsonValues::u32),
-        fields.optional("read_fan_out_delay_ms", JsonValues::count),
-        fields.optional("on_disk_payload", JsonValues::bool),
+        fields.optional("replication_factor", JsonValueConverters::nonZeroU32),
+        fields.optional("write_consistency_factor", JsonValueConverters::nonZeroU32),
+        fields.optional("read_fan_out_factor", JsonValueConverters::u32),
+        fields.optional("read_fan_out_delay_ms", JsonValueConverters::count),
+        fields.optional("on_disk_payload", JsonValueConverters::bool),
         payloadMemory(fields, at.member("payload")),
         idTracker(fields));
   }
 
-  private static @Nullable Memory idTracker(JsonFields fields) {
-    var tracker = fields.optional("id_tracker", json -> JsonFields.of(json, "IdTrackerParams"));
+  private static @Nullable Memory idTracker(JsonObjectAccessor fields) {
+    var tracker =
+        fields.optional("id_tracker", json -> JsonObjectAccessor.of(json, "IdTrackerParams"));
     return tracker == null ? null : tracker.optional("memory", VectorConfigReader::memory);
   }
 
-  private static @Nullable StrictModeConfig strictMode(JsonFields fields, ValidationPath at) {
+  private static @Nullable StrictModeConfig strictMode(
+      JsonObjectAccessor fields, ValidationPath at) {
     return fields.optional(
         "strict_mode_config", config -> strictMode(config, at.member("strict_mode_config")));
   }
 
   private static StrictModeConfig strictMode(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "StrictModeConfig");
+    var fields = JsonObjectAccessor.of(json, "StrictModeConfig");
     return new StrictModeConfig(
-        fields.optional("enabled", JsonValues::bool),
-        fields.optional("max_query_limit", JsonValues::count, at, Rule.atLeast(1L)),
-        fields.optional("max_timeout", JsonValues::count, at, Rule.atLeast(1L)),
-        fields.optional("unindexed_filtering_retrieve", JsonValues::bool),
-        fields.optional("unindexed_filtering_update", JsonValues::bool),
-        fields.optional("search_max_hnsw_ef", JsonValues::count),
-        fields.optional("search_allow_exact", JsonValues::bool),
-        fields.optional("search_max_oversampling", JsonValues::f64),
-        fields.optional("upsert_max_batchsize", JsonValues::count),
-        fields.optional("search_max_batchsize", JsonValues::count),
-        fields.optional("max_collection_vector_size_bytes", JsonValues::count),
-        fields.optional("max_collection_payload_size_bytes", JsonValues::count),
-        fields.optional("max_points_count", JsonValues::count, at, Rule.atLeast(1L)),
-        fields.optional("read_rate_limit", JsonValues::count, at, Rule.atLeast(1L)),
-        fields.optional("write_rate_limit", JsonValues::count, at, Rule.atLeast(1L)),
-        fields.optional("filter_max_conditions", JsonValues::count),
-        fields.optional("condition_max_size", JsonValues::count),
+        fields.optional("enabled", JsonValueConverters::bool),
+        fields.optional("max_query_limit", JsonValueConverters::count, at, Rule.atLeast(1L)),
+        fields.optional("max_timeout", JsonValueConverters::count, at, Rule.atLeast(1L)),
+        fields.optional("unindexed_filtering_retrieve", JsonValueConverters::bool),
+        fields.optional("unindexed_filtering_update", JsonValueConverters::bool),
+        fields.optional("search_max_hnsw_ef", JsonValueConverters::count),
+        fields.optional("search_allow_exact", JsonValueConverters::bool),
+        fields.optional("search_max_oversampling", JsonValueConverters::f64),
+        fields.optional("upsert_max_batchsize", JsonValueConverters::count),
+        fields.optional("search_max_batchsize", JsonValueConverters::count),
+        fields.optional("max_collection_vector_size_bytes", JsonValueConverters::count),
+        fields.optional("max_collection_payload_size_bytes", JsonValueConverters::count),
+        fields.optional("max_points_count", JsonValueConverters::count, at, Rule.atLeast(1L)),
+        fields.optional("read_rate_limit", JsonValueConverters::count, at, Rule.atLeast(1L)),
+        fields.optional("write_rate_limit", JsonValueConverters::count, at, Rule.atLeast(1L)),
+        fields.optional("filter_max_conditions", JsonValueConverters::count),
+        fields.optional("condition_max_size", JsonValueConverters::count),
         fields.optional(
             "multivector_config",
             limits -> limits(limits, "max_vectors", at.member("multivector_config"))),
         fields.optional(
             "sparse_config", limits -> limits(limits, "max_length", at.member("sparse_config"))),
-        fields.optional("max_payload_index_count", JsonValues::count),
+        fields.optional("max_payload_index_count", JsonValueConverters::count),
         fields.optional(
-            "max_resident_memory_percent", JsonValues::count, at, RequestLimits.PERCENT));
+            "max_resident_memory_percent", JsonValueConverters::count, at, RequestLimits.PERCENT));
   }
 
   /** Reads strict mode limits by vector name; {@code member} is the JSON field of each limit. */
   private static Map<String, Long> limits(Json json, String member, ValidationPath at) {
     var limits = new LinkedHashMap<String, Long>();
     int index = 0;
-    for (var entry : JsonValues.object(json).entrySet()) {
+    for (var entry : JsonValueConverters.object(json).entrySet()) {
       var place = at.member("config").element(index++);
       var limit =
-          JsonFields.of(entry.getValue(), "StrictModeLimit")
-              .optional(member, JsonValues::count, place, Rule.atLeast(1L));
+          JsonObjectAccessor.of(entry.getValue(), "StrictModeLimit")
+              .optional(member, JsonValueConverters::count, place, Rule.atLeast(1L));
       if (limit != null) {
         limits.put(entry.getKey(), limit);
       }

@@ -1,9 +1,9 @@
 package io.sampo.http.json.request;
 
-import io.sampo.http.json.EnumNames;
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonFields;
-import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.JsonEnumNames;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.Expression.Function;
@@ -17,22 +17,22 @@ final class ExpressionReader {
   static Expression read(Json json, ValidationPath at) {
     return switch (json) {
       case Json.Int _, Json.UnsignedInt _, Json.Real _ ->
-          new Expression.Constant(JsonValues.f32(json));
+          new Expression.Constant(JsonValueConverters.f32(json));
       case Json.Text(var name) -> new Expression.Variable(name);
-      case Json.Obj _ -> keyed(JsonFields.of(json, "Expression"), json, at);
+      case Json.Obj _ -> keyed(JsonObjectAccessor.of(json, "Expression"), json, at);
       case Json.Null _, Json.Bool _, Json.Arr _ -> throw json.typeMismatch("an expression");
     };
   }
 
-  private static Expression keyed(JsonFields fields, Json json, ValidationPath at) {
+  private static Expression keyed(JsonObjectAccessor fields, Json json, ValidationPath at) {
     for (var function : Function.values()) {
-      var name = EnumNames.of(function);
+      var name = JsonEnumNames.of(function);
       if (fields.has(name)) {
         return new Expression.Apply(function, fields.required(name, term -> read(term, at)));
       }
     }
     for (var kind : Kind.values()) {
-      var name = EnumNames.of(kind) + "_decay";
+      var name = JsonEnumNames.of(kind) + "_decay";
       if (fields.has(name)) {
         return fields.required(name, decay -> decay(kind, decay, at));
       }
@@ -59,46 +59,47 @@ final class ExpressionReader {
       return fields.required("geo_distance", ExpressionReader::distance);
     }
     if (fields.has("datetime")) {
-      return new Expression.Datetime(fields.required("datetime", JsonValues::text));
+      return new Expression.Datetime(fields.required("datetime", JsonValueConverters::text));
     }
     if (fields.has("datetime_key")) {
-      return new Expression.DatetimeKey(fields.required("datetime_key", PathParser::path));
+      return new Expression.DatetimeKey(fields.required("datetime_key", PayloadPathParser::path));
     }
     return new Expression.Test(FilterReader.condition(json, at));
   }
 
-  private static List<Expression> terms(JsonFields fields, String name, ValidationPath at) {
-    return fields.required(name, list -> JsonValues.list(list, term -> read(term, at)));
+  private static List<Expression> terms(JsonObjectAccessor fields, String name, ValidationPath at) {
+    return fields.required(name, list -> JsonValueConverters.list(list, term -> read(term, at)));
   }
 
   private static Expression div(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "DivParams");
+    var fields = JsonObjectAccessor.of(json, "DivParams");
     return new Expression.Div(
         fields.required("left", term -> read(term, at)),
         fields.required("right", term -> read(term, at)),
-        fields.optional("by_zero_default", JsonValues::f32));
+        fields.optional("by_zero_default", JsonValueConverters::f32));
   }
 
   private static Expression pow(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "PowParams");
+    var fields = JsonObjectAccessor.of(json, "PowParams");
     return new Expression.Pow(
         fields.required("base", term -> read(term, at)),
         fields.required("exponent", term -> read(term, at)));
   }
 
   private static Expression distance(Json json) {
-    var fields = JsonFields.of(json, "GeoDistanceParams");
+    var fields = JsonObjectAccessor.of(json, "GeoDistanceParams");
     return new Expression.GeoDistance(
-        fields.required("origin", GeoReader::point), fields.required("to", PathParser::path));
+        fields.required("origin", GeoReader::point),
+        fields.required("to", PayloadPathParser::path));
   }
 
   private static Expression decay(Kind kind, Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "DecayParams");
+    var fields = JsonObjectAccessor.of(json, "DecayParams");
     return new Expression.Decay(
         kind,
         fields.required("x", term -> read(term, at)),
         fields.optional("target", term -> read(term, at)),
-        fields.optional("scale", JsonValues::f32),
-        fields.optional("midpoint", JsonValues::f32));
+        fields.optional("scale", JsonValueConverters::f32),
+        fields.optional("midpoint", JsonValueConverters::f32));
   }
 }

@@ -1,10 +1,10 @@
 package io.sampo.http.json.request;
 
 import io.sampo.cluster.data.collection.api.RequestLimits;
-import io.sampo.http.json.FormatException;
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonFields;
-import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.JsonFormatException;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.DatetimeRange;
@@ -25,8 +25,8 @@ final class FieldConditionReader {
 
   private FieldConditionReader() {}
 
-  static Condition read(JsonFields fields, ValidationPath at) {
-    var key = fields.required("key", PathParser::path);
+  static Condition read(JsonObjectAccessor fields, ValidationPath at) {
+    var key = fields.required("key", PayloadPathParser::path);
     var range = fields.optional("range", FieldConditionReader::range);
     var condition =
         new Condition.Field(
@@ -38,8 +38,8 @@ final class FieldConditionReader {
             fields.optional("geo_radius", GeoReader::radius),
             fields.optional("geo_polygon", GeoReader::polygon),
             fields.optional("values_count", FieldConditionReader::valuesCount),
-            fields.optional("is_empty", JsonValues::bool),
-            fields.optional("is_null", JsonValues::bool));
+            fields.optional("is_empty", JsonValueConverters::bool),
+            fields.optional("is_null", JsonValueConverters::bool));
     if (isBare(condition)) {
       at.member("__all__").reportCustom(RequestLimits.NO_FIELD_CONDITION);
     }
@@ -61,28 +61,28 @@ final class FieldConditionReader {
   }
 
   private static Match match(Json json) {
-    return JsonValues.variant(
-        JsonValues.noVariantOf("MatchInterface"),
+    return JsonValueConverters.variant(
+        JsonValueConverters.noVariantOf("MatchInterface"),
         json,
         value -> {
-          var fields = JsonFields.of(value, "Match");
+          var fields = JsonObjectAccessor.of(value, "Match");
           if (fields.has("value")) {
             return fields.required("value", FieldConditionReader::exactly);
           }
           if (fields.has("text")) {
-            return new Match.Text(fields.required("text", JsonValues::text));
+            return new Match.Text(fields.required("text", JsonValueConverters::text));
           }
           if (fields.has("text_any")) {
-            return new Match.TextAny(fields.required("text_any", JsonValues::text));
+            return new Match.TextAny(fields.required("text_any", JsonValueConverters::text));
           }
           if (fields.has("phrase")) {
-            return new Match.Phrase(fields.required("phrase", JsonValues::text));
+            return new Match.Phrase(fields.required("phrase", JsonValueConverters::text));
           }
           if (fields.has("prefix")) {
-            return new Match.Prefix(fields.required("prefix", JsonValues::text));
+            return new Match.Prefix(fields.required("prefix", JsonValueConverters::text));
           }
           if (fields.has("substring")) {
-            return new Match.Substring(fields.required("substring", JsonValues::text));
+            return new Match.Substring(fields.required("substring", JsonValueConverters::text));
           }
           return fields.has("any")
               ? fields.required("any", FieldConditionReader::any)
@@ -113,16 +113,16 @@ final class FieldConditionReader {
   }
 
   private static boolean areIntegers(Json json) {
-    var elements = JsonValues.array(json);
+    var elements = JsonValueConverters.array(json);
     return !elements.isEmpty() && elements.getFirst() instanceof Json.Int;
   }
 
   private static Set<Long> integers(Json json) {
-    return new LinkedHashSet<>(JsonValues.list(json, JsonValues::i64));
+    return new LinkedHashSet<>(JsonValueConverters.list(json, JsonValueConverters::i64));
   }
 
   private static Set<String> keywords(Json json) {
-    return new LinkedHashSet<>(JsonValues.list(json, JsonValues::text));
+    return new LinkedHashSet<>(JsonValueConverters.list(json, JsonValueConverters::text));
   }
 
   private sealed interface AnyRange {
@@ -133,8 +133,8 @@ final class FieldConditionReader {
 
   /** Reads a range. If any bound is a string, all bounds are read as datetimes. */
   private static AnyRange range(Json json) {
-    var fields = JsonFields.of(json, "Range");
-    Map<String, Json> members = JsonValues.object(json);
+    var fields = JsonObjectAccessor.of(json, "Range");
+    Map<String, Json> members = JsonValueConverters.object(json);
     boolean moments = BOUNDS.stream().anyMatch(name -> members.get(name) instanceof Json.Text);
     return moments
         ? new AnyRange.DatetimeBounds(
@@ -143,25 +143,25 @@ final class FieldConditionReader {
                 fields.optional("gt", FieldConditionReader::datetime),
                 fields.optional("gte", FieldConditionReader::datetime),
                 fields.optional("lte", FieldConditionReader::datetime)))
-        : JsonValues.variant(
-            JsonValues.noVariantOf("RangeInterface"),
+        : JsonValueConverters.variant(
+            JsonValueConverters.noVariantOf("RangeInterface"),
             json,
             _ ->
                 new AnyRange.Numbers(
                     new Range(
-                        fields.optional("lt", JsonValues::f64),
-                        fields.optional("gt", JsonValues::f64),
-                        fields.optional("gte", JsonValues::f64),
-                        fields.optional("lte", JsonValues::f64))));
+                        fields.optional("lt", JsonValueConverters::f64),
+                        fields.optional("gt", JsonValueConverters::f64),
+                        fields.optional("gte", JsonValueConverters::f64),
+                        fields.optional("lte", JsonValueConverters::f64))));
   }
 
   /** Reads a datetime as microseconds since the Unix epoch. */
   static long datetime(Json json) {
-    var text = JsonValues.text(json);
+    var text = JsonValueConverters.text(json);
     return Datetimes.parseMicros(text)
         .orElseThrow(
             () ->
-                new FormatException(
+                new JsonFormatException(
                     "'"
                         + text
                         + "' does not match accepted datetime format (RFC3339). Example:"
@@ -169,12 +169,12 @@ final class FieldConditionReader {
   }
 
   private static ValuesCount valuesCount(Json json) {
-    var fields = JsonFields.of(json, "ValuesCount");
+    var fields = JsonObjectAccessor.of(json, "ValuesCount");
     return new ValuesCount(
         bound(fields, "lt"), bound(fields, "gt"), bound(fields, "gte"), bound(fields, "lte"));
   }
 
-  private static @Nullable Long bound(JsonFields fields, String name) {
-    return fields.optional(name, JsonValues::count);
+  private static @Nullable Long bound(JsonObjectAccessor fields, String name) {
+    return fields.optional(name, JsonValueConverters::count);
   }
 }

@@ -1,10 +1,10 @@
 package io.sampo.http.json.request;
 
 import io.sampo.cluster.data.collection.api.RequestLimits;
-import io.sampo.http.json.FormatException;
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonFields;
-import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.JsonFormatException;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.schema.FieldSchema;
@@ -14,7 +14,7 @@ import io.sampo.storage.schema.FieldSchema.Stemmer;
 import io.sampo.storage.schema.FieldSchema.Stopwords;
 import io.sampo.storage.schema.FieldSchema.TextParams;
 import io.sampo.storage.schema.FieldSchema.Tokenizer;
-import io.sampo.storage.schema.Languages;
+import io.sampo.storage.schema.TextIndexLanguages;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,24 +29,26 @@ public final class FieldSchemaReader {
   private FieldSchemaReader() {}
 
   public static NewIndex read(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "CreateFieldIndex").alias("field_schema", "field_type");
+    var fields =
+        JsonObjectAccessor.of(json, "CreateFieldIndex").alias("field_schema", "field_type");
     return new NewIndex(
-        fields.required("field_name", PathParser::path),
+        fields.required("field_name", PayloadPathParser::path),
         fields.optional(
             "field_schema",
             schema ->
-                JsonValues.variant(
-                    JsonValues.noVariantOf("PayloadFieldSchema"),
+                JsonValueConverters.variant(
+                    JsonValueConverters.noVariantOf("PayloadFieldSchema"),
                     schema,
                     value -> schema(value, at.member("field_schema")))));
   }
 
   private static FieldSchema schema(Json json, ValidationPath at) {
     if (json instanceof Json.Text) {
-      return FieldSchema.of(JsonValues.enumValue(json, FieldType.class));
+      return FieldSchema.of(JsonValueConverters.enumValue(json, FieldType.class));
     }
-    var fields = JsonFields.of(json, "PayloadSchemaParams");
-    var type = fields.required("type", word -> JsonValues.enumValue(word, FieldType.class));
+    var fields = JsonObjectAccessor.of(json, "PayloadSchemaParams");
+    var type =
+        fields.required("type", word -> JsonValueConverters.enumValue(word, FieldType.class));
     boolean tenant =
         switch (type) {
           case KEYWORD, UUID -> true;
@@ -58,8 +60,8 @@ public final class FieldSchemaReader {
           case KEYWORD, GEO, TEXT, BOOL, UUID -> false;
         };
     boolean integer = type == FieldType.INTEGER;
-    var lookup = optional(integer, fields, "lookup", JsonValues::bool);
-    var range = optional(integer, fields, "range", JsonValues::bool);
+    var lookup = optional(integer, fields, "lookup", JsonValueConverters::bool);
+    var range = optional(integer, fields, "range", JsonValueConverters::bool);
     if (Objects.equals(lookup, false) && Objects.equals(range, false)) {
       at.member("lookup").reportCustom(RequestLimits.NO_LOOKUP_OR_RANGE);
     }
@@ -67,31 +69,34 @@ public final class FieldSchemaReader {
         type,
         true,
         new Params(
-            fields.optional("on_disk", JsonValues::bool),
+            fields.optional("on_disk", JsonValueConverters::bool),
             fields.optional("memory", VectorConfigReader::memory),
-            fields.optional("enable_hnsw", JsonValues::bool),
-            optional(tenant, fields, "is_tenant", JsonValues::bool),
-            optional(type == FieldType.KEYWORD, fields, "prefix", JsonValues::bool),
+            fields.optional("enable_hnsw", JsonValueConverters::bool),
+            optional(tenant, fields, "is_tenant", JsonValueConverters::bool),
+            optional(type == FieldType.KEYWORD, fields, "prefix", JsonValueConverters::bool),
             lookup,
             range,
-            optional(principal, fields, "is_principal", JsonValues::bool),
+            optional(principal, fields, "is_principal", JsonValueConverters::bool),
             type == FieldType.TEXT ? text(fields) : null,
-            fields.optional("nested", array -> PathParser.path(array).each().text())));
+            fields.optional("nested", array -> PayloadPathParser.path(array).each().text())));
   }
 
   private static <T> @Nullable T optional(
-      boolean known, JsonFields fields, String name, JsonValues.Converter<T> reader) {
+      boolean known,
+      JsonObjectAccessor fields,
+      String name,
+      JsonValueConverters.Converter<T> reader) {
     return known ? fields.optional(name, reader) : null;
   }
 
-  private static TextParams text(JsonFields fields) {
+  private static TextParams text(JsonObjectAccessor fields) {
     return new TextParams(
-        fields.optional("tokenizer", word -> JsonValues.enumValue(word, Tokenizer.class)),
-        fields.optional("min_token_len", JsonValues::count),
-        fields.optional("max_token_len", JsonValues::count),
-        fields.optional("lowercase", JsonValues::bool),
-        fields.optional("ascii_folding", JsonValues::bool),
-        fields.optional("phrase_matching", JsonValues::bool),
+        fields.optional("tokenizer", word -> JsonValueConverters.enumValue(word, Tokenizer.class)),
+        fields.optional("min_token_len", JsonValueConverters::count),
+        fields.optional("max_token_len", JsonValueConverters::count),
+        fields.optional("lowercase", JsonValueConverters::bool),
+        fields.optional("ascii_folding", JsonValueConverters::bool),
+        fields.optional("phrase_matching", JsonValueConverters::bool),
         fields.optional("stopwords", FieldSchemaReader::stopwords),
         fields.optional("stemmer", FieldSchemaReader::stemmer),
         Objects.equals(fields.optional("scoring", FieldSchemaReader::scoring), true) ? true : null);
@@ -101,9 +106,11 @@ public final class FieldSchemaReader {
     if (json instanceof Json.Bool(var wanted)) {
       return wanted;
     }
-    var type = JsonFields.of(json, "TextScoringParams").required("type", JsonValues::text);
+    var type =
+        JsonObjectAccessor.of(json, "TextScoringParams")
+            .required("type", JsonValueConverters::text);
     if (!type.equals("bm25")) {
-      throw new FormatException("unknown variant `" + type + "`, expected `bm25`");
+      throw new JsonFormatException("unknown variant `" + type + "`, expected `bm25`");
     }
     return true;
   }
@@ -112,10 +119,13 @@ public final class FieldSchemaReader {
     if (json instanceof Json.Text) {
       return new Stopwords(true, List.of(stopwordLanguage(json)), List.of());
     }
-    var fields = JsonFields.of(json, "StopwordsSet");
+    var fields = JsonObjectAccessor.of(json, "StopwordsSet");
     var languages =
-        fields.optional("languages", l -> JsonValues.list(l, FieldSchemaReader::stopwordLanguage));
-    var custom = fields.optional("custom", words -> JsonValues.list(words, JsonValues::text));
+        fields.optional(
+            "languages", l -> JsonValueConverters.list(l, FieldSchemaReader::stopwordLanguage));
+    var custom =
+        fields.optional(
+            "custom", words -> JsonValueConverters.list(words, JsonValueConverters::text));
     return new Stopwords(
         false,
         Objects.requireNonNullElse(languages, List.of()),
@@ -123,29 +133,30 @@ public final class FieldSchemaReader {
   }
 
   private static Stemmer stemmer(Json json) {
-    var fields = JsonFields.of(json, "StemmingAlgorithm");
-    var type = fields.required("type", JsonValues::text);
+    var fields = JsonObjectAccessor.of(json, "StemmingAlgorithm");
+    var type = fields.required("type", JsonValueConverters::text);
     return switch (type) {
       case "none" -> new Stemmer(type, null);
       case "snowball" ->
           new Stemmer(type, fields.required("language", FieldSchemaReader::stemmerLanguage));
-      default -> throw new FormatException("unknown variant `" + type + "`, expected `snowball`");
+      default ->
+          throw new JsonFormatException("unknown variant `" + type + "`, expected `snowball`");
     };
   }
 
   private static String stopwordLanguage(Json json) {
-    return language(json, Languages.STOPWORDS);
+    return language(json, TextIndexLanguages.STOPWORDS);
   }
 
   private static String stemmerLanguage(Json json) {
-    return language(json, Languages.SNOWBALL);
+    return language(json, TextIndexLanguages.SNOWBALL);
   }
 
   private static String language(Json json, Map<String, String> names) {
-    var text = JsonValues.text(json);
+    var text = JsonValueConverters.text(json);
     var name = names.get(text);
     if (name == null) {
-      throw new FormatException("unknown variant `" + text + "`, expected a language");
+      throw new JsonFormatException("unknown variant `" + text + "`, expected a language");
     }
     return name;
   }

@@ -1,10 +1,10 @@
 package io.sampo.http.json.request;
 
 import io.sampo.cluster.data.collection.api.RequestLimits;
-import io.sampo.http.json.FormatException;
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonFields;
-import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.JsonFormatException;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
@@ -24,7 +24,8 @@ public final class FilterReader {
 
   /** Reads a filter. Unlike in other objects, unknown fields are an error. */
   public static Filter filter(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "Filter").only("should", "min_should", "must", "must_not");
+    var fields =
+        JsonObjectAccessor.of(json, "Filter").only("should", "min_should", "must", "must_not");
     return new Filter(
         conditions(fields, "should", at),
         conditions(fields, "must", at),
@@ -33,31 +34,35 @@ public final class FilterReader {
   }
 
   private static @Nullable List<Condition> conditions(
-      JsonFields fields, String name, ValidationPath at) {
+      JsonObjectAccessor fields, String name, ValidationPath at) {
     var place = at.member(name);
     return fields.optional(
-        name, list -> JsonValues.oneOrMore(list, (json, i) -> condition(json, place.element(i))));
+        name,
+        list ->
+            JsonValueConverters.oneOrMore(list, (json, i) -> condition(json, place.element(i))));
   }
 
   private static Filter.MinShould minShould(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "MinShould");
+    var fields = JsonObjectAccessor.of(json, "MinShould");
     var place = at.member("conditions");
     List<Condition> conditions =
         fields.required(
             "conditions",
-            list -> JsonValues.list(list, (element, i) -> condition(element, place.element(i))));
-    long minCount = fields.required("min_count", JsonValues::count);
+            list ->
+                JsonValueConverters.list(
+                    list, (element, i) -> condition(element, place.element(i))));
+    long minCount = fields.required("min_count", JsonValueConverters::count);
     at.check(minCount, "min_count", RequestLimits.MIN_SHOULD_COUNT);
     return new Filter.MinShould(conditions, minCount);
   }
 
   /** Reads a condition. Its type is the first one whose identifying field is present. */
   static Condition condition(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "Condition");
+    var fields = JsonObjectAccessor.of(json, "Condition");
     if (fields.has("key")) {
       return FieldConditionReader.read(fields, at);
     }
-    return JsonValues.variant(
+    return JsonValueConverters.variant(
         NO_CONDITION,
         json,
         value -> {
@@ -68,11 +73,13 @@ public final class FilterReader {
             return new Condition.IsNull(fields.required("is_null", FilterReader::key));
           }
           if (fields.has("has_id")) {
-            var ids = fields.required("has_id", list -> JsonValues.list(list, IdReader::id));
+            var ids =
+                fields.required("has_id", list -> JsonValueConverters.list(list, IdReader::id));
             return new Condition.HasId(new LinkedHashSet<>(ids));
           }
           if (fields.has("has_vector")) {
-            return new Condition.HasVector(fields.required("has_vector", JsonValues::text));
+            return new Condition.HasVector(
+                fields.required("has_vector", JsonValueConverters::text));
           }
           if (fields.has("slice")) {
             return fields.required("slice", slice -> slice(slice, at));
@@ -85,15 +92,15 @@ public final class FilterReader {
   }
 
   private static JsonPath key(Json json) {
-    return JsonFields.of(json, "PayloadField").required("key", PathParser::path);
+    return JsonObjectAccessor.of(json, "PayloadField").required("key", PayloadPathParser::path);
   }
 
   private static Condition slice(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "Slice");
-    long total = fields.required("total", JsonValues::count);
-    long index = fields.required("index", JsonValues::count);
+    var fields = JsonObjectAccessor.of(json, "Slice");
+    long total = fields.required("total", JsonValueConverters::count);
+    long index = fields.required("index", JsonValueConverters::count);
     if (total == 0) {
-      throw new FormatException("invalid value: integer `0`, expected a nonzero u64");
+      throw new JsonFormatException("invalid value: integer `0`, expected a nonzero u64");
     }
     if (Long.compareUnsigned(index, total) >= 0) {
       at.member("__all__").reportCustom(RequestLimits.SLICE_OUT_OF_RANGE);
@@ -102,9 +109,9 @@ public final class FilterReader {
   }
 
   private static Condition nested(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "Nested");
+    var fields = JsonObjectAccessor.of(json, "Nested");
     return new Condition.Nested(
-        fields.required("key", PathParser::path),
+        fields.required("key", PayloadPathParser::path),
         fields.required("filter", filter -> filter(filter, at.member("filter"))));
   }
 }

@@ -1,10 +1,10 @@
 package io.sampo.http.json.request;
 
 import io.sampo.cluster.data.collection.api.RequestLimits;
-import io.sampo.http.json.FormatException;
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonFields;
-import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.JsonFormatException;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
 import io.sampo.storage.model.Condition.GeoBoundingBox;
 import io.sampo.storage.model.Condition.GeoPolygon;
 import io.sampo.storage.model.Condition.GeoRadius;
@@ -18,11 +18,11 @@ final class GeoReader {
   private GeoReader() {}
 
   static GeoPoint point(Json json) {
-    var fields = JsonFields.of(json, "GeoPoint");
-    double lon = fields.required("lon", JsonValues::f64);
-    double lat = fields.required("lat", JsonValues::f64);
+    var fields = JsonObjectAccessor.of(json, "GeoPoint");
+    double lon = fields.required("lon", JsonValueConverters::f64);
+    double lat = fields.required("lat", JsonValueConverters::f64);
     if (Math.abs(lon) > 180 || Math.abs(lat) > 90) {
-      throw new FormatException(
+      throw new JsonFormatException(
           "Wrong format of GeoPoint payload: expected `lat` = "
               + lat
               + " within [-90;90] and `lon` = "
@@ -33,36 +33,38 @@ final class GeoReader {
   }
 
   static GeoBoundingBox box(Json json) {
-    var fields = JsonFields.of(json, "GeoBoundingBox");
+    var fields = JsonObjectAccessor.of(json, "GeoBoundingBox");
     return new GeoBoundingBox(
         fields.required("top_left", GeoReader::point),
         fields.required("bottom_right", GeoReader::point));
   }
 
   static GeoRadius radius(Json json) {
-    var fields = JsonFields.of(json, "GeoRadius");
+    var fields = JsonObjectAccessor.of(json, "GeoRadius");
     return new GeoRadius(
-        fields.required("center", GeoReader::point), fields.required("radius", JsonValues::f64));
+        fields.required("center", GeoReader::point),
+        fields.required("radius", JsonValueConverters::f64));
   }
 
   static GeoPolygon polygon(Json json) {
-    var fields = JsonFields.of(json, "GeoPolygon");
+    var fields = JsonObjectAccessor.of(json, "GeoPolygon");
     List<GeoPoint> exterior = fields.required("exterior", GeoReader::ring);
-    var interiors = fields.optional("interiors", rings -> JsonValues.list(rings, GeoReader::ring));
+    var interiors =
+        fields.optional("interiors", rings -> JsonValueConverters.list(rings, GeoReader::ring));
     return new GeoPolygon(exterior, Objects.requireNonNullElse(interiors, List.of()));
   }
 
   private static List<GeoPoint> ring(Json json) {
     var points =
-        JsonFields.of(json, "GeoLineString")
-            .required("points", list -> JsonValues.list(list, GeoReader::point));
+        JsonObjectAccessor.of(json, "GeoLineString")
+            .required("points", list -> JsonValueConverters.list(list, GeoReader::point));
     if (points.size() < RequestLimits.MIN_RING_POINTS) {
-      throw new FormatException(
+      throw new JsonFormatException(
           "Validation failed: polygon invalid, the size must be at least %d, got %d"
               .formatted(RequestLimits.MIN_RING_POINTS, points.size()));
     }
     if (!points.getFirst().equals(points.getLast())) {
-      throw new FormatException(
+      throw new JsonFormatException(
           "Validation failed: polygon invalid, the first and the last points should be the same to"
               + " form a closed line");
     }

@@ -1,9 +1,9 @@
 package io.sampo.http.json.request;
 
-import io.sampo.http.json.FormatException;
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonFields;
-import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.JsonFormatException;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.ShardKeySelector;
@@ -24,25 +24,25 @@ final class IdReader {
     };
   }
 
-  private static FormatException notAnId(String value) {
-    return new FormatException(
+  private static JsonFormatException notAnId(String value) {
+    return new JsonFormatException(
         "value "
             + value
             + " is not a valid point ID, valid values are either an unsigned integer or a UUID");
   }
 
   static List<PointId> list(Json json) {
-    return JsonValues.list(json, IdReader::id);
+    return JsonValueConverters.list(json, IdReader::id);
   }
 
   static ShardKeySelector shardKeys(Json json) {
-    return JsonValues.variant(
-        JsonValues.noVariantOf("ShardKeySelector"),
+    return JsonValueConverters.variant(
+        JsonValueConverters.noVariantOf("ShardKeySelector"),
         json,
         value ->
             switch (value) {
               case Json.Arr _ ->
-                  new ShardKeySelector(JsonValues.list(value, IdReader::shardKey), null);
+                  new ShardKeySelector(JsonValueConverters.list(value, IdReader::shardKey), null);
               case Json.Obj _ -> withFallback(value);
               case Json.Text _,
                   Json.Int _,
@@ -55,7 +55,7 @@ final class IdReader {
   }
 
   private static ShardKeySelector withFallback(Json json) {
-    var fields = JsonFields.of(json, "ShardKeyWithFallback");
+    var fields = JsonObjectAccessor.of(json, "ShardKeyWithFallback");
     return new ShardKeySelector(
         List.of(fields.required("target", IdReader::shardKey)),
         fields.required("fallback", IdReader::shardKey));

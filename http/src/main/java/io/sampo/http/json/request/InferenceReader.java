@@ -1,8 +1,8 @@
 package io.sampo.http.json.request;
 
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonFields;
-import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.VectorValue;
@@ -19,10 +19,10 @@ final class InferenceReader {
 
   /** Reads an inference object in a query, and validates the model name. */
   static VectorValue query(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "VectorInput");
+    var fields = JsonObjectAccessor.of(json, "VectorInput");
     var vector = vector(fields, at, Use.QUERY);
     at.check(
-        fields.required("model", JsonValues::text),
+        fields.required("model", JsonValueConverters::text),
         "model",
         (violations, path, model) -> {
           if (model.isEmpty()) {
@@ -34,13 +34,13 @@ final class InferenceReader {
 
   /** Reads an inference object in a point; validation errors go to {@code at}. */
   static VectorValue point(Json json, ValidationPath at) {
-    return vector(JsonFields.of(json, "Document"), at, Use.POINT);
+    return vector(JsonObjectAccessor.of(json, "Document"), at, Use.POINT);
   }
 
-  private static VectorValue vector(JsonFields fields, ValidationPath at, Use use) {
+  private static VectorValue vector(JsonObjectAccessor fields, ValidationPath at, Use use) {
     String text = null;
     if (fields.has("text")) {
-      text = fields.required("text", JsonValues::text);
+      text = fields.required("text", JsonValueConverters::text);
     } else if (fields.has("image")) {
       fields.required("image", value -> value);
     } else {
@@ -49,7 +49,7 @@ final class InferenceReader {
     var options = fields.values("options");
     try {
       return InferenceModels.infer(
-          fields.required("model", JsonValues::text),
+          fields.required("model", JsonValueConverters::text),
           text,
           options == null ? Map.of() : options,
           use);

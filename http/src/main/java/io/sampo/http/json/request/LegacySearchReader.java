@@ -3,8 +3,8 @@ package io.sampo.http.json.request;
 import io.sampo.cluster.data.collection.api.RequestLimits;
 import io.sampo.cluster.data.collection.api.Rule;
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonFields;
-import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Query;
@@ -25,7 +25,7 @@ public final class LegacySearchReader {
 
   /** Reads a nearest-neighbor search; validation errors go to {@code at}. */
   public static QueryRequest search(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "SearchRequest");
+    var fields = JsonObjectAccessor.of(json, "SearchRequest");
     var place = at.member("search_request");
     var vector = fields.required("vector", given -> namedVector(given, place.member("vector")));
     return request(fields, place, new Query.Nearest(vector.input, null), vector.name);
@@ -37,7 +37,7 @@ public final class LegacySearchReader {
 
   /** Reads a recommendation request; validation errors go to {@code at}. */
   public static QueryRequest recommend(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "RecommendRequest");
+    var fields = JsonObjectAccessor.of(json, "RecommendRequest");
     var place = at.member("recommend_request");
     var query = recommendation(fields, place, at);
     return request(fields, place, query, QueryReader.using(fields));
@@ -49,10 +49,11 @@ public final class LegacySearchReader {
    * @param place receives validation errors of the examples
    * @param at receives the error for a missing positive example
    */
-  static Query recommendation(JsonFields fields, ValidationPath place, ValidationPath at) {
+  static Query recommendation(JsonObjectAccessor fields, ValidationPath place, ValidationPath at) {
     var positive = QueryVariantReader.inputs(fields, "positive", place);
     var negative = QueryVariantReader.inputs(fields, "negative", place);
-    var given = fields.optional("strategy", word -> JsonValues.enumValue(word, Strategy.class));
+    var given =
+        fields.optional("strategy", word -> JsonValueConverters.enumValue(word, Strategy.class));
     var strategy = Objects.requireNonNullElse(given, Strategy.AVERAGE_VECTOR);
     if (positive.isEmpty() && (strategy == Strategy.AVERAGE_VECTOR || negative.isEmpty())) {
       at.reject(new Rejection.BadRequest(RequestLimits.NO_POSITIVE_EXAMPLE));
@@ -66,7 +67,7 @@ public final class LegacySearchReader {
 
   /** Reads a discovery request: a target, context pairs, or both. */
   public static QueryRequest discover(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "DiscoverRequest");
+    var fields = JsonObjectAccessor.of(json, "DiscoverRequest");
     var place = at.member("discover_request");
     var target =
         fields.optional("target", input -> VectorReader.input(input, place.member("target")));
@@ -87,30 +88,35 @@ public final class LegacySearchReader {
   }
 
   private static QueryRequest request(
-      JsonFields fields, ValidationPath at, Query query, String using) {
-    int limit = fields.alias("limit", "top").required("limit", JsonValues::smallCount);
+      JsonObjectAccessor fields, ValidationPath at, Query query, String using) {
+    int limit = fields.alias("limit", "top").required("limit", JsonValueConverters::smallCount);
     at.check(limit, "limit", Rule.atLeast(1));
     return request(fields, at, query, using, limit, QueryReader.offset(fields));
   }
 
   static QueryRequest request(
-      JsonFields fields, ValidationPath at, Query query, String using, int limit, int offset) {
+      JsonObjectAccessor fields,
+      ValidationPath at,
+      Query query,
+      String using,
+      int limit,
+      int offset) {
     return new QueryRequest(
         List.of(),
         query,
         using,
         QueryReader.filter(fields, at),
         QueryReader.params(fields, at),
-        fields.optional("score_threshold", JsonValues::f32),
+        fields.optional("score_threshold", JsonValueConverters::f32),
         limit,
         offset,
-        SelectorReader.payload(fields, PayloadSelector.NONE),
-        SelectorReader.vectors(fields),
+        PayloadVectorSelectorReader.payload(fields, PayloadSelector.NONE),
+        PayloadVectorSelectorReader.vectors(fields),
         fields.optional("lookup_from", QueryReader::lookup),
         QueryReader.shardKey(fields));
   }
 
-  static NamedVector vector(JsonFields fields, ValidationPath at) {
+  static NamedVector vector(JsonObjectAccessor fields, ValidationPath at) {
     return fields.required("vector", given -> namedVector(given, at.member("vector")));
   }
 
@@ -118,16 +124,16 @@ public final class LegacySearchReader {
 
   /** Reads a plain dense vector, or an object with a name and a dense or sparse vector. */
   private static NamedVector namedVector(Json json, ValidationPath at) {
-    return JsonValues.variant(
-        JsonValues.noVariantOf("NamedVectorStruct"),
+    return JsonValueConverters.variant(
+        JsonValueConverters.noVariantOf("NamedVectorStruct"),
         json,
         value -> {
           if (value instanceof Json.Arr) {
             return new NamedVector(VectorsConfig.UNNAMED, vector(value, at));
           }
-          var fields = JsonFields.of(value, "NamedVector");
+          var fields = JsonObjectAccessor.of(value, "NamedVector");
           return new NamedVector(
-              fields.required("name", JsonValues::text),
+              fields.required("name", JsonValueConverters::text),
               fields.required("vector", vector -> vector(vector, at.member("vector"))));
         });
   }

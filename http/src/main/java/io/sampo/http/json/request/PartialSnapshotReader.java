@@ -2,8 +2,8 @@ package io.sampo.http.json.request;
 
 import io.sampo.cluster.operations.snapshot.ShardManifest;
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonFields;
-import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
 import java.net.URI;
 import java.util.HashSet;
 import java.util.List;
@@ -18,24 +18,29 @@ public final class PartialSnapshotReader {
 
   /** Reads the manifest of the shard files that the calling server already has. */
   public static ShardManifest manifest(Json json) {
-    var fields = JsonFields.of(json, "SnapshotManifest");
+    var fields = JsonObjectAccessor.of(json, "SnapshotManifest");
     return new ShardManifest(
-        new HashSet<>(fields.required("files", files -> JsonValues.list(files, JsonValues::text))),
-        fields.optional("indexes", JsonValues::text));
+        new HashSet<>(
+            fields.required(
+                "files", files -> JsonValueConverters.list(files, JsonValueConverters::text))),
+        fields.optional("indexes", JsonValueConverters::text));
   }
 
   /** Reads the server from which a shard is to be updated. */
   public static Source source(Json json) {
-    var fields = JsonFields.of(json, "PartialSnapshotRecoverFrom");
+    var fields = JsonObjectAccessor.of(json, "PartialSnapshotRecoverFrom");
     return new Source(
-        fields.required("peer_url", RecoveryReader::location),
-        fields.optional("api_key", JsonValues::text));
+        fields.required("peer_url", SnapshotRecoveryReader::location),
+        fields.optional("api_key", JsonValueConverters::text));
   }
 
   /** Reads the collection names of a backup request. An empty list means all collections. */
   public static List<String> collections(Json json) {
-    return JsonFields.of(json, "BackupRequest")
+    return JsonObjectAccessor.of(json, "BackupRequest")
         .only("collections")
-        .or("collections", names -> JsonValues.list(names, JsonValues::text), List.of());
+        .or(
+            "collections",
+            names -> JsonValueConverters.list(names, JsonValueConverters::text),
+            List.of());
   }
 }

@@ -1,9 +1,9 @@
 package io.sampo.http.json.request;
 
-import io.sampo.http.json.FormatException;
+import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonHeapCost;
 import io.sampo.http.json.JsonReader;
-import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.VectorsConfig;
@@ -32,7 +32,7 @@ final class PointVectorReader {
       case ARRAY -> Map.of(VectorsConfig.UNNAMED, array(at));
       case OBJECT -> named(at);
       case STRING, NUMBER, BOOLEAN, NULL ->
-          throw new FormatException(JsonValues.noVariantOf("VectorStruct"));
+          throw new JsonFormatException(JsonValueConverters.noVariantOf("VectorStruct"));
     };
   }
 
@@ -46,10 +46,10 @@ final class PointVectorReader {
         vectors.put(name, vector(each));
       }
       return vectors;
-    } catch (FormatException e) {
+    } catch (JsonFormatException e) {
       in.reset(start);
       var members = in.value();
-      if (JsonValues.object(members).containsKey("model")) {
+      if (JsonValueConverters.object(members).containsKey("model")) {
         return Map.of(VectorsConfig.UNNAMED, InferenceReader.point(members, at));
       }
       throw e;
@@ -63,11 +63,11 @@ final class PointVectorReader {
       case OBJECT ->
           in.convert(
               value ->
-                  JsonValues.object(value).containsKey("model")
+                  JsonValueConverters.object(value).containsKey("model")
                       ? InferenceReader.point(value, at)
                       : VectorReader.sparse(value, at));
       case STRING, NUMBER, BOOLEAN, NULL ->
-          throw new FormatException(JsonValues.noVariantOf("Vector"));
+          throw new JsonFormatException(JsonValueConverters.noVariantOf("Vector"));
     };
   }
 

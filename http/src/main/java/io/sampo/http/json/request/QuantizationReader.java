@@ -2,8 +2,8 @@ package io.sampo.http.json.request;
 
 import io.sampo.cluster.data.collection.api.RequestLimits;
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonFields;
-import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.schema.CollectionDiff.QuantizationDiff;
 import io.sampo.storage.schema.QuantizationConfig;
@@ -25,11 +25,11 @@ final class QuantizationReader {
   private QuantizationReader() {}
 
   static QuantizationConfig config(Json json, ValidationPath at) {
-    return JsonValues.variant(
-        JsonValues.noVariantOf("QuantizationConfig"),
+    return JsonValueConverters.variant(
+        JsonValueConverters.noVariantOf("QuantizationConfig"),
         json,
         value -> {
-          var fields = JsonFields.of(value, "QuantizationConfig");
+          var fields = JsonObjectAccessor.of(value, "QuantizationConfig");
           if (fields.has("scalar")) {
             return fields.required("scalar", scalar -> scalar(scalar, at.member("scalar")));
           }
@@ -45,8 +45,8 @@ final class QuantizationReader {
 
   /** Reads a quantization update: new settings, or {@code "Disabled"}. */
   static QuantizationDiff diff(Json json, ValidationPath at) {
-    return JsonValues.variant(
-        JsonValues.noVariantOf("QuantizationConfigDiff"),
+    return JsonValueConverters.variant(
+        JsonValueConverters.noVariantOf("QuantizationConfigDiff"),
         json,
         value -> {
           if (value instanceof Json.Text(var word) && word.equals("Disabled")) {
@@ -57,40 +57,42 @@ final class QuantizationReader {
   }
 
   private static QuantizationConfig scalar(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "ScalarQuantizationConfig");
-    fields.required("type", type -> JsonValues.enumValue(type, ScalarType.class));
-    var quantile = fields.optional("quantile", JsonValues::f32);
+    var fields = JsonObjectAccessor.of(json, "ScalarQuantizationConfig");
+    fields.required("type", type -> JsonValueConverters.enumValue(type, ScalarType.class));
+    var quantile = fields.optional("quantile", JsonValueConverters::f32);
     if (quantile != null) {
       at.check(quantile.doubleValue(), "quantile", RequestLimits.QUANTILE);
     }
     return new Scalar(
         quantile,
-        fields.optional("always_ram", JsonValues::bool),
+        fields.optional("always_ram", JsonValueConverters::bool),
         fields.optional("memory", VectorConfigReader::memory));
   }
 
   private static QuantizationConfig product(Json json) {
-    var fields = JsonFields.of(json, "ProductQuantizationConfig");
+    var fields = JsonObjectAccessor.of(json, "ProductQuantizationConfig");
     return new Product(
-        fields.required("compression", word -> JsonValues.enumValue(word, Compression.class)),
-        fields.optional("always_ram", JsonValues::bool),
+        fields.required(
+            "compression", word -> JsonValueConverters.enumValue(word, Compression.class)),
+        fields.optional("always_ram", JsonValueConverters::bool),
         fields.optional("memory", VectorConfigReader::memory));
   }
 
   private static QuantizationConfig binary(Json json) {
-    var fields = JsonFields.of(json, "BinaryQuantizationConfig");
+    var fields = JsonObjectAccessor.of(json, "BinaryQuantizationConfig");
     return new Binary(
-        fields.optional("always_ram", JsonValues::bool),
+        fields.optional("always_ram", JsonValueConverters::bool),
         fields.optional("memory", VectorConfigReader::memory),
-        fields.optional("encoding", word -> JsonValues.enumValue(word, Encoding.class)),
-        fields.optional("query_encoding", word -> JsonValues.enumValue(word, QueryEncoding.class)));
+        fields.optional("encoding", word -> JsonValueConverters.enumValue(word, Encoding.class)),
+        fields.optional(
+            "query_encoding", word -> JsonValueConverters.enumValue(word, QueryEncoding.class)));
   }
 
   private static QuantizationConfig turbo(Json json) {
-    var fields = JsonFields.of(json, "TurboQuantizationConfig");
+    var fields = JsonObjectAccessor.of(json, "TurboQuantizationConfig");
     return new Turbo(
-        fields.optional("bits", word -> JsonValues.enumValue(word, Bits.class)),
-        fields.optional("always_ram", JsonValues::bool),
+        fields.optional("bits", word -> JsonValueConverters.enumValue(word, Bits.class)),
+        fields.optional("always_ram", JsonValueConverters::bool),
         fields.optional("memory", VectorConfigReader::memory));
   }
 }

@@ -3,8 +3,8 @@ package io.sampo.http.json.request;
 import io.sampo.cluster.data.collection.api.RequestLimits;
 import io.sampo.cluster.data.collection.api.Rule;
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonFields;
-import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.OrderBy;
@@ -30,7 +30,7 @@ public final class QueryReader {
 
   /** Reads one query request; validation errors go to {@code at}. */
   public static QueryRequest query(Json json, ValidationPath at) {
-    return request(JsonFields.of(json, "QueryRequest"), at.member("internal"));
+    return request(JsonObjectAccessor.of(json, "QueryRequest"), at.member("internal"));
   }
 
   /** Reads a batch of query requests; validation errors go to {@code at}. */
@@ -46,140 +46,145 @@ public final class QueryReader {
 
   static <T> List<T> searches(Json json, ValidationPath at, Search<T> search) {
     var place = at.member("searches");
-    return JsonFields.of(json, "Batch")
+    return JsonObjectAccessor.of(json, "Batch")
         .required(
             "searches",
-            list -> JsonValues.list(list, (element, i) -> search.read(element, place.element(i))));
+            list ->
+                JsonValueConverters.list(
+                    list, (element, i) -> search.read(element, place.element(i))));
   }
 
-  static QueryRequest request(JsonFields fields, ValidationPath at) {
+  static QueryRequest request(JsonObjectAccessor fields, ValidationPath at) {
     return new QueryRequest(
         prefetches(fields, at),
         fields.optional("query", query -> QueryVariantReader.read(query, at.member("query"))),
         using(fields),
         filter(fields, at),
         params(fields, at),
-        fields.optional("score_threshold", JsonValues::f32),
+        fields.optional("score_threshold", JsonValueConverters::f32),
         limit(fields, at),
         offset(fields),
-        SelectorReader.payload(fields, PayloadSelector.NONE),
-        SelectorReader.vectors(fields),
+        PayloadVectorSelectorReader.payload(fields, PayloadSelector.NONE),
+        PayloadVectorSelectorReader.vectors(fields),
         fields.optional("lookup_from", QueryReader::lookup),
         shardKey(fields));
   }
 
-  private static List<Prefetch> prefetches(JsonFields fields, ValidationPath at) {
+  private static List<Prefetch> prefetches(JsonObjectAccessor fields, ValidationPath at) {
     var place = at.member("prefetch");
     List<Prefetch> prefetches =
         fields.optional(
             "prefetch",
-            list -> JsonValues.oneOrMore(list, (json, i) -> prefetch(json, place.element(i))));
+            list ->
+                JsonValueConverters.oneOrMore(list, (json, i) -> prefetch(json, place.element(i))));
     return Objects.requireNonNullElse(prefetches, List.of());
   }
 
   private static Prefetch prefetch(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "Prefetch");
+    var fields = JsonObjectAccessor.of(json, "Prefetch");
     return new Prefetch(
         prefetches(fields, at),
         fields.optional("query", query -> QueryVariantReader.read(query, at.member("query"))),
         using(fields),
         filter(fields, at),
         params(fields, at),
-        fields.optional("score_threshold", JsonValues::f32),
+        fields.optional("score_threshold", JsonValueConverters::f32),
         limit(fields, at),
         fields.optional("lookup_from", QueryReader::lookup));
   }
 
-  static String using(JsonFields fields) {
+  static String using(JsonObjectAccessor fields) {
     return Objects.requireNonNullElse(
-        fields.optional("using", JsonValues::text), VectorsConfig.UNNAMED);
+        fields.optional("using", JsonValueConverters::text), VectorsConfig.UNNAMED);
   }
 
-  static int limit(JsonFields fields, ValidationPath at) {
-    var limit = fields.optional("limit", JsonValues::smallCount, at, Rule.atLeast(1));
+  static int limit(JsonObjectAccessor fields, ValidationPath at) {
+    var limit = fields.optional("limit", JsonValueConverters::smallCount, at, Rule.atLeast(1));
     return Objects.requireNonNullElse(limit, RequestLimits.DEFAULT_LIMIT);
   }
 
-  static int offset(JsonFields fields) {
-    return Objects.requireNonNullElse(fields.optional("offset", JsonValues::smallCount), 0);
+  static int offset(JsonObjectAccessor fields) {
+    return Objects.requireNonNullElse(
+        fields.optional("offset", JsonValueConverters::smallCount), 0);
   }
 
-  static @Nullable Filter filter(JsonFields fields, ValidationPath at) {
+  static @Nullable Filter filter(JsonObjectAccessor fields, ValidationPath at) {
     return fields.optional("filter", filter -> FilterReader.filter(filter, at.member("filter")));
   }
 
-  static @Nullable ShardKeySelector shardKey(JsonFields fields) {
+  static @Nullable ShardKeySelector shardKey(JsonObjectAccessor fields) {
     return fields.optional("shard_key", IdReader::shardKeys);
   }
 
   static LookupLocation lookup(Json json) {
-    var fields = JsonFields.of(json, "LookupLocation");
+    var fields = JsonObjectAccessor.of(json, "LookupLocation");
     return new LookupLocation(
-        fields.required("collection", JsonValues::text),
-        fields.optional("vector", JsonValues::text),
+        fields.required("collection", JsonValueConverters::text),
+        fields.optional("vector", JsonValueConverters::text),
         shardKey(fields));
   }
 
-  static SearchParams params(JsonFields fields, ValidationPath at) {
+  static SearchParams params(JsonObjectAccessor fields, ValidationPath at) {
     var params = fields.optional("params", given -> params(given, at.member("params")));
     return Objects.requireNonNullElse(params, SearchParams.DEFAULT);
   }
 
   private static SearchParams params(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "SearchParams");
+    var fields = JsonObjectAccessor.of(json, "SearchParams");
     return new SearchParams(
-        fields.optional("hnsw_ef", JsonValues::count, at, Rule.atLeast(1L)),
-        fields.or("exact", JsonValues::bool, false),
-        fields.or("indexed_only", JsonValues::bool, false),
+        fields.optional("hnsw_ef", JsonValueConverters::count, at, Rule.atLeast(1L)),
+        fields.or("exact", JsonValueConverters::bool, false),
+        fields.or("indexed_only", JsonValueConverters::bool, false),
         fields.optional("quantization", q -> quantization(q, at.member("quantization"))),
         fields.optional("acorn", acorn -> acorn(acorn, at.member("acorn"))),
         fields.optional("idf", idf -> idf(idf, at.member("idf"))));
   }
 
   private static SearchParams.Quantization quantization(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "QuantizationSearchParams");
+    var fields = JsonObjectAccessor.of(json, "QuantizationSearchParams");
     return new SearchParams.Quantization(
-        fields.or("ignore", JsonValues::bool, false),
-        fields.optional("rescore", JsonValues::bool),
-        fields.optional("oversampling", JsonValues::f64, at, RequestLimits.OVERSAMPLING));
+        fields.or("ignore", JsonValueConverters::bool, false),
+        fields.optional("rescore", JsonValueConverters::bool),
+        fields.optional("oversampling", JsonValueConverters::f64, at, RequestLimits.OVERSAMPLING));
   }
 
   private static SearchParams.Acorn acorn(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "AcornSearchParams");
+    var fields = JsonObjectAccessor.of(json, "AcornSearchParams");
     return new SearchParams.Acorn(
-        fields.or("enable", JsonValues::bool, false),
-        fields.optional("max_selectivity", JsonValues::f64, at, RequestLimits.FRACTION));
+        fields.or("enable", JsonValueConverters::bool, false),
+        fields.optional("max_selectivity", JsonValueConverters::f64, at, RequestLimits.FRACTION));
   }
 
   /** Reads the filter that selects the IDF corpus; {@code "global"} selects all points. */
   private static Filter idf(Json json, ValidationPath at) {
-    return JsonValues.variant(
-        JsonValues.noVariantOf("IdfParams"),
+    return JsonValueConverters.variant(
+        JsonValueConverters.noVariantOf("IdfParams"),
         json,
         value -> {
           if (value instanceof Json.Text(var word) && word.equals("global")) {
             return Filter.ALL;
           }
-          return JsonFields.of(value, "IdfParams")
+          return JsonObjectAccessor.of(value, "IdfParams")
               .required("corpus", corpus -> FilterReader.filter(corpus, at.member("corpus")));
         });
   }
 
   /** Reads {@code order_by}: a path, or an object with a path, direction and start value. */
   static OrderBy orderBy(Json json) {
-    return JsonValues.variant(
+    return JsonValueConverters.variant(
         NO_ORDER,
         json,
         value -> {
           if (value instanceof Json.Text) {
-            return new OrderBy(PathParser.path(value), OrderBy.Direction.ASC, null);
+            return new OrderBy(PayloadPathParser.path(value), OrderBy.Direction.ASC, null);
           }
-          var fields = JsonFields.of(value, "OrderBy");
+          var fields = JsonObjectAccessor.of(value, "OrderBy");
           var direction =
               fields.optional(
-                  "direction", word -> JsonValues.enumValue(word, OrderBy.Direction.class));
+                  "direction",
+                  word -> JsonValueConverters.enumValue(word, OrderBy.Direction.class));
           return new OrderBy(
-              fields.required("key", PathParser::path),
+              fields.required("key", PayloadPathParser::path),
               Objects.requireNonNullElse(direction, OrderBy.Direction.ASC),
               fields.optional("start_from", QueryReader::orderValue));
         });
@@ -191,6 +196,6 @@ public final class QueryReader {
     }
     return json instanceof Json.Text
         ? new OrderValue.Int(FieldConditionReader.datetime(json))
-        : new OrderValue.Real(JsonValues.f64(json));
+        : new OrderValue.Real(JsonValueConverters.f64(json));
   }
 }

@@ -3,8 +3,8 @@ package io.sampo.http.json.request;
 import io.sampo.cluster.data.collection.api.RequestLimits;
 import io.sampo.cluster.data.collection.api.Rule;
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonFields;
-import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.Query;
 import io.sampo.storage.model.Query.ContextPair;
@@ -29,12 +29,12 @@ final class QueryVariantReader {
   private QueryVariantReader() {}
 
   static Query read(Json json, ValidationPath at) {
-    return JsonValues.variant(
+    return JsonValueConverters.variant(
         NO_QUERY,
         json,
         value ->
             value instanceof Json.Obj(var members) && !isVector(members)
-                ? keyed(JsonFields.of(value, "Query"), at)
+                ? keyed(JsonObjectAccessor.of(value, "Query"), at)
                 : new Query.Nearest(VectorReader.input(value, at), null));
   }
 
@@ -43,7 +43,7 @@ final class QueryVariantReader {
     return members.containsKey("indices") || members.containsKey("model");
   }
 
-  private static Query keyed(JsonFields fields, ValidationPath at) {
+  private static Query keyed(JsonObjectAccessor fields, ValidationPath at) {
     if (fields.has("nearest")) {
       VectorInput input =
           fields.required("nearest", n -> VectorReader.input(n, at.member("nearest")));
@@ -63,7 +63,7 @@ final class QueryVariantReader {
     }
     if (fields.has("fusion")) {
       return new Query.Fuse(
-          fields.required("fusion", word -> JsonValues.enumValue(word, Fusion.class)));
+          fields.required("fusion", word -> JsonValueConverters.enumValue(word, Fusion.class)));
     }
     if (fields.has("rrf")) {
       return fields.required("rrf", rrf -> rrf(rrf, at.member("rrf")));
@@ -79,7 +79,7 @@ final class QueryVariantReader {
       return fields.required("text", text -> text(text, at.member("text")));
     }
     if (fields.has("sample")) {
-      fields.required("sample", word -> JsonValues.enumValue(word, Sampling.class));
+      fields.required("sample", word -> JsonValueConverters.enumValue(word, Sampling.class));
       return new Query.Sample();
     }
     return fields.required(
@@ -90,43 +90,45 @@ final class QueryVariantReader {
     if (json instanceof Json.Text(var text)) {
       return new Query.Text(text, null, null);
     }
-    var fields = JsonFields.of(json, "TextQuery");
+    var fields = JsonObjectAccessor.of(json, "TextQuery");
     var bm25 =
         fields.optional(
             "scoring",
             scoring ->
-                JsonFields.of(scoring, "TextScoring")
-                    .required("bm25", params -> JsonFields.of(params, "Bm25Params")));
+                JsonObjectAccessor.of(scoring, "TextScoring")
+                    .required("bm25", params -> JsonObjectAccessor.of(params, "Bm25Params")));
     var place = at.member("scoring").member("bm25");
     return new Query.Text(
-        fields.required("query", JsonValues::text),
+        fields.required("query", JsonValueConverters::text),
         bm25 == null ? null : parameter(bm25, "k", place, Rule.atLeast(0.0)),
         bm25 == null ? null : parameter(bm25, "b", place, RequestLimits.FRACTION));
   }
 
   private static @Nullable Float parameter(
-      JsonFields fields, String name, ValidationPath at, Rule<Double> rule) {
-    var value = fields.optional(name, JsonValues::f32);
+      JsonObjectAccessor fields, String name, ValidationPath at, Rule<Double> rule) {
+    var value = fields.optional(name, JsonValueConverters::f32);
     at.check(value == null ? null : value.doubleValue(), name, rule);
     return value;
   }
 
   private static Mmr mmr(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "Mmr");
-    var diversity = fields.optional("diversity", JsonValues::f32);
+    var fields = JsonObjectAccessor.of(json, "Mmr");
+    var diversity = fields.optional("diversity", JsonValueConverters::f32);
     if (diversity != null) {
       at.check(diversity.doubleValue(), "diversity", RequestLimits.FRACTION);
     }
     return new Mmr(
         diversity,
-        fields.optional("candidates_limit", JsonValues::count, at, RequestLimits.MMR_CANDIDATES));
+        fields.optional(
+            "candidates_limit", JsonValueConverters::count, at, RequestLimits.MMR_CANDIDATES));
   }
 
   private static Query recommend(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "RecommendInput");
+    var fields = JsonObjectAccessor.of(json, "RecommendInput");
     var positive = inputs(fields, "positive", at);
     var negative = inputs(fields, "negative", at);
-    var strategy = fields.optional("strategy", word -> JsonValues.enumValue(word, Strategy.class));
+    var strategy =
+        fields.optional("strategy", word -> JsonValueConverters.enumValue(word, Strategy.class));
     if (positive.isEmpty() && negative.isEmpty()) {
       at.member("positives, negatives")
           .reportCustom("At least one positive or negative vector/id must be provided");
@@ -135,18 +137,20 @@ final class QueryVariantReader {
         positive, negative, Objects.requireNonNullElse(strategy, Strategy.AVERAGE_VECTOR));
   }
 
-  static List<VectorInput> inputs(JsonFields fields, String name, ValidationPath at) {
+  static List<VectorInput> inputs(JsonObjectAccessor fields, String name, ValidationPath at) {
     var place = at.member(name);
     List<VectorInput> inputs =
         fields.optional(
             name,
-            list -> JsonValues.list(list, (json, i) -> VectorReader.input(json, place.element(i))));
+            list ->
+                JsonValueConverters.list(
+                    list, (json, i) -> VectorReader.input(json, place.element(i))));
     return Objects.requireNonNullElse(inputs, List.of());
   }
 
   /** Reads a discovery query. Its {@code context} field is required but may be {@code null}. */
   private static Query discover(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "DiscoverInput");
+    var fields = JsonObjectAccessor.of(json, "DiscoverInput");
     VectorInput target =
         fields.required("target", input -> VectorReader.input(input, at.member("target")));
     return new Query.Discover(
@@ -157,53 +161,56 @@ final class QueryVariantReader {
   static List<ContextPair> context(Json json, ValidationPath at) {
     return json.isNull()
         ? List.of()
-        : JsonValues.oneOrMore(json, (pair, i) -> pair(pair, at.element(i)));
+        : JsonValueConverters.oneOrMore(json, (pair, i) -> pair(pair, at.element(i)));
   }
 
   private static ContextPair pair(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "ContextPair");
+    var fields = JsonObjectAccessor.of(json, "ContextPair");
     return new ContextPair(
         fields.required("positive", input -> VectorReader.input(input, at.member("positive"))),
         fields.required("negative", input -> VectorReader.input(input, at.member("negative"))));
   }
 
   private static Query rrf(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "Rrf");
+    var fields = JsonObjectAccessor.of(json, "Rrf");
     return new Query.Rrf(
-        fields.optional("k", JsonValues::count, at, Rule.atLeast(1L)),
-        fields.optional("weights", list -> JsonValues.list(list, JsonValues::f32)));
+        fields.optional("k", JsonValueConverters::count, at, Rule.atLeast(1L)),
+        fields.optional(
+            "weights", list -> JsonValueConverters.list(list, JsonValueConverters::f32)));
   }
 
   private static Query relevanceFeedback(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "RelevanceFeedbackInput");
+    var fields = JsonObjectAccessor.of(json, "RelevanceFeedbackInput");
     VectorInput target =
         fields.required("target", input -> VectorReader.input(input, at.member("target")));
     var place = at.member("feedback");
     List<Feedback> feedback =
         fields.required(
             "feedback",
-            list -> JsonValues.list(list, (item, i) -> feedback(item, place.element(i))));
+            list -> JsonValueConverters.list(list, (item, i) -> feedback(item, place.element(i))));
     if (feedback.isEmpty()) {
       at.member("__all__").report(RequestLimits.NO_FEEDBACK);
     }
     var naive =
         fields.required(
             "strategy",
-            s -> JsonFields.of(s, "Strategy").required("naive", n -> JsonFields.of(n, "Naive")));
-    double b = naive.required("b", JsonValues::f64);
+            s ->
+                JsonObjectAccessor.of(s, "Strategy")
+                    .required("naive", n -> JsonObjectAccessor.of(n, "Naive")));
+    double b = naive.required("b", JsonValueConverters::f64);
     at.member("strategy").member("naive").check(b, "b", Rule.atLeast(0.0));
     return new Query.RelevanceFeedback(
         target,
         feedback,
-        naive.required("a", JsonValues::f64),
+        naive.required("a", JsonValueConverters::f64),
         b,
-        naive.required("c", JsonValues::f64));
+        naive.required("c", JsonValueConverters::f64));
   }
 
   private static Feedback feedback(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "FeedbackItem");
+    var fields = JsonObjectAccessor.of(json, "FeedbackItem");
     return new Feedback(
         fields.required("example", input -> VectorReader.input(input, at.member("example"))),
-        fields.required("score", JsonValues::f32));
+        fields.required("score", JsonValueConverters::f32));
   }
 }

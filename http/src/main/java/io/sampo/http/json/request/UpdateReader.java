@@ -1,12 +1,12 @@
 package io.sampo.http.json.request;
 
 import io.sampo.cluster.data.collection.api.RequestLimits;
-import io.sampo.http.json.EnumNames;
-import io.sampo.http.json.FormatException;
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonFields;
+import io.sampo.http.json.JsonEnumNames;
+import io.sampo.http.json.JsonFormatException;
+import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonReader;
-import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
@@ -49,7 +49,7 @@ public final class UpdateReader {
 
     static @Nullable Operation named(String key) {
       for (var operation : values()) {
-        if (EnumNames.of(operation).equals(key)) {
+        if (JsonEnumNames.of(operation).equals(key)) {
           return operation;
         }
       }
@@ -83,31 +83,34 @@ public final class UpdateReader {
 
   /** Reads a request to merge fields into payloads; validation errors go to {@code at}. */
   public static UpdateRequest setPayload(JsonReader in, ValidationPath at) {
-    var fields = JsonFields.of(in.value(), "SetPayload");
+    var fields = JsonObjectAccessor.of(in.value(), "SetPayload");
     var payload = payload(fields);
-    var key = fields.optional("key", PathParser::path);
+    var key = fields.optional("key", PayloadPathParser::path);
     return new UpdateRequest.SetPayload(payload, points(fields, at), key, shardKey(fields));
   }
 
   /** Reads a request to replace payloads; validation errors go to {@code at}. */
   public static UpdateRequest overwritePayload(JsonReader in, ValidationPath at) {
-    var fields = JsonFields.of(in.value(), "SetPayload");
+    var fields = JsonObjectAccessor.of(in.value(), "SetPayload");
     var payload = payload(fields);
-    fields.optional("key", PathParser::path);
+    fields.optional("key", PayloadPathParser::path);
     return new UpdateRequest.OverwritePayload(payload, points(fields, at), shardKey(fields));
   }
 
   /** Reads a request to delete payload keys; validation errors go to {@code at}. */
   public static UpdateRequest deletePayload(JsonReader in, ValidationPath at) {
-    var fields = JsonFields.of(in.value(), "DeletePayload");
-    var keys = fields.required("keys", list -> JsonValues.list(list, PathParser::path));
+    var fields = JsonObjectAccessor.of(in.value(), "DeletePayload");
+    var keys =
+        fields.required("keys", list -> JsonValueConverters.list(list, PayloadPathParser::path));
     return new UpdateRequest.DeletePayload(keys, points(fields, at), shardKey(fields));
   }
 
   /** Reads a request to delete named vectors; validation errors go to {@code at}. */
   public static UpdateRequest deleteVectors(JsonReader in, ValidationPath at) {
-    var fields = JsonFields.of(in.value(), "DeleteVectors").alias("vector", "vectors");
-    var names = fields.required("vector", list -> JsonValues.list(list, JsonValues::text));
+    var fields = JsonObjectAccessor.of(in.value(), "DeleteVectors").alias("vector", "vectors");
+    var names =
+        fields.required(
+            "vector", list -> JsonValueConverters.list(list, JsonValueConverters::text));
     if (names.isEmpty()) {
       at.member("vector").report(RequestLimits.NO_VECTORS_TO_DELETE);
     }
@@ -134,7 +137,7 @@ public final class UpdateReader {
       }
     }
     if (operations == null) {
-      throw new FormatException("missing field `operations`");
+      throw new JsonFormatException("missing field `operations`");
     }
     return operations;
   }
@@ -149,7 +152,7 @@ public final class UpdateReader {
       int index = operations.size();
       try {
         operations.add(operation(in, at.element(index)));
-      } catch (FormatException e) {
+      } catch (JsonFormatException e) {
         throw e.inElement(index).inMember("operations");
       }
     }
@@ -169,50 +172,50 @@ public final class UpdateReader {
         }
         try {
           request = operation.form.read(in, at.member(name));
-        } catch (FormatException e) {
+        } catch (JsonFormatException e) {
           throw e.inMember(name);
         }
       }
     }
     if (request == null) {
-      throw new FormatException(JsonValues.noVariantOf("UpdateOperation"));
+      throw new JsonFormatException(JsonValueConverters.noVariantOf("UpdateOperation"));
     }
     return request;
   }
 
-  private static JsonFields selector(Json json) {
-    return JsonValues.variant(
-        JsonValues.noVariantOf("PointsSelector"),
+  private static JsonObjectAccessor selector(Json json) {
+    return JsonValueConverters.variant(
+        JsonValueConverters.noVariantOf("PointsSelector"),
         json,
         value -> {
-          var fields = JsonFields.of(value, "PointsSelector");
+          var fields = JsonObjectAccessor.of(value, "PointsSelector");
           points(fields, ValidationPath.root());
           return fields;
         });
   }
 
   /** Reads the target points: the ids if present, otherwise the filter. */
-  private static PointSelector points(JsonFields fields, ValidationPath at) {
+  private static PointSelector points(JsonObjectAccessor fields, ValidationPath at) {
     List<PointId> ids = fields.optional("points", IdReader::list);
     var filter = filter(fields, at);
     if (ids != null) {
       return new PointSelector.Ids(ids);
     }
     if (filter == null) {
-      throw new FormatException(NO_TARGET);
+      throw new JsonFormatException(NO_TARGET);
     }
     return new PointSelector.Matching(filter);
   }
 
-  private static @Nullable Filter filter(JsonFields fields, ValidationPath at) {
+  private static @Nullable Filter filter(JsonObjectAccessor fields, ValidationPath at) {
     return fields.optional("filter", filter -> FilterReader.filter(filter, at.member("filter")));
   }
 
-  private static @Nullable ShardKeySelector shardKey(JsonFields fields) {
+  private static @Nullable ShardKeySelector shardKey(JsonObjectAccessor fields) {
     return fields.optional("shard_key", IdReader::shardKeys);
   }
 
-  private static Payload payload(JsonFields fields) {
+  private static Payload payload(JsonObjectAccessor fields) {
     return fields.required("payload", UpdateReader::encode);
   }
 

@@ -2,11 +2,11 @@ package io.sampo.http.json.request;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sampo.cluster.data.collection.api.RequestLimits;
-import io.sampo.http.json.FormatException;
 import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonHeapCost;
 import io.sampo.http.json.JsonReader;
-import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
@@ -59,7 +59,7 @@ final class UpsertReader {
   private UpdateRequest.Upsert upsert() {
     if (in.peek() != JsonReader.Kind.OBJECT) {
       in.skip();
-      throw new FormatException("Invalid PointInsertOperations format");
+      throw new JsonFormatException("Invalid PointInsertOperations format");
     }
     in.beginObject();
     for (var name = in.nextName(); name != null; name = in.nextName()) {
@@ -68,14 +68,17 @@ final class UpsertReader {
         case "batch" -> columns = columns();
         case "update_mode" -> {
           var given = in.value();
-          mode = given.isNull() ? UpdateMode.UPSERT : JsonValues.enumValue(given, UpdateMode.class);
+          mode =
+              given.isNull()
+                  ? UpdateMode.UPSERT
+                  : JsonValueConverters.enumValue(given, UpdateMode.class);
         }
         default -> common(name);
       }
     }
     var all = columns != null ? columns.toPoints(at.member("batch")) : points;
     if (all == null) {
-      throw new FormatException("Invalid PointInsertOperations format");
+      throw new JsonFormatException("Invalid PointInsertOperations format");
     }
     return new UpdateRequest.Upsert(all, mode, filter, shardKey);
   }
@@ -96,7 +99,7 @@ final class UpsertReader {
       }
     }
     if (updates == null) {
-      throw new FormatException("missing field `points`");
+      throw new JsonFormatException("missing field `points`");
     }
     if (updates.isEmpty()) {
       at.member("points").report(RequestLimits.NO_POINTS_TO_UPDATE);
@@ -141,7 +144,7 @@ final class UpsertReader {
       in.charge(JsonHeapCost.POINT);
       try {
         list.add(element.read(list.size()));
-      } catch (FormatException e) {
+      } catch (JsonFormatException e) {
         throw e.inElement(list.size());
       }
     }
@@ -210,7 +213,7 @@ final class UpsertReader {
 
   private static <T> T given(@Nullable T value, String name) {
     if (value == null) {
-      throw new FormatException("missing field `" + name + "`");
+      throw new JsonFormatException("missing field `" + name + "`");
     }
     return value;
   }
@@ -266,7 +269,7 @@ final class UpsertReader {
   private Payload slowPayload() {
     try {
       return in.convert(value -> Payloads.encode(((Json.Obj) value).toMap()));
-    } catch (FormatException e) {
+    } catch (JsonFormatException e) {
       throw e.inMember("payload");
     }
   }

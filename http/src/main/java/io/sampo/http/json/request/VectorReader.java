@@ -1,8 +1,8 @@
 package io.sampo.http.json.request;
 
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonFields;
-import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.VectorInput;
 import io.sampo.storage.model.VectorValue;
@@ -32,33 +32,33 @@ final class VectorReader {
 
   /** Reads a dense vector or a multivector; validation errors go to {@code at}. */
   static VectorValue array(Json json, ValidationPath at) {
-    var elements = JsonValues.array(json);
+    var elements = JsonValueConverters.array(json);
     return !elements.isEmpty() && elements.getFirst() instanceof Json.Arr
         ? rows(elements, at)
-        : new VectorValue.Dense(JsonValues.floats(json));
+        : new VectorValue.Dense(JsonValueConverters.floats(json));
   }
 
   private static VectorValue rows(List<Json> elements, ValidationPath at) {
-    var rows = JsonValues.list(new Json.Arr(elements), JsonValues::floats);
+    var rows = JsonValueConverters.list(new Json.Arr(elements), JsonValueConverters::floats);
     boolean maybeSparse = elements.size() == 2 && areIndices(elements.getFirst());
     return VectorValidation.multi(rows, maybeSparse, at);
   }
 
   static boolean areIndices(Json row) {
-    return JsonValues.array(row).stream()
+    return JsonValueConverters.array(row).stream()
         .allMatch(e -> e instanceof Json.Int(var value) && value >= 0);
   }
 
   static VectorValue.Sparse sparse(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "SparseVector");
+    var fields = JsonObjectAccessor.of(json, "SparseVector");
     var indices = fields.required("indices", VectorReader::indices);
-    var values = fields.required("values", JsonValues::floats);
+    var values = fields.required("values", JsonValueConverters::floats);
     VectorValidation.sparse(indices, values.length, at);
     return new VectorValue.Sparse(indices, values);
   }
 
   private static int[] indices(Json json) {
-    return JsonValues.array(json).stream().mapToInt(VectorReader::index).toArray();
+    return JsonValueConverters.array(json).stream().mapToInt(VectorReader::index).toArray();
   }
 
   private static int index(Json json) {

@@ -6,7 +6,7 @@ import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Local;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Remote;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Shard;
-import io.sampo.http.json.EnumNames;
+import io.sampo.http.json.JsonEnumNames;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.CollectionConfig;
@@ -59,7 +59,8 @@ final class CollectionTelemetryWriter {
             .filter(error -> error != null)
             .findFirst();
     optimizers("optimizers_status", fault.orElse(null), members);
-    members.object("params", params -> ConfigWriter.params(config(collection).params(), params));
+    members.object(
+        "params", params -> CollectionConfigWriter.params(config(collection).params(), params));
   }
 
   private static void optimizers(String name, @Nullable String fault, JsonObjectWriter members)
@@ -78,7 +79,7 @@ final class CollectionTelemetryWriter {
         .optional("init_time_ms", collection.opening().map(time -> time.toMillis()).orElse(null));
     var out = members.out();
     out.writeFieldName("config");
-    ConfigWriter.write(config(collection), out);
+    CollectionConfigWriter.write(config(collection), out);
     if (level < SHARDS_LEVEL) {
       return;
     }
@@ -89,13 +90,13 @@ final class CollectionTelemetryWriter {
     out.writeEndArray();
     out.writeArrayFieldStart("transfers");
     for (var transfer : collection.transfers()) {
-      JsonObjectWriter.object(out, one -> ClusterWriter.transfer(transfer, one));
+      JsonObjectWriter.object(out, one -> ClusterStatusWriter.transfer(transfer, one));
     }
     out.writeEndArray();
     out.writeArrayFieldStart("resharding");
     var resharding = collection.resharding();
     if (resharding != null) {
-      JsonObjectWriter.object(out, one -> ClusterWriter.resharding(resharding, one));
+      JsonObjectWriter.object(out, one -> ClusterStatusWriter.resharding(resharding, one));
     }
     out.writeEndArray();
   }
@@ -238,7 +239,7 @@ final class CollectionTelemetryWriter {
   }
 
   private static String status(CollectionInfo.Status status) {
-    return EnumNames.of(status);
+    return JsonEnumNames.of(status);
   }
 
   private void optimizations(

@@ -1,7 +1,7 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.http.json.EnumNames;
+import io.sampo.http.json.JsonEnumNames;
 import io.sampo.storage.model.ShardKey;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,7 @@ final class JsonObjectWriter {
       case Float number -> out.writeNumber(number);
       case ShardKey.Name(var word) -> out.writeString(word);
       case ShardKey.Num(var number) -> PointWriter.unsigned(number, out);
-      case Enum<?> word -> out.writeString(EnumNames.of(word));
+      case Enum<?> word -> out.writeString(JsonEnumNames.of(word));
       default -> throw new IllegalArgumentException("no member: " + value.getClass());
     }
     return this;

@@ -1,8 +1,8 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.data.collection.api.Optimizations;
-import io.sampo.http.json.EnumNames;
+import io.sampo.cluster.data.collection.api.CollectionOptimizerReport;
+import io.sampo.http.json.JsonEnumNames;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.optimizer.MergeTask;
@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the running, queued and completed segment optimizations of a collection. */
 public final class OptimizationsWriter {
-  private final Optimizations all;
+  private final CollectionOptimizerReport all;
   private final Set<Part> parts;
   private final long maxCompleted;
 
   /** Lists at most {@code maxCompleted} completed optimizations, newest first. */
-  public OptimizationsWriter(Optimizations all, Set<Part> parts, long maxCompleted) {
+  public OptimizationsWriter(CollectionOptimizerReport all, Set<Part> parts, long maxCompleted) {
     this.all = all;
     this.parts = parts;
     this.maxCompleted = maxCompleted;
@@ -56,7 +56,7 @@ public final class OptimizationsWriter {
 
     private static Part one(String word) {
       for (var part : values()) {
-        if (EnumNames.of(part).equals(word)) {
+        if (JsonEnumNames.of(part).equals(word)) {
           return part;
         }
       }

@@ -1,7 +1,7 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.http.json.EnumNames;
+import io.sampo.http.json.JsonEnumNames;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
@@ -27,7 +27,7 @@ public final class PointWriter {
     if (result.operationId() != null) {
       out.writeNumberField("operation_id", result.operationId());
     }
-    out.writeStringField("status", EnumNames.of(result.status()));
+    out.writeStringField("status", JsonEnumNames.of(result.status()));
     out.writeEndObject();
   }
 

@@ -4,14 +4,14 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.data.collection.api.RequestLimits;
 import io.sampo.cluster.data.collection.api.Rule;
 import io.sampo.cluster.operations.upkeep.Issue;
-import io.sampo.cluster.operations.upkeep.PeerQuotas;
+import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
+import io.sampo.cluster.operations.upkeep.PeerQuotaChecker;
 import io.sampo.cluster.operations.upkeep.QuotaConfig;
-import io.sampo.cluster.operations.upkeep.Quotas;
 import io.sampo.cluster.operations.upkeep.ResourceUsage;
-import io.sampo.http.json.EnumNames;
 import io.sampo.http.json.Json;
-import io.sampo.http.json.JsonFields;
-import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.JsonEnumNames;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.PeerId;
 import java.io.IOException;
@@ -28,23 +28,25 @@ public final class QuotaAndIssueJson {
 
   /** Reads the cluster-wide quota configuration. */
   public static QuotaConfig quotas(Json json, ValidationPath at) {
-    var fields = JsonFields.of(json, "QuotaConfig");
+    var fields = JsonObjectAccessor.of(json, "QuotaConfig");
     return new QuotaConfig(
-        fields.or("enabled", JsonValues::bool, false),
+        fields.or("enabled", JsonValueConverters::bool, false),
         percent(fields, "max_resident_memory_percent", at, RequestLimits.PERCENT),
         percent(fields, "max_disk_usage_percent", at, RequestLimits.PERCENT),
         percent(fields, "release_margin_percent", at, Rule.atMost(100L)));
   }
 
   private static @Nullable Integer percent(
-      JsonFields fields, String name, ValidationPath at, Rule<Long> rule) {
-    var percent = fields.optional(name, JsonValues::count, at, rule);
+      JsonObjectAccessor fields, String name, ValidationPath at, Rule<Long> rule) {
+    var percent = fields.optional(name, JsonValueConverters::count, at, rule);
     return percent == null ? null : percent.intValue();
   }
 
   /** Writes the quota configuration and the current usage of this node and its peers. */
   public static void quotas(
-      Quotas.Status status, Map<PeerId, PeerQuotas.PeerUsage> peers, JsonGenerator out)
+      NodeQuotaEnforcer.Status status,
+      Map<PeerId, PeerQuotaChecker.PeerUsage> peers,
+      JsonGenerator out)
       throws IOException {
     JsonObjectWriter.object(
         out,
@@ -57,7 +59,7 @@ public final class QuotaAndIssueJson {
         });
   }
 
-  private static void peers(Map<PeerId, PeerQuotas.PeerUsage> peers, JsonObjectWriter members)
+  private static void peers(Map<PeerId, PeerQuotaChecker.PeerUsage> peers, JsonObjectWriter members)
       throws IOException {
     for (var peer : peers.entrySet()) {
       var standing = peer.getValue();
@@ -204,7 +206,7 @@ public final class QuotaAndIssueJson {
                           "body",
                           body ->
                               body.field("field_name", field.text())
-                                  .field("field_schema", EnumNames.of(type))));
+                                  .field("field_schema", JsonEnumNames.of(type))));
     }
   }
 }

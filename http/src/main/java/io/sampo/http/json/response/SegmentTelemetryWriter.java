@@ -1,7 +1,7 @@
 package io.sampo.http.json.response;
 
 import io.sampo.cluster.operations.telemetry.Anonymization;
-import io.sampo.http.json.EnumNames;
+import io.sampo.http.json.JsonEnumNames;
 import io.sampo.storage.shard.ShardStats.GraphStats;
 import io.sampo.storage.shard.ShardStats.SegmentStats;
 import io.sampo.storage.shard.ShardStats.VectorStats;
@@ -35,7 +35,7 @@ final class SegmentTelemetryWriter {
           out,
           one ->
               one.field("field_name", anonymity.name(index.getKey().text()))
-                  .field("index_type", EnumNames.of(index.getValue().schema().type()))
+                  .field("index_type", JsonEnumNames.of(index.getValue().schema().type()))
                   .field("points_values_count", anonymity.count(index.getValue().points()))
                   .field("points_count", anonymity.count(index.getValue().points())));
     }
@@ -68,7 +68,7 @@ final class SegmentTelemetryWriter {
                 schema.object(
                     anonymity.name(index.getKey().text()),
                     one ->
-                        one.field("data_type", EnumNames.of(index.getValue().schema().type()))
+                        one.field("data_type", JsonEnumNames.of(index.getValue().schema().type()))
                             .field("points", anonymity.count(index.getValue().points())));
               }
             })

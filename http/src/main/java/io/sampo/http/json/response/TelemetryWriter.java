@@ -5,9 +5,9 @@ import io.sampo.cluster.control.membership.ClusterStatus;
 import io.sampo.cluster.operations.telemetry.Anonymization;
 import io.sampo.cluster.operations.telemetry.HostTelemetry;
 import io.sampo.cluster.operations.telemetry.LatencyStats;
-import io.sampo.cluster.operations.telemetry.NodeFacts;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry.View;
 import io.sampo.cluster.operations.telemetry.ResponseStats;
+import io.sampo.cluster.operations.telemetry.StaticNodeInfo;
 import java.io.IOException;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -92,7 +92,7 @@ public final class TelemetryWriter {
   }
 
   private void app(JsonObjectWriter app) throws IOException {
-    NodeFacts facts = view.facts();
+    StaticNodeInfo facts = view.facts();
     app.field("name", "qdrant").field("version", facts.version());
     if (level >= COLLECTIONS_LEVEL) {
       app.field("distribution", facts.distribution())
@@ -170,7 +170,7 @@ public final class TelemetryWriter {
     }
     members.field(
         "resharding_enabled",
-        view.facts().cluster().filter(NodeFacts.ClusterFacts::resharding).isPresent());
+        view.facts().cluster().filter(StaticNodeInfo.ClusterFacts::resharding).isPresent());
   }
 
   private static void status(ClusterStatus cluster, JsonObjectWriter members) throws IOException {
@@ -184,7 +184,8 @@ public final class TelemetryWriter {
         .field("is_voter", raft.isVoter())
         .field("peer_id", cluster.self().value())
         .object(
-            "consensus_thread_status", thread -> ClusterWriter.thread(cluster.thread(), thread));
+            "consensus_thread_status",
+            thread -> ClusterStatusWriter.thread(cluster.thread(), thread));
   }
 
   private void clusterConfig(JsonObjectWriter members) throws IOException {

@@ -3,8 +3,8 @@ package io.sampo.http.json.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.http.json.FormatException;
 import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Expression;
@@ -223,7 +223,7 @@ class QueryReaderTest {
       })
   void wrongShapesAreFormatErrors(String body) {
     assertThatThrownBy(() -> QueryReader.query(json(body), ValidationPath.root()))
-        .isInstanceOf(FormatException.class);
+        .isInstanceOf(JsonFormatException.class);
   }
 
   @Test

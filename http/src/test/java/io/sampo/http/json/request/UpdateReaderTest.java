@@ -3,7 +3,7 @@ package io.sampo.http.json.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.http.json.FormatException;
+import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonReader;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.Point;
@@ -174,7 +174,7 @@ class UpdateReaderTest {
       })
   void wrongShapesAreFormatErrors(String body) {
     assertThatThrownBy(() -> UpdateReader.upsert(reader(body), ValidationPath.root()))
-        .isInstanceOf(FormatException.class);
+        .isInstanceOf(JsonFormatException.class);
   }
 
   @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sampo.cluster.data.collection.api.Optimizations;
+import io.sampo.cluster.data.collection.api.CollectionOptimizerReport;
 import io.sampo.http.json.response.OptimizationsWriter.Part;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -39,8 +39,8 @@ class OptimizationsWriterTest {
         segment, Reason.INDEX, outcome, List.of(new SegmentSize(1, 70)), BEGIN, ended, stages);
   }
 
-  private static final Optimizations ALL =
-      new Optimizations(
+  private static final CollectionOptimizerReport ALL =
+      new CollectionOptimizerReport(
           "things",
           new TreeMap<>(
               Map.of(

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.operations.telemetry.Anonymization;
 import io.sampo.http.TelemetryFixture;
-import io.sampo.http.json.JsonBody;
+import io.sampo.http.json.JsonValueWriter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,7 +97,7 @@ class TelemetryWriterTest {
 
   private static JsonNode written(int level, Anonymization anonymity, boolean perCollection)
       throws IOException {
-    JsonBody body =
+    JsonValueWriter body =
         out -> TelemetryWriter.write(TelemetryFixture.view(), level, anonymity, perCollection, out);
     return JSON.readTree(body.toBytes());
   }

@@ -20,8 +20,8 @@ import org.roaringbitmap.RoaringBitmap;
 
 /**
  * The payload index of one field: its values, and which rows have any value or a null. A nested
- * index stores {@link NestedElements} numbers instead of rows, but still returns rows. Guarded by
- * the lock of {@link FieldIndexes}.
+ * index stores {@link NestedElementRowMap} numbers instead of rows, but still returns rows. Guarded
+ * by the lock of {@link FieldIndexes}.
  */
 final class FieldIndex {
   /** Heap size of an empty index. */
@@ -30,13 +30,13 @@ final class FieldIndex {
   /** Heap per row for the presence, null and value-count bitmaps. */
   private static final int BITMAP_BYTES_PER_ROW = 1;
 
-  private final IndexMemory memory;
+  private final IndexHeapAccounting memory;
   private final FieldSchema schema;
   private final PathReader path;
   private final ValueIndex values;
 
   /** The elements of the enclosing array; {@code null} unless the index is nested. */
-  private final @Nullable NestedElements elements;
+  private final @Nullable NestedElementRowMap elements;
 
   /** Rows with something other than null and {@code []} at the path. */
   private final RoaringBitmap present;
@@ -45,9 +45,9 @@ final class FieldIndex {
   private final RoaringBitmap nulls;
 
   /** Value counts per row; {@code null} if the index was loaded from an older file format. */
-  private final @Nullable ValueCounts counts;
+  private final @Nullable ValuesCountIndex counts;
 
-  FieldIndex(JsonPath field, FieldSchema schema, IndexMemory memory) {
+  FieldIndex(JsonPath field, FieldSchema schema, IndexHeapAccounting memory) {
     this(
         field,
         schema,
@@ -56,18 +56,18 @@ final class FieldIndex {
         empty(schema, memory),
         new RoaringBitmap(),
         new RoaringBitmap(),
-        new ValueCounts(memory));
+        new ValuesCountIndex(memory));
   }
 
   private FieldIndex(
       JsonPath field,
       FieldSchema schema,
-      IndexMemory memory,
-      @Nullable NestedElements elements,
+      IndexHeapAccounting memory,
+      @Nullable NestedElementRowMap elements,
       ValueIndex values,
       RoaringBitmap present,
       RoaringBitmap nulls,
-      @Nullable ValueCounts counts) {
+      @Nullable ValuesCountIndex counts) {
     memory.grow(EMPTY_BYTES + present.getLongCardinality() * BITMAP_BYTES_PER_ROW);
     this.memory = memory;
     this.schema = schema;
@@ -76,19 +76,20 @@ final class FieldIndex {
     this.present = present;
     this.nulls = nulls;
     this.counts = counts;
-    path = new PathReader(NestedFields.inner(field, schema));
+    path = new PathReader(NestedIndexPaths.inner(field, schema));
   }
 
-  private static @Nullable NestedElements elements(FieldSchema schema, IndexMemory memory) {
-    var array = NestedFields.array(schema);
-    return array == null ? null : new NestedElements(array, memory);
+  private static @Nullable NestedElementRowMap elements(
+      FieldSchema schema, IndexHeapAccounting memory) {
+    var array = NestedIndexPaths.array(schema);
+    return array == null ? null : new NestedElementRowMap(array, memory);
   }
 
   FieldSchema schema() {
     return schema;
   }
 
-  IndexMemory memory() {
+  IndexHeapAccounting memory() {
     return memory;
   }
 
@@ -161,7 +162,7 @@ final class FieldIndex {
     }
     int numbers = numbersBelow(bound);
     var rows = rowsOf(counts.rows(asked, numbers));
-    if (ValueCounts.isZero(asked)) {
+    if (ValuesCountIndex.isZero(asked)) {
       rows.or(complement(rowsOf(counts.all(numbers)), bound));
     }
     return rows;
@@ -223,7 +224,8 @@ final class FieldIndex {
     return values instanceof TextIndex texts ? texts.ranked(text, elements) : null;
   }
 
-  @Nullable OrderedRows ordered(OrderBy.Direction direction, @Nullable OrderValue from, int bound) {
+  @Nullable RangeIndexCursor ordered(
+      OrderBy.Direction direction, @Nullable OrderValue from, int bound) {
     return values instanceof NumberIndex numbers
         ? numbers.ordered(direction == OrderBy.Direction.ASC, from, bound, elements)
         : null;
@@ -244,7 +246,7 @@ final class FieldIndex {
     return rows;
   }
 
-  private static ValueIndex empty(FieldSchema schema, IndexMemory memory) {
+  private static ValueIndex empty(FieldSchema schema, IndexHeapAccounting memory) {
     return switch (schema.type()) {
       case KEYWORD -> new TermIndex(TermIndex.Kind.KEYWORD, memory);
       case UUID -> new TermIndex(TermIndex.Kind.UUID, memory);
@@ -280,7 +282,11 @@ final class FieldIndex {
 
   /** Reads the output of {@link #write}, with value counts if {@code hasCounts} is true. */
   static FieldIndex read(
-      JsonPath field, FieldSchema schema, boolean hasCounts, DataInput in, IndexMemory memory)
+      JsonPath field,
+      FieldSchema schema,
+      boolean hasCounts,
+      DataInput in,
+      IndexHeapAccounting memory)
       throws IOException {
     var elements = elements(schema, memory);
     if (elements != null) {
@@ -303,8 +309,8 @@ final class FieldIndex {
         memory,
         elements,
         values,
-        Bitmaps.read(in),
-        Bitmaps.read(in),
-        hasCounts && in.readBoolean() ? ValueCounts.read(in, memory) : null);
+        RoaringBitmapReader.read(in),
+        RoaringBitmapReader.read(in),
+        hasCounts && in.readBoolean() ? ValuesCountIndex.read(in, memory) : null);
   }
 }

@@ -127,7 +127,7 @@ public final class FieldIndexes {
     if (present != null && present.schema().equals(schema)) {
       return false;
     }
-    var memory = new IndexMemory(reservation, maxIndexBytes);
+    var memory = new IndexHeapAccounting(reservation, maxIndexBytes);
     Slot built = null;
     try {
       built = build(field, schema, memory, rows, payloads);
@@ -154,7 +154,7 @@ public final class FieldIndexes {
   private static Slot build(
       JsonPath field,
       FieldSchema schema,
-      IndexMemory memory,
+      IndexHeapAccounting memory,
       int rows,
       IntFunction<Payload> payloads) {
     FieldIndex index;
@@ -303,7 +303,7 @@ public final class FieldIndexes {
   public @Nullable NestedIndexView elements(JsonPath array, int bound) {
     for (var slot : slots.values()) {
       var index = slot.index;
-      if (index != null && array.equals(NestedFields.array(index.schema()))) {
+      if (index != null && array.equals(NestedIndexPaths.array(index.schema()))) {
         return new NestedIndexView(this, array, index, bound);
       }
     }
@@ -314,7 +314,7 @@ public final class FieldIndexes {
     return query(
         condition.key(),
         index ->
-            array.equals(NestedFields.array(index.schema()))
+            array.equals(NestedIndexPaths.array(index.schema()))
                 ? index.elements(condition, bound)
                 : null);
   }
@@ -346,7 +346,7 @@ public final class FieldIndexes {
    * Returns the rows below the bound in field order, starting at {@code from} (inclusive), or
    * {@code null} if the field has no range index.
    */
-  public @Nullable OrderedRows ordered(
+  public @Nullable RangeIndexCursor ordered(
       JsonPath key, OrderBy.Direction direction, @Nullable OrderValue from, int bound) {
     return query(key, index -> index.ordered(direction, from, bound));
   }
@@ -439,7 +439,7 @@ public final class FieldIndexes {
           schema != null && schema.type() == type && same && array.equals(array(schema))
               ? schema
               : null;
-      var memory = new IndexMemory(reservation, Long.MAX_VALUE);
+      var memory = new IndexHeapAccounting(reservation, Long.MAX_VALUE);
       try {
         var stored = kept == null ? FieldSchema.of(type, array) : kept;
         var index = FieldIndex.read(field, stored, isOfNow, in, memory);

@@ -10,14 +10,14 @@ import org.roaringbitmap.RoaringBitmap;
 
 /** The geo index: columns of rows and coordinates, scanned in full without reading payloads. */
 final class GeoIndex implements ValueIndex {
-  private final IndexMemory memory;
+  private final IndexHeapAccounting memory;
   private int[] rows = new int[16];
   private double[] lons = new double[16];
   private double[] lats = new double[16];
   private int size;
   private final RoaringBitmap indexed = new RoaringBitmap();
 
-  GeoIndex(IndexMemory memory) {
+  GeoIndex(IndexHeapAccounting memory) {
     this.memory = memory;
   }
 
@@ -89,7 +89,7 @@ final class GeoIndex implements ValueIndex {
     }
   }
 
-  static GeoIndex read(DataInput in, IndexMemory memory) throws IOException {
+  static GeoIndex read(DataInput in, IndexHeapAccounting memory) throws IOException {
     var index = new GeoIndex(memory);
     for (int i = in.readInt(); i > 0; i--) {
       index.append(in.readInt(), in.readDouble(), in.readDouble());

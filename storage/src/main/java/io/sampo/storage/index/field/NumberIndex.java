@@ -34,8 +34,8 @@ final class NumberIndex implements ValueIndex {
   private final Kind kind;
   private final boolean lookup;
   private final boolean range;
-  private final IndexMemory memory;
-  private final OrderedRuns pairs;
+  private final IndexHeapAccounting memory;
+  private final SortedKeyRowRuns pairs;
 
   private final RoaringBitmap indexed;
 
@@ -50,16 +50,16 @@ final class NumberIndex implements ValueIndex {
    * @param lookup true to support exact matches
    * @param range true to support ranges and ordering
    */
-  NumberIndex(Kind kind, boolean lookup, boolean range, IndexMemory memory) {
-    this(kind, lookup, range, memory, new OrderedRuns(memory), new RoaringBitmap());
+  NumberIndex(Kind kind, boolean lookup, boolean range, IndexHeapAccounting memory) {
+    this(kind, lookup, range, memory, new SortedKeyRowRuns(memory), new RoaringBitmap());
   }
 
   private NumberIndex(
       Kind kind,
       boolean lookup,
       boolean range,
-      IndexMemory memory,
-      OrderedRuns pairs,
+      IndexHeapAccounting memory,
+      SortedKeyRowRuns pairs,
       RoaringBitmap indexed) {
     this.memory = memory;
     this.kind = kind;
@@ -231,8 +231,11 @@ final class NumberIndex implements ValueIndex {
   }
 
   /** Returns the rows in value order from {@code from}, or {@code null} without range support. */
-  @Nullable OrderedRows ordered(
-      boolean ascending, @Nullable OrderValue from, int bound, @Nullable NestedElements elements) {
+  @Nullable RangeIndexCursor ordered(
+      boolean ascending,
+      @Nullable OrderValue from,
+      int bound,
+      @Nullable NestedElementRowMap elements) {
     if (!range) {
       return null;
     }
@@ -247,19 +250,20 @@ final class NumberIndex implements ValueIndex {
                     : (long) (ascending ? Math.ceil(value) : Math.floor(value));
           };
     }
-    return new OrderedRows(pairs.snapshot(), elements, ascending, start, bound, kind == Kind.FLOAT);
+    return new RangeIndexCursor(
+        pairs.snapshot(), elements, ascending, start, bound, kind == Kind.FLOAT);
   }
 
   @Override
   public boolean count(
-      @Nullable NestedElements elements,
+      @Nullable NestedElementRowMap elements,
       @Nullable RoaringBitmap among,
       ObjLongConsumer<FacetValue> counts) {
     if (kind != Kind.INTEGER || !lookup) {
       return false;
     }
     var runs = pairs.snapshot();
-    var rows = new OrderedRows(runs, elements, true, Long.MIN_VALUE, Integer.MAX_VALUE, false);
+    var rows = new RangeIndexCursor(runs, elements, true, Long.MIN_VALUE, Integer.MAX_VALUE, false);
     long value = 0;
     long count = 0;
     int last = -1;
@@ -306,9 +310,14 @@ final class NumberIndex implements ValueIndex {
   }
 
   static NumberIndex read(
-      Kind kind, boolean lookup, boolean range, DataInput in, IndexMemory memory)
+      Kind kind, boolean lookup, boolean range, DataInput in, IndexHeapAccounting memory)
       throws IOException {
     return new NumberIndex(
-        kind, lookup, range, memory, OrderedRuns.read(in, memory), Bitmaps.read(in));
+        kind,
+        lookup,
+        range,
+        memory,
+        SortedKeyRowRuns.read(in, memory),
+        RoaringBitmapReader.read(in));
   }
 }

@@ -20,7 +20,7 @@ final class PostingLists {
   /** Heap estimate per bitmap row: two bytes in a sparse container, plus spare capacity. */
   private static final int MAX_BYTES_PER_BITMAP_ROW = 3;
 
-  private final IndexMemory memory;
+  private final IndexHeapAccounting memory;
 
   /** The last measured size of all bitmaps, and an upper bound on their growth since then. */
   private long measuredBytes;
@@ -32,7 +32,7 @@ final class PostingLists {
   private @Nullable RoaringBitmap[] bitmaps = new RoaringBitmap[16];
   private int terms;
 
-  PostingLists(IndexMemory memory) {
+  PostingLists(IndexHeapAccounting memory) {
     this.memory = memory;
   }
 
@@ -189,7 +189,7 @@ final class PostingLists {
     }
   }
 
-  static PostingLists read(DataInput in, IndexMemory memory) throws IOException {
+  static PostingLists read(DataInput in, IndexHeapAccounting memory) throws IOException {
     var lists = new PostingLists(memory);
     lists.terms = in.readInt();
     int capacity = Math.max(lists.terms, 16);

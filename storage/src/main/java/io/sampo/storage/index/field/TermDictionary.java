@@ -11,7 +11,7 @@ import java.util.Arrays;
  * about twelve bytes of overhead each.
  */
 final class TermDictionary {
-  private final IndexMemory memory;
+  private final IndexHeapAccounting memory;
   private byte[] arena = new byte[256];
 
   /** The start offset of each term, followed by the end offset of the last. */
@@ -22,7 +22,7 @@ final class TermDictionary {
 
   private int size;
 
-  TermDictionary(IndexMemory memory) {
+  TermDictionary(IndexHeapAccounting memory) {
     this.memory = memory;
   }
 
@@ -47,11 +47,12 @@ final class TermDictionary {
     }
     int start = starts[size];
     if (arena.length - start < length) {
-      arena = memory.resize(arena, IndexMemory.capacity(arena.length, (long) start + length));
+      arena =
+          memory.resize(arena, IndexHeapAccounting.capacity(arena.length, (long) start + length));
     }
     System.arraycopy(bytes, from, arena, start, length);
     if (size + 2 > starts.length) {
-      starts = memory.resize(starts, IndexMemory.capacity(starts.length, size + 2));
+      starts = memory.resize(starts, IndexHeapAccounting.capacity(starts.length, size + 2));
     }
     starts[++size] = start + length;
     slots[slot] = size;
@@ -120,7 +121,7 @@ final class TermDictionary {
     out.write(arena, 0, starts[size]);
   }
 
-  static TermDictionary read(DataInput in, IndexMemory memory) throws IOException {
+  static TermDictionary read(DataInput in, IndexHeapAccounting memory) throws IOException {
     var terms = new TermDictionary(memory);
     terms.size = in.readInt();
     terms.starts = memory.resize(terms.starts, terms.size + 2);

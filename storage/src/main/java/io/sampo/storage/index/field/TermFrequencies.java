@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class TermFrequencies {
   private static final int[] NONE = {};
 
-  private final IndexMemory memory;
+  private final IndexHeapAccounting memory;
 
   /** Per term, flattened (row, frequency) pairs. */
   private int[][] pairs = new int[16][];
@@ -23,7 +23,7 @@ final class TermFrequencies {
   /** Per row, the number of tokens. */
   private int[] lengths = new int[64];
 
-  TermFrequencies(IndexMemory memory) {
+  TermFrequencies(IndexHeapAccounting memory) {
     this.memory = memory;
   }
 
@@ -53,7 +53,7 @@ final class TermFrequencies {
   }
 
   /** Returns a snapshot of the terms' postings. A negative id stands for an unknown term. */
-  TermPostings of(int[] terms, @Nullable NestedElements elements) {
+  TermPostings of(int[] terms, @Nullable NestedElementRowMap elements) {
     var rows = new int[terms.length][];
     var sizes = new int[terms.length];
     for (int i = 0; i < terms.length; i++) {
@@ -74,7 +74,7 @@ final class TermFrequencies {
     }
   }
 
-  static TermFrequencies read(DataInput in, IndexMemory memory) throws IOException {
+  static TermFrequencies read(DataInput in, IndexHeapAccounting memory) throws IOException {
     var frequencies = new TermFrequencies(memory);
     int terms = in.readInt();
     frequencies.pairs = memory.resize(frequencies.pairs, terms);

@@ -43,7 +43,7 @@ final class TermIndex implements ValueIndex {
   /** The first term of the row being added, or -1. */
   private int termOfRow = -1;
 
-  TermIndex(Kind kind, IndexMemory memory) {
+  TermIndex(Kind kind, IndexHeapAccounting memory) {
     this(
         kind,
         new TermDictionary(memory),
@@ -243,7 +243,7 @@ final class TermIndex implements ValueIndex {
 
   @Override
   public boolean count(
-      @Nullable NestedElements elements,
+      @Nullable NestedElementRowMap elements,
       @Nullable RoaringBitmap among,
       ObjLongConsumer<FacetValue> counts) {
     for (int term = 0; term < terms.size(); term++) {
@@ -279,12 +279,12 @@ final class TermIndex implements ValueIndex {
     several.serialize(out);
   }
 
-  static TermIndex read(Kind kind, DataInput in, IndexMemory memory) throws IOException {
+  static TermIndex read(Kind kind, DataInput in, IndexHeapAccounting memory) throws IOException {
     return new TermIndex(
         kind,
         TermDictionary.read(in, memory),
         PostingLists.read(in, memory),
-        Bitmaps.read(in),
-        Bitmaps.read(in));
+        RoaringBitmapReader.read(in),
+        RoaringBitmapReader.read(in));
   }
 }

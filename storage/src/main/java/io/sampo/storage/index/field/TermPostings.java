@@ -16,7 +16,7 @@ public final class TermPostings {
 
   private final int rowCount;
 
-  TermPostings(int[][] pairs, int[] counts, int[] lengths, @Nullable NestedElements elements) {
+  TermPostings(int[][] pairs, int[] counts, int[] lengths, @Nullable NestedElementRowMap elements) {
     this.pairs = pairs;
     this.counts = counts;
     this.lengths = lengths;
@@ -37,7 +37,7 @@ public final class TermPostings {
 
   /** Returns the number of documents before {@code row}. Documents are numbered from 0. */
   public int documents(int row) {
-    return rows == null ? row : NestedElements.below(row, rows, rowCount);
+    return rows == null ? row : NestedElementRowMap.below(row, rows, rowCount);
   }
 
   /** Returns a document's row. The mapping is monotonic. */

@@ -24,16 +24,16 @@ final class TextIndex implements ValueIndex {
   /** Rows that have a text, even one without tokens. */
   private final RoaringBitmap indexed;
 
-  private final @Nullable TokenLists phrases;
+  private final @Nullable PhraseTokenSequences phrases;
   private final @Nullable TermFrequencies frequencies;
 
-  TextIndex(TextParams params, IndexMemory memory) {
+  TextIndex(TextParams params, IndexHeapAccounting memory) {
     this(
         params,
         new TermDictionary(memory),
         new PostingLists(memory),
         new RoaringBitmap(),
-        Objects.equals(params.phraseMatching(), true) ? new TokenLists(memory) : null,
+        Objects.equals(params.phraseMatching(), true) ? new PhraseTokenSequences(memory) : null,
         params.ranks() ? new TermFrequencies(memory) : null);
   }
 
@@ -42,7 +42,7 @@ final class TextIndex implements ValueIndex {
       TermDictionary terms,
       PostingLists rows,
       RoaringBitmap indexed,
-      @Nullable TokenLists phrases,
+      @Nullable PhraseTokenSequences phrases,
       @Nullable TermFrequencies frequencies) {
     analysis = new TextAnalysis(params);
     this.terms = terms;
@@ -58,7 +58,7 @@ final class TextIndex implements ValueIndex {
       return false;
     }
     if (phrases != null && indexed.contains(row)) {
-      phrases.add(row, TokenLists.BREAK);
+      phrases.add(row, PhraseTokenSequences.BREAK);
     }
     indexed.add(row);
     analysis.document(Cbor.string(bytes, at), (token, hasPlace) -> add(row, token, hasPlace));
@@ -161,7 +161,7 @@ final class TextIndex implements ValueIndex {
   }
 
   /** Returns the postings of a text's terms, or {@code null} if BM25 scoring is disabled. */
-  @Nullable TermPostings ranked(String text, @Nullable NestedElements elements) {
+  @Nullable TermPostings ranked(String text, @Nullable NestedElementRowMap elements) {
     return frequencies == null
         ? null
         : frequencies.of(
@@ -188,13 +188,14 @@ final class TextIndex implements ValueIndex {
     }
   }
 
-  static TextIndex read(TextParams params, DataInput in, IndexMemory memory) throws IOException {
+  static TextIndex read(TextParams params, DataInput in, IndexHeapAccounting memory)
+      throws IOException {
     return new TextIndex(
         params,
         TermDictionary.read(in, memory),
         PostingLists.read(in, memory),
-        Bitmaps.read(in),
-        in.readBoolean() ? TokenLists.read(in, memory) : null,
+        RoaringBitmapReader.read(in),
+        in.readBoolean() ? PhraseTokenSequences.read(in, memory) : null,
         in.readBoolean() ? TermFrequencies.read(in, memory) : null);
   }
 }

@@ -34,7 +34,7 @@ sealed interface ValueIndex permits TermIndex, NumberIndex, GeoIndex, TextIndex 
    * @return false if this index does not support facets
    */
   default boolean count(
-      @Nullable NestedElements elements,
+      @Nullable NestedElementRowMap elements,
       @Nullable RoaringBitmap among,
       ObjLongConsumer<FacetValue> counts) {
     return false;

@@ -1,16 +1,16 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.SignCodeQuery;
+import io.sampo.storage.quantization.BinaryQuantizedQuery;
 
 /** Scores rows with a caller-supplied similarity, for a single query. */
 final class CustomQueryScorer implements GraphQueryScorer {
 
-  private final Similarity similarity;
+  private final CustomRowSimilarity similarity;
 
   /** Sink that stops the JIT from removing prefetch reads. */
   private int touched;
 
-  CustomQueryScorer(Similarity similarity) {
+  CustomQueryScorer(CustomRowSimilarity similarity) {
     this.similarity = similarity;
   }
 
@@ -19,7 +19,7 @@ final class CustomQueryScorer implements GraphQueryScorer {
   }
 
   @Override
-  public void set(float[] query, SignCodeQuery rotated) {}
+  public void set(float[] query, BinaryQuantizedQuery rotated) {}
 
   @Override
   public float score(int row) {

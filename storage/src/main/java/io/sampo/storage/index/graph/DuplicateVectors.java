@@ -100,10 +100,10 @@ record DuplicateVectors(MemorySegment memory) {
   }
 
   /** Returns a filter that accepts a node if {@code scope} accepts any row with its vector. */
-  GraphSearchScope ofOriginals(GraphSearchScope scope, Links links) {
+  GraphSearchFilter ofOriginals(GraphSearchFilter scope, AdjacencyLists links) {
     var accepted = scope.accepted();
     var first = scope.first();
-    return new GraphSearchScope(
+    return new GraphSearchFilter(
         accepted == null ? null : row -> any(row, accepted),
         first == null ? null : Arrays.stream(first).filter(links::hasAny).toArray(),
         scope.skips());
@@ -117,21 +117,21 @@ record DuplicateVectors(MemorySegment memory) {
    * @param offered an empty set, used to avoid offering a row twice
    */
   void expand(
-      Beam found,
-      GraphSearchScope scope,
-      @Nullable Similarity similarity,
+      BeamCandidateList found,
+      GraphSearchFilter scope,
+      @Nullable CustomRowSimilarity similarity,
       VisitedRows offered,
-      Beam best) {
+      BeamCandidateList best) {
     for (int i = 0; i < found.size(); i++) {
-      int original = Beam.row(found.get(i));
-      float score = Beam.score(found.get(i));
+      int original = BeamCandidateList.row(found.get(i));
+      float score = BeamCandidateList.score(found.get(i));
       var _ =
           any(
               original,
               row -> {
                 if (scope.has(row) && offered.add(row)) {
                   best.offer(
-                      Beam.entry(
+                      BeamCandidateList.entry(
                           similarity == null || row == original ? score : similarity.score(row),
                           row));
                 }

@@ -1,6 +1,6 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.SignCodeQuery;
+import io.sampo.storage.quantization.BinaryQuantizedQuery;
 import io.sampo.storage.quantization.SignKernels;
 import io.sampo.storage.vector.VectorRows;
 
@@ -19,10 +19,10 @@ final class EntryPointSelector {
   static void choose(
       Graph graph,
       float[] vector,
-      SignCodeQuery query,
-      GraphSearchScope scope,
+      BinaryQuantizedQuery query,
+      GraphSearchFilter scope,
       int most,
-      Beam beam) {
+      BeamCandidateList beam) {
     if (scope.first() == null) {
       choose(graph, query, most, beam);
     } else {
@@ -31,19 +31,20 @@ final class EntryPointSelector {
   }
 
   /** Starts {@code beam} with the graph's own entry points of the best estimated scores. */
-  static void choose(Graph graph, SignCodeQuery query, int most, Beam beam) {
+  static void choose(Graph graph, BinaryQuantizedQuery query, int most, BeamCandidateList beam) {
     var codes = SignKernels.forWalk();
     var entries = graph.entries();
     float middle = query.centroidSimilarity();
     beam.reset(Math.min(most, ROWS));
     for (int block = 0; block < graph.entryBlocks(); block++) {
       long at = entries.offset(block);
-      int above = codes.estimate(query, entries.memory(), Links.codes(at), middle, beam.floor());
+      int above =
+          codes.estimate(query, entries.memory(), AdjacencyLists.codes(at), middle, beam.floor());
       for (int left = above; left != 0; left &= left - 1) {
         int place = Integer.numberOfTrailingZeros(left);
         int row = entries.at(at, place);
-        if (row != Links.FREE) {
-          beam.offer(Beam.entry(query.estimates()[place], row));
+        if (row != AdjacencyLists.FREE) {
+          beam.offer(BeamCandidateList.entry(query.estimates()[place], row));
         }
       }
     }
@@ -51,12 +52,13 @@ final class EntryPointSelector {
   }
 
   /** Starts {@code beam} with the entry points in {@code first} of the best exact scores. */
-  private static void choose(VectorRows rows, float[] vector, int[] first, int most, Beam beam) {
+  private static void choose(
+      VectorRows rows, float[] vector, int[] first, int most, BeamCandidateList beam) {
     var scores = new float[first.length];
     rows.scores(vector, first, first.length, scores);
     beam.reset(Math.min(most, ROWS));
     for (int i = 0; i < first.length; i++) {
-      beam.offer(Beam.entry(scores[i], first[i]));
+      beam.offer(BeamCandidateList.entry(scores[i], first[i]));
     }
     beam.widen(most);
   }

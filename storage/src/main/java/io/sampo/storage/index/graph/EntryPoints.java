@@ -1,6 +1,6 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.SignCodes;
+import io.sampo.storage.quantization.BinaryQuantizedBlock;
 import io.sampo.storage.quantization.VectorSample;
 import io.sampo.storage.vector.VectorRows;
 import java.util.Arrays;
@@ -14,7 +14,8 @@ final class EntryPoints {
 
   /** Returns the number of 32-row blocks that hold the entry points of a graph of this size. */
   static int blocks(int rows) {
-    return (Math.min(MAX_ENTRY_POINTS, rows) + SignCodes.BLOCK - 1) / SignCodes.BLOCK;
+    return (Math.min(MAX_ENTRY_POINTS, rows) + BinaryQuantizedBlock.BLOCK - 1)
+        / BinaryQuantizedBlock.BLOCK;
   }
 
   /** Stores up to 512 leading rows of {@code first} as entry points. Returns their count. */
@@ -24,28 +25,29 @@ final class EntryPoints {
     var rotated = new float[middle.length];
     var spare = new float[middle.length];
     var vector = new float[graph.rows().dimension()];
-    var codes = new SignCodes(graph.space());
+    var codes = new BinaryQuantizedBlock(graph.space());
     var entries = graph.entries();
     for (int block = 0; block < graph.entryBlocks(); block++) {
       entries.clear(block);
     }
     for (int i = 0; i < count; i++) {
-      int block = i / SignCodes.BLOCK;
-      int place = i % SignCodes.BLOCK;
+      int block = i / BinaryQuantizedBlock.BLOCK;
+      int place = i % BinaryQuantizedBlock.BLOCK;
       entries.set(block, place, first[i]);
       graph.rows().read(first[i], vector);
       graph.space().apply(vector, rotated, spare);
-      codes.put(entries.memory(), Links.codes(entries.offset(block)), place, middle, rotated);
+      codes.put(
+          entries.memory(), AdjacencyLists.codes(entries.offset(block)), place, middle, rotated);
     }
     return count;
   }
 
   /** Returns the rows of all entry points. */
-  static int[] rows(Links entries) {
+  static int[] rows(AdjacencyLists entries) {
     int blocks = (int) (entries.memory().byteSize() / entries.strideBytes());
-    return IntStream.range(0, blocks * SignCodes.BLOCK)
-        .map(i -> entries.get(i / SignCodes.BLOCK, i % SignCodes.BLOCK))
-        .filter(row -> row != Links.FREE)
+    return IntStream.range(0, blocks * BinaryQuantizedBlock.BLOCK)
+        .map(i -> entries.get(i / BinaryQuantizedBlock.BLOCK, i % BinaryQuantizedBlock.BLOCK))
+        .filter(row -> row != AdjacencyLists.FREE)
         .toArray();
   }
 

@@ -1,6 +1,6 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.SignCodeQuery;
+import io.sampo.storage.quantization.BinaryQuantizedQuery;
 import io.sampo.storage.vector.VectorRows;
 
 /** Scores rows by their original vectors. */
@@ -13,7 +13,7 @@ class ExactQueryScorer implements GraphQueryScorer {
   }
 
   @Override
-  public void set(float[] query, SignCodeQuery rotated) {
+  public void set(float[] query, BinaryQuantizedQuery rotated) {
     this.query = query;
   }
 

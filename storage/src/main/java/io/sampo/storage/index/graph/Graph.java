@@ -1,6 +1,6 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.CodeSpace;
+import io.sampo.storage.quantization.QuantizationTransform;
 import io.sampo.storage.vector.VectorRows;
 
 /**
@@ -12,23 +12,27 @@ import io.sampo.storage.vector.VectorRows;
  * @param copies rows without links because a linked row has the same vector
  */
 record Graph(
-    VectorRows rows, Links links, Links entries, CodeSpace space, DuplicateVectors copies) {
+    VectorRows rows,
+    AdjacencyLists links,
+    AdjacencyLists entries,
+    QuantizationTransform space,
+    DuplicateVectors copies) {
 
   /** Creates a single-thread search that scores by 8-bit quantized vectors, if there are any. */
-  GraphWalk newWalk() {
-    var own = InlineRowCodes.of(this);
+  GraphTraversal newWalk() {
+    var own = InlineQuantizedVectors.of(this);
     return newWalk(own == null ? new ExactQueryScorer(rows) : new QuantizedQueryScorer(own));
   }
 
-  GraphWalk newWalk(GraphQueryScorer comparison) {
+  GraphTraversal newWalk(GraphQueryScorer comparison) {
     return links.areCoded()
-        ? new InlineCodeWalk(space, comparison)
-        : new PlainWalk(space, comparison, BitPrefilter.of(this));
+        ? new InlineQuantizedBeamSearch(space, comparison)
+        : new PlainBeamSearch(space, comparison, BinaryQuantizedPrefilter.of(this));
   }
 
   /** Creates a single-thread search that scores every visited row by its original vector. */
-  GraphWalk newExactWalk() {
-    return new PlainWalk(space, new ExactQueryScorer(rows), null);
+  GraphTraversal newExactWalk() {
+    return new PlainBeamSearch(space, new ExactQueryScorer(rows), null);
   }
 
   int entryBlocks() {

@@ -1,9 +1,9 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.CodeSpace;
+import io.sampo.storage.quantization.BinaryQuantizedBlock;
+import io.sampo.storage.quantization.BinaryQuantizedTable;
+import io.sampo.storage.quantization.QuantizationTransform;
 import io.sampo.storage.quantization.QuantizedRows;
-import io.sampo.storage.quantization.SignCodeTable;
-import io.sampo.storage.quantization.SignCodes;
 import io.sampo.storage.vector.VectorRows;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,7 +33,7 @@ final class GraphBuilder {
   private final Graph graph;
   private final Optional<ReusableGraph> inheritance;
   private final InsertionBatch batch;
-  private final List<Linker> linkers = new ArrayList<>();
+  private final List<GraphBuildLinker> linkers = new ArrayList<>();
   private final BuildArena workspace;
 
   /**
@@ -62,20 +62,25 @@ final class GraphBuilder {
     this.groups = groups.stream().map(group -> originals.apply(spread(group))).toList();
     all = originals.apply(spread(members));
     lengths = lengths(rows);
-    var space = CodeSpace.fitting(rows.distance(), EntryPoints.sample(rows, all), max(lengths));
+    var space =
+        QuantizationTransform.fitting(rows.distance(), EntryPoints.sample(rows, all), max(lengths));
     int size = settings.coded() ? space.size() : 0;
-    long ownBytes = InlineRowCodes.bytes(rows, space.size(), settings.coded());
-    long stride = Links.linkBytes(settings.places(), size) + ownBytes;
+    long ownBytes = InlineQuantizedVectors.bytes(rows, space.size(), settings.coded());
+    long stride = AdjacencyLists.linkBytes(settings.places(), size) + ownBytes;
     var links =
-        new Links(workspace.allocate(rows.count() * stride), settings.places(), size, ownBytes);
+        new AdjacencyLists(
+            workspace.allocate(rows.count() * stride), settings.places(), size, ownBytes);
     long entriesBytes =
-        EntryPoints.blocks(all.length) * Links.linkBytes(SignCodes.BLOCK, space.size());
-    var entries = new Links(workspace.allocate(entriesBytes), SignCodes.BLOCK, space.size(), 0);
+        EntryPoints.blocks(all.length)
+            * AdjacencyLists.linkBytes(BinaryQuantizedBlock.BLOCK, space.size());
+    var entries =
+        new AdjacencyLists(
+            workspace.allocate(entriesBytes), BinaryQuantizedBlock.BLOCK, space.size(), 0);
     graph = new Graph(rows, links, entries, space, copies);
     var isCrowded = new boolean[rows.count()];
     batch = new InsertionBatch(settings.m());
     for (int i = 0; i < workers.threads(); i++) {
-      linkers.add(new Linker(graph, settings, batch, lengths, isCrowded, workspace));
+      linkers.add(new GraphBuildLinker(graph, settings, batch, lengths, isCrowded, workspace));
     }
   }
 
@@ -151,9 +156,9 @@ final class GraphBuilder {
       int end = Math.min(order.length, done + Math.min(size, InsertionBatch.MAX_ROWS));
       tour.sort(order, done, end);
       batch.begin(order, done, end);
-      workers.run(end - done, linkers, Linker::find);
+      workers.run(end - done, linkers, GraphBuildLinker::find);
       batch.groupByTarget(end - done);
-      workers.run(batch.olds(), linkers, Linker::link);
+      workers.run(batch.olds(), linkers, GraphBuildLinker::link);
       done = end;
     }
     linkBack(order);
@@ -194,17 +199,17 @@ final class GraphBuilder {
 
   /** Adds reverse links to rows with spare link capacity, which raises recall for free. */
   private void linkBack(int[] order) {
-    inBatches(order, Linker::findOneWay);
+    inBatches(order, GraphBuildLinker::findOneWay);
   }
 
   /** Adds the incoming links that {@code find} proposes, to rows with spare link capacity. */
-  private void inBatches(int[] order, BuildWorkers.Work<Linker> find) {
+  private void inBatches(int[] order, BuildWorkers.Work<GraphBuildLinker> find) {
     for (int done = 0; done < order.length; done += InsertionBatch.MAX_ROWS) {
       int size = Math.min(InsertionBatch.MAX_ROWS, order.length - done);
       batch.begin(order, done, done + size);
       workers.run(size, linkers, find);
       batch.groupByTarget(size);
-      workers.run(batch.olds(), linkers, Linker::linkBack);
+      workers.run(batch.olds(), linkers, GraphBuildLinker::linkBack);
     }
   }
 
@@ -215,7 +220,7 @@ final class GraphBuilder {
     for (var row : order) {
       for (int place = 0; place < links.capacity(); place++) {
         int linked = links.get(row, place);
-        if (linked != Links.FREE) {
+        if (linked != AdjacencyLists.FREE) {
           leading[linked]++;
         }
       }
@@ -228,21 +233,21 @@ final class GraphBuilder {
    * rows are rarely linked to; these cause most missed results.
    */
   private void linkTo(int[] order) {
-    inBatches(order, Linker::findAround);
+    inBatches(order, GraphBuildLinker::findAround);
   }
 
   /** Binary-quantizes the vectors of all rows, including those outside the graph. */
-  SignCodeTable table() {
+  BinaryQuantizedTable table() {
     var rows = graph.rows();
-    var memory = workspace.allocate(SignCodeTable.bytes(rows.count(), graph.space().size()));
-    var table = new SignCodeTable(memory, graph.space());
-    read(() -> new SignCodeTable.Writer(table)::put);
+    var memory = workspace.allocate(BinaryQuantizedTable.bytes(rows.count(), graph.space().size()));
+    var table = new BinaryQuantizedTable(memory, graph.space());
+    read(() -> new BinaryQuantizedTable.Writer(table)::put);
     return table;
   }
 
   /** Stores each row's quantized vector after its links, if the layout has room for one. */
   private void putOwn() {
-    var own = InlineRowCodes.all(graph);
+    var own = InlineQuantizedVectors.all(graph);
     if (own != null) {
       read(() -> new QuantizedRows.Writer(own)::put);
     }
@@ -262,13 +267,15 @@ final class GraphBuilder {
   /** Quantizes rows with error bounds to prune exact scans; null if that would save little. */
   @Nullable QuantizedRows outlines() {
     var rows = graph.rows();
-    if (!PruningCodes.areWorth(rows, graph.space().size())) {
+    if (!ExactScanPruningVectors.areWorth(rows, graph.space().size())) {
       return null;
     }
-    long stride = QuantizedRows.limitedBytes(graph.space().size(), PruningCodes.BITS);
+    long stride = QuantizedRows.limitedBytes(graph.space().size(), ExactScanPruningVectors.BITS);
     return filled(
         QuantizedRows.withErrorBounds(
-            workspace.allocate(rows.count() * stride), graph.space(), PruningCodes.BITS));
+            workspace.allocate(rows.count() * stride),
+            graph.space(),
+            ExactScanPruningVectors.BITS));
   }
 
   private QuantizedRows filled(QuantizedRows compact) {
@@ -285,12 +292,12 @@ final class GraphBuilder {
   private void read(Supplier<Reader> newReader) {
     var rows = graph.rows();
     workers.run(
-        (rows.count() + SignCodes.BLOCK - 1) / SignCodes.BLOCK,
+        (rows.count() + BinaryQuantizedBlock.BLOCK - 1) / BinaryQuantizedBlock.BLOCK,
         linkers.stream().map(_ -> newReader.get()).toList(),
         (reader, from, to) -> {
           var vector = new float[rows.dimension()];
-          int end = Math.min(rows.count(), to * SignCodes.BLOCK);
-          for (int row = from * SignCodes.BLOCK; row < end; row++) {
+          int end = Math.min(rows.count(), to * BinaryQuantizedBlock.BLOCK);
+          for (int row = from * BinaryQuantizedBlock.BLOCK; row < end; row++) {
             rows.read(row, vector);
             reader.take(row, vector);
           }

@@ -1,15 +1,15 @@
 package io.sampo.storage.index.graph;
 
 import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FileExtent;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
-import io.sampo.storage.quantization.CodeSpace;
+import io.sampo.storage.quantization.BinaryQuantizedBlock;
+import io.sampo.storage.quantization.BinaryQuantizedTable;
+import io.sampo.storage.quantization.QuantizationTransform;
 import io.sampo.storage.quantization.QuantizedRows;
-import io.sampo.storage.quantization.Rotation;
-import io.sampo.storage.quantization.SignCodeTable;
-import io.sampo.storage.quantization.SignCodes;
+import io.sampo.storage.quantization.RandomRotation;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.Arena;
@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
 /// | section | content |
 /// |---|---|
 /// | header | 64 bytes; see the constants |
-/// | centroid | the centroid of the {@link CodeSpace} |
-/// | entry points | {@link Links} records of 32 slots with codes, one per 32 entry points |
-/// | links | {@link Links} of all rows |
-/// | 1-bit codes | {@link SignCodeTable} of all rows, relative to the centroid |
+/// | centroid | the centroid of the {@link QuantizationTransform} |
+/// | entry points | {@link AdjacencyLists} records of 32 slots with codes, one per 32 entry points |
+/// | links | {@link AdjacencyLists} of all rows |
+/// | 1-bit codes | {@link BinaryQuantizedTable} of all rows, relative to the centroid |
 /// | quantized rows | {@link QuantizedRows} of all rows, if quantization is on |
-/// | pruning codes | {@link PruningCodes} of all rows, if they speed up exact search |
+/// | pruning codes | {@link ExactScanPruningVectors} of all rows, if they speed up exact search |
 /// | duplicates | {@link DuplicateVectors}, if there are any |
 final class GraphFile {
   private static final long CHUNK = 64L << 20;
@@ -97,7 +97,7 @@ final class GraphFile {
       GraphSettings settings,
       int linked,
       Graph graph,
-      SignCodeTable table,
+      BinaryQuantizedTable table,
       @Nullable QuantizedRows compact,
       @Nullable QuantizedRows outlines,
       boolean isLegacy) {}
@@ -119,7 +119,7 @@ final class GraphFile {
       Disk disk,
       Path path,
       Graph graph,
-      SignCodeTable table,
+      BinaryQuantizedTable table,
       @Nullable QuantizedRows compact,
       @Nullable QuantizedRows outlines,
       GraphSettings settings,
@@ -180,7 +180,7 @@ final class GraphFile {
     file.appendHole(aligned(part.byteSize()) - part.byteSize());
   }
 
-  static AppendFile open(Disk disk, Path path, FileExtent extent) {
+  static AppendFile open(Disk disk, Path path, ChecksummedLength extent) {
     return AppendFile.openSealed(disk, path, CHUNK, extent);
   }
 
@@ -208,17 +208,19 @@ final class GraphFile {
             memory.get(INT, CODED_AT) != 0,
             memory.get(INT, BITS_AT),
             memory.get(INT, GROUP_AT));
-    int size = Rotation.size(rows.dimension());
+    int size = RandomRotation.size(rows.dimension());
     int coded = settings.coded() ? size : 0;
     long middleAt = ALIGNMENT;
     long middleBytes = VectorRows.plainBytes(rows.dimension());
     long entriesAt = middleAt + aligned(middleBytes);
-    long entriesBytes = memory.get(INT, ENTRIES_AT) * Links.linkBytes(SignCodes.BLOCK, size);
+    long entriesBytes =
+        memory.get(INT, ENTRIES_AT) * AdjacencyLists.linkBytes(BinaryQuantizedBlock.BLOCK, size);
     long linksAt = entriesAt + aligned(entriesBytes);
     long ownBytes = memory.get(INT, OWN_AT);
-    long linksBytes = rows.count() * (Links.linkBytes(settings.places(), coded) + ownBytes);
+    long linksBytes =
+        rows.count() * (AdjacencyLists.linkBytes(settings.places(), coded) + ownBytes);
     long tableAt = linksAt + aligned(linksBytes);
-    long tableBytes = SignCodeTable.bytes(rows.count(), size);
+    long tableBytes = BinaryQuantizedTable.bytes(rows.count(), size);
     long compactAt =
         settings.bits() == 0 ? tableAt + tableBytes : aligned(tableAt + tableBytes, PAGES);
     long compactBytes =
@@ -229,17 +231,22 @@ final class GraphFile {
         outlineBits == 0 ? 0 : rows.count() * QuantizedRows.limitedBytes(size, outlineBits);
     long copiesBytes = (long) memory.get(INT, COPIES_AT) * Long.BYTES;
     boolean isLegacy = memory.get(INT, FITTED_AT) == 0;
-    var entries = new Links(memory.asSlice(entriesAt, entriesBytes), SignCodes.BLOCK, size, 0);
+    var entries =
+        new AdjacencyLists(
+            memory.asSlice(entriesAt, entriesBytes), BinaryQuantizedBlock.BLOCK, size, 0);
     var space =
-        new CodeSpace(
+        new QuantizationTransform(
             rows.distance(),
             memory.asSlice(middleAt, middleBytes).toArray(FLOAT),
             memory.get(INT, CENTRED_AT) != 0,
-            isLegacy ? LegacyGraphs.maxLength(rows, entries) : memory.get(FLOAT, MAX_LENGTH_AT));
+            isLegacy
+                ? LegacyGraphRecallCheck.maxLength(rows, entries)
+                : memory.get(FLOAT, MAX_LENGTH_AT));
     var graph =
         new Graph(
             rows,
-            new Links(memory.asSlice(linksAt, linksBytes), settings.places(), coded, ownBytes),
+            new AdjacencyLists(
+                memory.asSlice(linksAt, linksBytes), settings.places(), coded, ownBytes),
             entries,
             space,
             new DuplicateVectors(memory.asSlice(aligned(outlinesAt + outlinesBytes), copiesBytes)));
@@ -248,7 +255,7 @@ final class GraphFile {
         settings,
         memory.get(INT, LINKED_AT),
         graph,
-        new SignCodeTable(memory.asSlice(tableAt, tableBytes), space),
+        new BinaryQuantizedTable(memory.asSlice(tableAt, tableBytes), space),
         settings.bits() == 0
             ? null
             : new QuantizedRows(memory.asSlice(compactAt, compactBytes), space, settings.bits()),

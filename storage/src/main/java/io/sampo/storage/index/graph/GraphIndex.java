@@ -1,10 +1,10 @@
 package io.sampo.storage.index.graph;
 
 import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FileExtent;
+import io.sampo.storage.quantization.BinaryQuantizedTable;
 import io.sampo.storage.quantization.QuantizedRows;
-import io.sampo.storage.quantization.SignCodeTable;
 import io.sampo.storage.vector.VectorRows;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,10 +36,10 @@ public final class GraphIndex {
     this.content = content;
     var graph = content.graph();
     var compact = content.compact();
-    isReliable = !content.isLegacy() || LegacyGraphs.isReliable(graph);
+    isReliable = !content.isLegacy() || LegacyGraphRecallCheck.isReliable(graph);
     withoutCodes = GraphSearchPool.asFound(graph, graph::newExactWalk);
     exact =
-        InlineRowCodes.of(graph) == null
+        InlineQuantizedVectors.of(graph) == null
             ? GraphSearchPool.asFound(graph, graph::newWalk)
             : GraphSearchPool.rescored(graph, graph::newWalk);
     estimating =
@@ -102,7 +102,7 @@ public final class GraphIndex {
   }
 
   /** Opens a graph that {@link #build} wrote. */
-  public static GraphIndex open(Disk disk, Path path, FileExtent extent, VectorRows rows) {
+  public static GraphIndex open(Disk disk, Path path, ChecksummedLength extent, VectorRows rows) {
     return new GraphIndex(GraphFile.read(GraphFile.open(disk, path, extent), rows));
   }
 
@@ -143,19 +143,19 @@ public final class GraphIndex {
   }
 
   /** Returns the binary-quantized vectors of all rows, for scans. */
-  public SignCodeTable table() {
+  public BinaryQuantizedTable table() {
     return content.table();
   }
 
   /** Returns the 8-bit quantized vectors stored with each row's links, or {@code null}. */
   public @Nullable QuantizedRows ownCodes() {
-    return InlineRowCodes.of(content.graph());
+    return InlineQuantizedVectors.of(content.graph());
   }
 
   /** Returns the quantized vectors whose score bounds prune exact scans, or {@code null}. */
-  public @Nullable PruningCodes outlines() {
+  public @Nullable ExactScanPruningVectors outlines() {
     var rows = content.outlines();
-    return rows == null ? null : new PruningCodes(rows);
+    return rows == null ? null : new ExactScanPruningVectors(rows);
   }
 
   /** Estimates the single-thread cost of a graph search on quantized vectors. */
@@ -175,7 +175,7 @@ public final class GraphIndex {
    * @param ef size of the candidate list
    * @param limit maximum number of results
    */
-  public void search(float[] query, int ef, GraphSearchScope scope, int limit, Hits hits) {
+  public void search(float[] query, int ef, GraphSearchFilter scope, int limit, Hits hits) {
     search(exact, query, ef, scope, limit, hits);
   }
 
@@ -185,14 +185,19 @@ public final class GraphIndex {
    * @param near a preprocessed vector that selects the entry points
    */
   public void searchBy(
-      float[] near, Similarity similarity, int ef, GraphSearchScope scope, int limit, Hits hits) {
+      float[] near,
+      CustomRowSimilarity similarity,
+      int ef,
+      GraphSearchFilter scope,
+      int limit,
+      Hits hits) {
     int most = Math.min(limit, linked());
     var _ =
         GraphSearchPool.by(graph(), similarity)
             .search(near, StopCriteria.of(width(ef, scope, most)), scope, most, hits);
   }
 
-  private static int width(int ef, GraphSearchScope scope, int most) {
+  private static int width(int ef, GraphSearchFilter scope, int most) {
     return Math.max(scope.skips() ? ACORN_EF_FACTOR * ef : ef, most);
   }
 
@@ -200,7 +205,7 @@ public final class GraphIndex {
    * Like {@link #search}, but with approximate scores from the {@linkplain #compact() quantized
    * rows}, which must exist.
    */
-  public void estimate(float[] query, int ef, GraphSearchScope scope, int limit, Hits hits) {
+  public void estimate(float[] query, int ef, GraphSearchFilter scope, int limit, Hits hits) {
     search(Objects.requireNonNull(estimating), query, widened(ef), scope, limit, hits);
   }
 
@@ -213,7 +218,7 @@ public final class GraphIndex {
       GraphSearchPool searches,
       float[] query,
       int ef,
-      GraphSearchScope scope,
+      GraphSearchFilter scope,
       int limit,
       Hits hits) {
     int most = Math.min(limit, linked());

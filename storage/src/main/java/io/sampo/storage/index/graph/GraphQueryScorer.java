@@ -1,11 +1,11 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.SignCodeQuery;
+import io.sampo.storage.quantization.BinaryQuantizedQuery;
 
 /** Scores the rows that a graph search visits against the query. Not thread-safe. */
 interface GraphQueryScorer {
   /** Sets the query; {@code rotated} is the same, prepared for quantized scoring. */
-  void set(float[] query, SignCodeQuery rotated);
+  void set(float[] query, BinaryQuantizedQuery rotated);
 
   /** Returns the row's similarity to the query. */
   float score(int row);
@@ -17,7 +17,7 @@ interface GraphQueryScorer {
   int touch(int row);
 
   /** Returns true if the scores are precise enough to rank the top {@code count} rows found. */
-  default boolean canRank(Beam found, int count) {
+  default boolean canRank(BeamCandidateList found, int count) {
     return true;
   }
 }

@@ -8,20 +8,20 @@ import org.jspecify.annotations.Nullable;
 /** Runs one kind of search on one graph, and pools the per-search buffers. Thread-safe. */
 final class GraphSearchPool {
   private final Graph graph;
-  private final Supplier<GraphWalk> newWalk;
+  private final Supplier<GraphTraversal> newWalk;
   private final boolean isRescored;
 
   /** Scores rows with duplicate vectors; {@code null} if they share their graph node's score. */
-  private final @Nullable Similarity similarity;
+  private final @Nullable CustomRowSimilarity similarity;
 
   /** Idle search states, at most as many as the peak number of concurrent searches. */
   private final ConcurrentLinkedQueue<Search> idle = new ConcurrentLinkedQueue<>();
 
   private GraphSearchPool(
       Graph graph,
-      Supplier<GraphWalk> newWalk,
+      Supplier<GraphTraversal> newWalk,
       boolean isRescored,
-      @Nullable Similarity similarity) {
+      @Nullable CustomRowSimilarity similarity) {
     this.graph = graph;
     this.newWalk = newWalk;
     this.isRescored = isRescored;
@@ -29,20 +29,20 @@ final class GraphSearchPool {
   }
 
   /** Creates searches that report the traversal's scores unchanged. */
-  static GraphSearchPool asFound(Graph graph, Supplier<GraphWalk> newWalk) {
+  static GraphSearchPool asFound(Graph graph, Supplier<GraphTraversal> newWalk) {
     return new GraphSearchPool(graph, newWalk, false, null);
   }
 
   /** Creates searches that rescore the traversal's results with the original vectors. */
-  static GraphSearchPool rescored(Graph graph, Supplier<GraphWalk> newWalk) {
+  static GraphSearchPool rescored(Graph graph, Supplier<GraphTraversal> newWalk) {
     return new GraphSearchPool(graph, newWalk, true, null);
   }
 
   /** Creates a one-query pool whose search scores rows with the caller's similarity. */
-  static GraphSearchPool by(Graph graph, Similarity similarity) {
+  static GraphSearchPool by(Graph graph, CustomRowSimilarity similarity) {
     return new GraphSearchPool(
         graph,
-        () -> new PlainWalk(graph.space(), new CustomQueryScorer(similarity), null),
+        () -> new PlainBeamSearch(graph.space(), new CustomQueryScorer(similarity), null),
         false,
         similarity);
   }
@@ -52,13 +52,13 @@ final class GraphSearchPool {
    *
    * @return false, with nothing passed, if quantized scores are too coarse to rank them
    */
-  boolean search(float[] query, StopCriteria reach, GraphSearchScope scope, int most, Hits hits) {
+  boolean search(float[] query, StopCriteria reach, GraphSearchFilter scope, int most, Hits hits) {
     var polled = idle.poll();
     var search = polled == null ? new Search() : polled;
     var found = search.find(query, reach, scope, most);
     for (int i = 0; found != null && i < Math.min(most, found.size()); i++) {
       long entry = found.get(i);
-      hits.take(Beam.row(entry), Beam.score(entry));
+      hits.take(BeamCandidateList.row(entry), BeamCandidateList.score(entry));
     }
     idle.add(search);
     return found != null;
@@ -66,14 +66,15 @@ final class GraphSearchPool {
 
   /** The reusable state of one search. */
   private final class Search {
-    private final GraphWalk walk = newWalk.get();
-    private final Beam found = new Beam();
-    private final Beam withCopies = new Beam();
+    private final GraphTraversal walk = newWalk.get();
+    private final BeamCandidateList found = new BeamCandidateList();
+    private final BeamCandidateList withCopies = new BeamCandidateList();
     private final VisitedRows offered = new VisitedRows();
     private int[] rows = new int[0];
     private float[] scores = new float[0];
 
-    @Nullable Beam find(float[] query, StopCriteria reach, GraphSearchScope scope, int most) {
+    @Nullable BeamCandidateList find(
+        float[] query, StopCriteria reach, GraphSearchFilter scope, int most) {
       var copies = graph.copies();
       boolean hasCopies = copies.count() > 0;
       int count = Math.max(isRescored ? widened(most) : most, StopCriteria.MIN_RESULTS);
@@ -107,12 +108,12 @@ final class GraphSearchPool {
         scores = new float[count];
       }
       for (int i = 0; i < count; i++) {
-        rows[i] = Beam.row(found.get(i));
+        rows[i] = BeamCandidateList.row(found.get(i));
       }
       graph.rows().scores(query, rows, count, scores);
       found.reset(most);
       for (int i = 0; i < count; i++) {
-        found.offer(Beam.entry(scores[i], rows[i]));
+        found.offer(BeamCandidateList.entry(scores[i], rows[i]));
       }
     }
   }

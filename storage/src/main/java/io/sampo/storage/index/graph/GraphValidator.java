@@ -15,11 +15,11 @@ public final class GraphValidator {
         && leadBelow(graph.entries(), graph.entryBlocks(), rows);
   }
 
-  private static boolean leadBelow(Links links, int records, int rows) {
+  private static boolean leadBelow(AdjacencyLists links, int records, int rows) {
     for (int record = 0; record < records; record++) {
       for (int place = 0; place < links.capacity(); place++) {
         int target = links.get(record, place);
-        if (target < Links.FREE || target >= rows) {
+        if (target < AdjacencyLists.FREE || target >= rows) {
           return false;
         }
       }

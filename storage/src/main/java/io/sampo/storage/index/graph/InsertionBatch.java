@@ -47,7 +47,7 @@ final class InsertionBatch {
   /** Stores a row's neighbors as reverse link candidates. Thread-safe for different rows. */
   void put(int index, int[] linked, int count) {
     for (int i = 0; i < count; i++) {
-      links[index * m + i] = Beam.entry(0, linked[i]);
+      links[index * m + i] = BeamCandidateList.entry(0, linked[i]);
     }
     counts[index] = count;
   }
@@ -61,7 +61,7 @@ final class InsertionBatch {
     int count = 0;
     for (int index = 0; index < size; index++) {
       for (int link = index * m; link < index * m + counts[index]; link++) {
-        byOld[count++] = ((long) Beam.row(links[link]) << 32) | link;
+        byOld[count++] = ((long) BeamCandidateList.row(links[link]) << 32) | link;
       }
     }
     Arrays.sort(byOld, 0, count);
@@ -108,6 +108,6 @@ final class InsertionBatch {
   }
 
   float score(int old, int index) {
-    return Beam.score(links[link(old, index)]);
+    return BeamCandidateList.score(links[link(old, index)]);
   }
 }

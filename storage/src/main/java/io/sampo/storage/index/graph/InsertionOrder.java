@@ -1,6 +1,6 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.SignCodeQuery;
+import io.sampo.storage.quantization.BinaryQuantizedQuery;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
@@ -73,14 +73,14 @@ final class InsertionOrder {
   /** Assigns rows to their nearest entry point. Not thread-safe. */
   private final class Visitor {
     private final float[] vector = new float[graph.rows().dimension()];
-    private final SignCodeQuery query = new SignCodeQuery(graph.space());
-    private final Beam beam = new Beam();
+    private final BinaryQuantizedQuery query = new BinaryQuantizedQuery(graph.space());
+    private final BeamCandidateList beam = new BeamCandidateList();
 
     void visit(int row) {
       graph.rows().read(row, vector);
       query.set(vector);
       EntryPointSelector.choose(graph, query, 1, beam);
-      stops[row] = stops[Beam.row(beam.get(0))];
+      stops[row] = stops[BeamCandidateList.row(beam.get(0))];
     }
   }
 }

@@ -19,7 +19,7 @@ final class LinkRepair {
   private final LinkWriter writer;
   private final NeighborSelector choice;
   private final VisitedRows met = new VisitedRows();
-  private final Beam candidates = new Beam();
+  private final BeamCandidateList candidates = new BeamCandidateList();
   private final float[] vector;
   private final float[] own;
   private final float[] other;
@@ -32,7 +32,7 @@ final class LinkRepair {
     this.inheritance = inheritance;
     recodeFrom =
         graph.space().isCentred() || inheritance.space().isCentred()
-            ? InlineRowCodes.of(graph)
+            ? InlineQuantizedVectors.of(graph)
             : null;
     writer = new LinkWriter(graph.links(), graph.space());
     choice = NeighborSelector.exact(graph, lengths);
@@ -55,7 +55,7 @@ final class LinkRepair {
     boolean isWhole = true;
     for (int place = 0; place < links.capacity(); place++) {
       int linked = old.get(origin, place);
-      if (linked != Links.FREE) {
+      if (linked != AdjacencyLists.FREE) {
         int now = inheritance.moved(linked);
         isWhole &= now >= 0;
         if (now >= 0) {
@@ -77,7 +77,7 @@ final class LinkRepair {
     codes.read(row, own);
     for (int place = 0; place < graph.links().capacity(); place++) {
       int linked = graph.links().get(row, place);
-      if (linked != Links.FREE) {
+      if (linked != AdjacencyLists.FREE) {
         codes.read(linked, other);
         writer.put(row, place, linked, own, other);
       }
@@ -92,14 +92,14 @@ final class LinkRepair {
     int count = 0;
     for (int place = 0; place < links.capacity(); place++) {
       int linked = old.get(origin, place);
-      if (linked == Links.FREE) {
+      if (linked == AdjacencyLists.FREE) {
         continue;
       }
       count = meet(inheritance.moved(linked), count);
       if (inheritance.moved(linked) < 0) {
         for (int next = 0; next < links.capacity(); next++) {
           int further = old.get(linked, next);
-          count = further == Links.FREE ? count : meet(inheritance.moved(further), count);
+          count = further == AdjacencyLists.FREE ? count : meet(inheritance.moved(further), count);
         }
       }
     }
@@ -107,12 +107,12 @@ final class LinkRepair {
     graph.rows().scores(vector, near, count, scores);
     candidates.reset(count);
     for (int i = 0; i < count; i++) {
-      candidates.offer(Beam.entry(scores[i], near[i]));
+      candidates.offer(BeamCandidateList.entry(scores[i], near[i]));
     }
     choice.make(row, candidates, links.places());
     for (int place = 0; place < links.capacity(); place++) {
       int linked = links.get(row, place);
-      if (linked != Links.FREE && !choice.contains(linked)) {
+      if (linked != AdjacencyLists.FREE && !choice.contains(linked)) {
         links.free(row, place);
       }
     }
@@ -136,11 +136,11 @@ final class LinkRepair {
     }
     int place = 0;
     for (int i = 0; i < choice.count(); i++) {
-      int linked = Beam.row(choice.get(i));
+      int linked = BeamCandidateList.row(choice.get(i));
       if (links.hasLink(row, linked)) {
         continue;
       }
-      while (links.get(row, place) != Links.FREE) {
+      while (links.get(row, place) != AdjacencyLists.FREE) {
         place++;
       }
       if (links.areCoded()) {

@@ -1,19 +1,19 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.CodeSpace;
-import io.sampo.storage.quantization.SignCodes;
+import io.sampo.storage.quantization.BinaryQuantizedBlock;
+import io.sampo.storage.quantization.QuantizationTransform;
 
 /**
  * Writes graph links, each with the neighbor's quantized vector if the graph stores them. Not
  * thread-safe.
  */
 final class LinkWriter {
-  private final Links links;
-  private final SignCodes codes;
+  private final AdjacencyLists links;
+  private final BinaryQuantizedBlock codes;
 
-  LinkWriter(Links links, CodeSpace space) {
+  LinkWriter(AdjacencyLists links, QuantizationTransform space) {
     this.links = links;
-    codes = new SignCodes(space);
+    codes = new BinaryQuantizedBlock(space);
   }
 
   /**
@@ -25,8 +25,8 @@ final class LinkWriter {
     if (links.areCoded()) {
       codes.put(
           links.memory(),
-          Links.codes(links.block(row, place)),
-          place % SignCodes.BLOCK,
+          AdjacencyLists.codes(links.block(row, place)),
+          place % BinaryQuantizedBlock.BLOCK,
           middle,
           rotated);
     }

@@ -15,7 +15,7 @@ import java.util.BitSet;
  */
 final class NeighborSelector {
   private final Distance distance;
-  private final PairScorer pairs;
+  private final NeighborPairScorer pairs;
 
   /** Vector length per row; empty unless the similarity is the dot product. */
   private final float[] lengths;
@@ -36,7 +36,7 @@ final class NeighborSelector {
 
   private int count;
 
-  NeighborSelector(Graph graph, PairScorer pairs, float[] lengths) {
+  NeighborSelector(Graph graph, NeighborPairScorer pairs, float[] lengths) {
     int most = graph.links().places();
     distance = graph.rows().distance();
     this.pairs = pairs;
@@ -49,7 +49,8 @@ final class NeighborSelector {
 
   /** Returns a selector that compares original rather than quantized vectors. */
   static NeighborSelector exact(Graph graph, float[] lengths) {
-    return new NeighborSelector(graph, PairScorer.exact(graph, graph.links().places()), lengths);
+    return new NeighborSelector(
+        graph, NeighborPairScorer.exact(graph, graph.links().places()), lengths);
   }
 
   /** Returns the number of selected neighbors. */
@@ -57,14 +58,14 @@ final class NeighborSelector {
     return count;
   }
 
-  /** Returns a selected neighbor's score and row, packed as by {@link Beam}. */
+  /** Returns a selected neighbor's score and row, packed as by {@link BeamCandidateList}. */
   long get(int index) {
     return kept[index];
   }
 
   boolean contains(int row) {
     for (int i = 0; i < count; i++) {
-      if (Beam.row(kept[i]) == row) {
+      if (BeamCandidateList.row(kept[i]) == row) {
         return true;
       }
     }
@@ -83,7 +84,7 @@ final class NeighborSelector {
   }
 
   /** Selects at most {@code most} neighbors for a row from its candidates. */
-  void make(int row, Beam candidates, int most) {
+  void make(int row, BeamCandidateList candidates, int most) {
     make(row, candidates, most, 1);
   }
 
@@ -93,7 +94,7 @@ final class NeighborSelector {
    * @param share a candidate is pruned only if its distance to a selected neighbor is below this
    *     fraction of its distance to the row
    */
-  void make(int row, Beam candidates, int most, float share) {
+  void make(int row, BeamCandidateList candidates, int most, float share) {
     count = 0;
     taken.clear();
     do {
@@ -105,15 +106,17 @@ final class NeighborSelector {
    * Runs one selection pass, which adds at least one candidate if any remain. Neighbors from
    * earlier passes do not prune.
    */
-  private void addRound(int row, Beam candidates, int most, float share) {
+  private void addRound(int row, BeamCandidateList candidates, int most, float share) {
     int first = count;
     for (int i = taken.nextClearBit(0);
         i < candidates.size() && count < most;
         i = taken.nextClearBit(i + 1)) {
       long candidate = candidates.get(i);
-      int other = Beam.row(candidate);
+      int other = BeamCandidateList.row(candidate);
       pairs.set(other);
-      if (isApart(first, DistanceScaling.of(distance, Beam.score(candidate), share))) {
+      if (isApart(
+          first,
+          SimilarityAtScaledDistance.of(distance, BeamCandidateList.score(candidate), share))) {
         taken.set(i);
         pairs.keep(count);
         scales[count] =

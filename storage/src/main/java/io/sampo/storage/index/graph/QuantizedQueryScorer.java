@@ -1,8 +1,8 @@
 package io.sampo.storage.index.graph;
 
+import io.sampo.storage.quantization.BinaryQuantizedQuery;
 import io.sampo.storage.quantization.QuantizedQuery;
 import io.sampo.storage.quantization.QuantizedRows;
-import io.sampo.storage.quantization.SignCodeQuery;
 
 /** Scores rows approximately, from their quantized vectors. */
 public final class QuantizedQueryScorer implements GraphQueryScorer {
@@ -27,7 +27,7 @@ public final class QuantizedQueryScorer implements GraphQueryScorer {
   }
 
   @Override
-  public void set(float[] query, SignCodeQuery rotated) {
+  public void set(float[] query, BinaryQuantizedQuery rotated) {
     this.query.set(rotated);
   }
 
@@ -47,12 +47,15 @@ public final class QuantizedQueryScorer implements GraphQueryScorer {
   }
 
   @Override
-  public boolean canRank(Beam found, int count) {
+  public boolean canRank(BeamCandidateList found, int count) {
     if (found.size() < count) {
       return true;
     }
     long last = found.get(count - 1);
-    return query.canRank(Beam.score(found.get(count / 4 - 1)), Beam.score(last), Beam.row(last));
+    return query.canRank(
+        BeamCandidateList.score(found.get(count / 4 - 1)),
+        BeamCandidateList.score(last),
+        BeamCandidateList.row(last));
   }
 
   @Override

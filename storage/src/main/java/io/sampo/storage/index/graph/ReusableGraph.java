@@ -1,6 +1,6 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.CodeSpace;
+import io.sampo.storage.quantization.QuantizationTransform;
 import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
 
@@ -50,7 +50,7 @@ public final class ReusableGraph {
   private boolean isLinked(int row) {
     for (int place = 0; place < links().capacity(); place++) {
       int linked = links().get(row, place);
-      if (linked != Links.FREE && moved[linked] >= 0) {
+      if (linked != AdjacencyLists.FREE && moved[linked] >= 0) {
         return true;
       }
     }
@@ -69,11 +69,11 @@ public final class ReusableGraph {
         && count >= MIN_SURVIVING_FRACTION * graph.linked();
   }
 
-  Links links() {
+  AdjacencyLists links() {
     return graph.graph().links();
   }
 
-  CodeSpace space() {
+  QuantizationTransform space() {
     return graph.graph().space();
   }
 

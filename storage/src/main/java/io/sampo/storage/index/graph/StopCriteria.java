@@ -44,6 +44,6 @@ record StopCriteria(int rows, float beyond) {
     if (worst == Float.NEGATIVE_INFINITY || beyond == Float.POSITIVE_INFINITY) {
       return Float.NEGATIVE_INFINITY;
     }
-    return DistanceScaling.of(distance, worst, 1 + beyond);
+    return SimilarityAtScaledDistance.of(distance, worst, 1 + beyond);
   }
 }

@@ -64,7 +64,7 @@ final class PostingCounts {
 
   /** Returns the hash table position that holds, or would hold, dimension {@code index}. */
   int place(int index) {
-    int place = Hashes.spread(index) & (counts.length - 1);
+    int place = SparseDimensionHash.spread(index) & (counts.length - 1);
     while (counts[place] != 0 && indices[place] != index) {
       place = (place + 1) & (counts.length - 1);
     }

@@ -1,8 +1,8 @@
 package io.sampo.storage.index.sparse;
 
 import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FileExtent;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
@@ -42,7 +42,7 @@ public final class PostingsFile implements InvertedIndex {
     directory = end - (long) indices * ENTRY;
   }
 
-  public static PostingsFile open(Disk disk, Path path, FileExtent extent) {
+  public static PostingsFile open(Disk disk, Path path, ChecksummedLength extent) {
     return new PostingsFile(AppendFile.openSealed(disk, path, CHUNK, extent));
   }
 

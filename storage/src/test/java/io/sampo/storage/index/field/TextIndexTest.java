@@ -122,7 +122,8 @@ class TextIndexTest {
     out.writeUTF("TEXT");
     out.writeUTF(text.toString());
     out.writeUTF("");
-    new FieldIndex(T, wanted, new IndexMemory(Reservation.UNLIMITED, Long.MAX_VALUE)).write(out);
+    new FieldIndex(T, wanted, new IndexHeapAccounting(Reservation.UNLIMITED, Long.MAX_VALUE))
+        .write(out);
     var in = new DataInputStream(new ByteArrayInputStream(earlier.toByteArray()));
     assertThat(FieldIndexes.read(in, Map.of(T, wanted), Reservation.UNLIMITED).schemas()).isEmpty();
   }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.quantization.SignCodeQuery;
+import io.sampo.storage.quantization.BinaryQuantizedQuery;
 import io.sampo.storage.schema.Distance;
-import io.sampo.storage.vector.Cosine;
+import io.sampo.storage.vector.CosineNormalizer;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -70,7 +70,7 @@ class GraphIndexTest {
 
   /** Returns the vector as it is stored: normalized for cosine. */
   private static float[] prepared(float[] vector, Distance distance) {
-    return distance == Distance.COSINE ? Cosine.normalised(vector) : vector;
+    return distance == Distance.COSINE ? CosineNormalizer.normalised(vector) : vector;
   }
 
   private static float[] query(VectorRows rows, int number) {
@@ -87,19 +87,21 @@ class GraphIndexTest {
   private static List<Integer> found(
       GraphIndex index, float[] query, int ef, @Nullable IntPredicate accepted) {
     var found = new ArrayList<Integer>();
-    index.search(query, ef, GraphSearchScope.of(accepted), LIMIT, (row, _) -> found.add(row));
+    index.search(query, ef, GraphSearchFilter.of(accepted), LIMIT, (row, _) -> found.add(row));
     return found;
   }
 
   private static List<Integer> nearest(VectorRows rows, float[] query, IntPredicate accepted) {
-    var best = new Beam();
+    var best = new BeamCandidateList();
     best.reset(LIMIT);
     for (int row = 0; row < rows.count(); row++) {
       if (accepted.test(row)) {
-        best.offer(Beam.entry(rows.score(query, row), row));
+        best.offer(BeamCandidateList.entry(rows.score(query, row), row));
       }
     }
-    return IntStream.range(0, best.size()).mapToObj(i -> Beam.row(best.get(i))).toList();
+    return IntStream.range(0, best.size())
+        .mapToObj(i -> BeamCandidateList.row(best.get(i)))
+        .toList();
   }
 
   private static double recall(GraphIndex index, VectorRows rows, int ef, IntPredicate accepted) {
@@ -136,7 +138,7 @@ class GraphIndexTest {
       var leading = new int[ROWS];
       for (int row = 0; row < ROWS; row++) {
         for (int place = 0; place < links.capacity(); place++) {
-          if (links.get(row, place) != Links.FREE) {
+          if (links.get(row, place) != AdjacencyLists.FREE) {
             leading[links.get(row, place)]++;
           }
         }
@@ -151,8 +153,8 @@ class GraphIndexTest {
     try (var arena = Arena.ofConfined()) {
       var rows = rows(arena, ROWS, dimension, distance);
       var graph = build(rows, new GraphSettings(8, 40, false), ALONE).graph();
-      var outlook = Objects.requireNonNull(BitPrefilter.of(graph));
-      var rotated = new SignCodeQuery(graph.space());
+      var outlook = Objects.requireNonNull(BinaryQuantizedPrefilter.of(graph));
+      var rotated = new BinaryQuantizedQuery(graph.space());
       int near = 0;
       int kept = 0;
       for (int i = 0; i < QUERIES; i++) {
@@ -224,7 +226,8 @@ class GraphIndexTest {
       for (int row = 0; row < ROWS; row++) {
         for (int place = 0; place < links.capacity(); place++) {
           int linked = old.graph().links().get(row, place);
-          assertThat(linked == Links.FREE || links.hasLink(ROWS - 1 - row, ROWS - 1 - linked))
+          assertThat(
+                  linked == AdjacencyLists.FREE || links.hasLink(ROWS - 1 - row, ROWS - 1 - linked))
               .isTrue();
         }
       }
@@ -272,7 +275,7 @@ class GraphIndexTest {
         var nearest = nearest(rows, query, tenth);
         var found = new ArrayList<Integer>();
         index.search(
-            query, ef, new GraphSearchScope(tenth, null, true), LIMIT, (row, _) -> found.add(row));
+            query, ef, new GraphSearchFilter(tenth, null, true), LIMIT, (row, _) -> found.add(row));
         assertThat(found).allMatch(tenth::test).doesNotHaveDuplicates();
         skipping += (int) found.stream().filter(nearest::contains).count();
         found.clear();
@@ -315,7 +318,7 @@ class GraphIndexTest {
       for (int i = 0; i < QUERIES; i++) {
         var missed = new HashSet<>(nearest(rows, query(rows, i), _ -> true));
         opened.estimate(
-            query(rows, i), 100, GraphSearchScope.ALL, LIMIT, (row, _) -> missed.remove(row));
+            query(rows, i), 100, GraphSearchFilter.ALL, LIMIT, (row, _) -> missed.remove(row));
         hits += LIMIT - missed.size();
       }
       assertThat(hits / (double) (QUERIES * LIMIT)).isBetween(least, 1 - 1e-9);
@@ -352,14 +355,14 @@ class GraphIndexTest {
     int found = 0;
     for (int i = 0; i < QUERIES; i++) {
       var query = query(graph.rows(), i);
-      var best = new Beam();
+      var best = new BeamCandidateList();
       best.reset(LIMIT);
-      walk.search(graph, query, reach, GraphSearchScope.ALL, best);
+      walk.search(graph, query, reach, GraphSearchFilter.ALL, best);
       var expected = nearest(graph.rows(), query, _ -> true);
       found +=
           (int)
               IntStream.range(0, best.size())
-                  .filter(j -> expected.contains(Beam.row(best.get(j))))
+                  .filter(j -> expected.contains(BeamCandidateList.row(best.get(j))))
                   .count();
     }
     return new Effort(found, compared[0]);

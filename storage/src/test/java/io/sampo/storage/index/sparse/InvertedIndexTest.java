@@ -81,7 +81,7 @@ class InvertedIndexTest {
   @ValueSource(longs = {1 << 30, 50_000, 1})
   void theOnDiskIndexMatchesTheInMemoryIndex(long bufferBytes) {
     var rows = rows();
-    var growing = new GrowingIndex();
+    var growing = new AppendableSparseIndex();
     for (int row = 0; row < ROWS; row++) {
       growing.add(row, vectors.get(row).indices(), vectors.get(row).values());
     }

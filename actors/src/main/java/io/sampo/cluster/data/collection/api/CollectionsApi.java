@@ -36,7 +36,7 @@ public interface CollectionsApi {
   CompletionStage<CollectionInfo> info(String collection);
 
   /** Returns the optimizer activity of the collection's local replicas. */
-  CompletionStage<Optimizations> optimizations(String collection);
+  CompletionStage<CollectionOptimizerReport> optimizations(String collection);
 
   /** Creates a collection and waits until its replicas are ready. */
   CompletionStage<Boolean> create(
@@ -71,7 +71,7 @@ public interface CollectionsApi {
 
   /** Starts, restarts or aborts a transfer, or drops a replica. Completes on commit. */
   CompletionStage<Boolean> changeShards(
-      String collection, ShardChange change, @Nullable Duration timeout);
+      String collection, ReplicaChangeRequest change, @Nullable Duration timeout);
 
   /** Starts or aborts resharding, or waits for one of its stages. */
   CompletionStage<Boolean> reshard(

@@ -83,10 +83,10 @@ public interface PointsApi {
   }
 
   /** Runs a query and returns its hits, grouped by a payload field, as pages loaded on demand. */
-  default CompletionStage<ResultPage<PageItems<PointGroup>>> queryGroupsPages(
+  default CompletionStage<ResultPage<GroupOrBatchPage<PointGroup>>> queryGroupsPages(
       String collection, GroupRequest request, ReadOptions options) {
     return queryGroups(collection, request, options)
-        .thenApply(groups -> ResultPage.of(new PageItems<>(groups, false)));
+        .thenApply(groups -> ResultPage.of(new GroupOrBatchPage<>(groups, false)));
   }
 
   /** Returns a sample's distance matrix in pages loaded on demand; each carries all point ids. */
@@ -96,9 +96,9 @@ public interface PointsApi {
   }
 
   /** Runs several queries and returns their hits as pages that are loaded on demand. */
-  default CompletionStage<ResultPage<PageItems<List<ScoredPoint>>>> queryBatchPages(
+  default CompletionStage<ResultPage<GroupOrBatchPage<List<ScoredPoint>>>> queryBatchPages(
       String collection, List<QueryRequest> requests, ReadOptions options) {
     return queryBatch(collection, requests, options)
-        .thenApply(lists -> ResultPage.of(new PageItems<>(lists, false)));
+        .thenApply(lists -> ResultPage.of(new GroupOrBatchPage<>(lists, false)));
   }
 }

@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.collection.api;
 
-import io.sampo.cluster.control.catalog.VectorNames;
+import io.sampo.cluster.control.catalog.VectorNameValidator;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -113,7 +113,7 @@ public final class Violations {
 
   /** Validates the name of a vector that is being added or dropped. */
   public void vectorName(String path, String name) {
-    VectorNames.fault(name).ifPresent(fault -> add(path, fault));
+    VectorNameValidator.fault(name).ifPresent(fault -> add(path, fault));
   }
 
   private static String text(long unsigned) {

@@ -1,13 +1,13 @@
 package io.sampo.cluster.data.collection.change;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.data.collection.api.Optimizations;
-import io.sampo.cluster.data.collection.routing.RemoteReplicas;
+import io.sampo.cluster.data.collection.api.CollectionOptimizerReport;
+import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.cluster.data.collection.routing.ShardStats;
 import io.sampo.cluster.data.strict.DataSize;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.replication.PeerView;
+import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.CollectionInfo.IndexInfo;
 import io.sampo.storage.model.CollectionInfo.Status;
@@ -35,8 +35,8 @@ import java.util.function.Function;
 public record CollectionInfoCollector(
     PeerId self,
     ReplicaRegistry replicas,
-    RemoteReplicas others,
-    PeerView peers,
+    RemoteShardClient others,
+    ClusterMembershipView peers,
     Executor executor) {
 
   CompletionStage<CollectionInfo> gather(CollectionEntry entry) {
@@ -63,7 +63,7 @@ public record CollectionInfoCollector(
   }
 
   /** Returns the optimizer reports of local replicas only; each has its own optimizer. */
-  CompletionStage<Optimizations> optimizations(CollectionEntry entry) {
+  CompletionStage<CollectionOptimizerReport> optimizations(CollectionEntry entry) {
     return CompletableFuture.supplyAsync(
         () -> {
           var reports = new TreeMap<Integer, OptimizerReport>();
@@ -73,7 +73,7 @@ public record CollectionInfoCollector(
                 .filter(replica -> replica.damage().isEmpty())
                 .ifPresent(replica -> reports.put(shard.value(), replica.stats().optimizer()));
           }
-          return new Optimizations(entry.name(), reports);
+          return new CollectionOptimizerReport(entry.name(), reports);
         },
         executor);
   }

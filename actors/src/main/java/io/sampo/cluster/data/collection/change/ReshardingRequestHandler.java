@@ -9,9 +9,9 @@ import io.sampo.cluster.control.catalog.ReshardingRules;
 import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.coordinator.MetadataGateway;
 import io.sampo.cluster.data.collection.api.ReshardingChange;
-import io.sampo.cluster.data.transfer.PointMover;
+import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.replication.PeerView;
+import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -41,9 +41,9 @@ import org.jspecify.annotations.Nullable;
 public record ReshardingRequestHandler(
     Catalog catalog,
     MetadataGateway gateway,
-    PeerView peers,
+    ClusterMembershipView peers,
     PeerId self,
-    PointMover mover,
+    ReshardingPointMigrator mover,
     Supplier<UUID> ids,
     boolean isAllowed) {
   private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(10);

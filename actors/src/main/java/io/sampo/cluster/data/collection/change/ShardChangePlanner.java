@@ -3,7 +3,7 @@ package io.sampo.cluster.data.collection.change;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
-import io.sampo.cluster.data.collection.api.ShardChange;
+import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -31,17 +31,17 @@ final class ShardChangePlanner {
    */
   static CatalogCommand command(
       CollectionEntry entry,
-      ShardChange change,
+      ReplicaChangeRequest change,
       List<PeerId> known,
       Function<Filter, String> filters) {
     return switch (change) {
-      case ShardChange.Transfer transfer -> start(entry, transfer, known);
-      case ShardChange.CopyPoints copy -> copy(entry, copy, filters);
-      case ShardChange.Abort(var way) ->
+      case ReplicaChangeRequest.Transfer transfer -> start(entry, transfer, known);
+      case ReplicaChangeRequest.CopyPoints copy -> copy(entry, copy, filters);
+      case ReplicaChangeRequest.Abort(var way) ->
           new CatalogCommand.AbortTransfer(
               entry.uuid(), going(entry, way).number(), "user request");
-      case ShardChange.Restart(var way, var method) -> restart(entry, way, method);
-      case ShardChange.Drop(var shard, var peer) -> {
+      case ReplicaChangeRequest.Restart(var way, var method) -> restart(entry, way, method);
+      case ReplicaChangeRequest.Drop(var shard, var peer) -> {
         exists(entry, shard);
         if (!known.contains(peer) && entry.stateAt(peer, shard).isEmpty()) {
           throw rejected("Peer " + peer + " does not exist");
@@ -52,7 +52,7 @@ final class ShardChangePlanner {
   }
 
   private static CatalogCommand start(
-      CollectionEntry entry, ShardChange.Transfer transfer, List<PeerId> known) {
+      CollectionEntry entry, ReplicaChangeRequest.Transfer transfer, List<PeerId> known) {
     var way = transfer.way();
     exists(entry, way.shard());
     for (var peer : List.of(way.to(), way.from())) {
@@ -77,7 +77,9 @@ final class ShardChangePlanner {
   }
 
   private static CatalogCommand copy(
-      CollectionEntry entry, ShardChange.CopyPoints copy, Function<Filter, String> filters) {
+      CollectionEntry entry,
+      ReplicaChangeRequest.CopyPoints copy,
+      Function<Filter, String> filters) {
     var from = shards(entry, copy.from());
     var to = shards(entry, copy.to());
     if (from.size() != 1) {
@@ -149,7 +151,8 @@ final class ShardChangePlanner {
     }
   }
 
-  private static TransferEntry going(CollectionEntry entry, ShardChange.TransferRoute way) {
+  private static TransferEntry going(
+      CollectionEntry entry, ReplicaChangeRequest.TransferRoute way) {
     return entry.transfers().stream()
         .filter(
             transfer ->
@@ -168,7 +171,7 @@ final class ShardChangePlanner {
   }
 
   private static CatalogCommand restart(
-      CollectionEntry entry, ShardChange.TransferRoute way, TransferMethod asked) {
+      CollectionEntry entry, ReplicaChangeRequest.TransferRoute way, TransferMethod asked) {
     var before = going(entry, way);
     notResharding(asked);
     if (before.toShard() != null && asked != TransferMethod.STREAM_RECORDS) {

@@ -7,8 +7,8 @@ import io.sampo.cluster.control.coordinator.MetadataGateway;
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.collection.routing.ShardWrite;
-import io.sampo.cluster.operations.upkeep.ShardCapacity;
-import io.sampo.shard.replication.PeerView;
+import io.sampo.cluster.operations.upkeep.NewShardHeapCheck;
+import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -36,9 +36,9 @@ record ShardKeyManager(
     Catalog catalog,
     RoutingTable routes,
     MetadataGateway gateway,
-    PeerView peers,
+    ClusterMembershipView peers,
     ShardReadinessWaiter shards,
-    ShardCapacity capacity,
+    NewShardHeapCheck capacity,
     Supplier<UUID> ids) {
   private static final Logger LOG = LoggerFactory.getLogger(ShardKeyManager.class);
 

@@ -4,7 +4,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogCommand.CreateShardKey;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyRules;
-import io.sampo.cluster.control.placement.Placement;
+import io.sampo.cluster.control.placement.ReplicaPlacement;
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -49,7 +49,7 @@ final class ShardKeyPlanner {
         Objects.requireNonNullElse(
             wanted.replicationFactor(), initial == null ? params.replicationFactor() : 1);
     var placement = wanted.placement();
-    var pool = placement == null ? Placement.pool(replicas, known, alive) : placement;
+    var pool = placement == null ? ReplicaPlacement.pool(replicas, known, alive) : placement;
     if (pool.isEmpty()) {
       reject(ShardKeyRules.emptyPlacement(wanted.key()));
     }
@@ -58,7 +58,7 @@ final class ShardKeyPlanner {
         reject(new Rejection.BadRequest("Peer " + peer + " does not exist"));
       }
     }
-    var dealt = Placement.assign(shards, replicas, pool.stream().distinct().toList(), seed);
+    var dealt = ReplicaPlacement.assign(shards, replicas, pool.stream().distinct().toList(), seed);
     return new CreateShardKey(
         entry.name(),
         wanted.key(),

@@ -6,7 +6,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.actor.ReplicaHost;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.replication.PeerView;
+import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
@@ -24,7 +24,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * Thread-safe.
  */
 record ShardReadinessWaiter(
-    Catalog catalog, PeerView peers, ActorRef<ReplicaHost.Command> host, PeerId self) {
+    Catalog catalog, ClusterMembershipView peers, ActorRef<ReplicaHost.Command> host, PeerId self) {
   /** A subset of one collection's shards. */
   record Group(UUID collection, Function<CollectionEntry, List<ShardId>> shards) {
     static Group all(UUID collection) {

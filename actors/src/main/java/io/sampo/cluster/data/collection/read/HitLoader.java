@@ -1,8 +1,8 @@
 package io.sampo.cluster.data.collection.read;
 
-import io.sampo.cluster.data.collection.api.PageItems;
+import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
 import io.sampo.cluster.data.collection.api.ResultPage;
-import io.sampo.storage.memory.ReservationScope;
+import io.sampo.storage.memory.ChildReservation;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.HeapSizes;
@@ -35,7 +35,7 @@ final class HitLoader {
   /** Divides the number of hits requested when not even the first of them fit the byte limit. */
   private static final int BACKOFF = 8;
 
-  private final List<Ranking> rankings;
+  private final List<RankedHits> rankings;
   private final Supplier<Deadline> deadlines;
 
   /** The index of the hit list being loaded; {@link #position} is the next hit within it. */
@@ -50,28 +50,28 @@ final class HitLoader {
    *
    * @param first the index, among all result lists, of the one that this page starts in
    */
-  record Slices(int first, PageItems<List<ScoredPoint>> lists) {}
+  record Slices(int first, GroupOrBatchPage<List<ScoredPoint>> lists) {}
 
-  private HitLoader(List<Ranking> rankings, Supplier<Deadline> deadlines) {
+  private HitLoader(List<RankedHits> rankings, Supplier<Deadline> deadlines) {
     this.rankings = rankings;
     this.deadlines = deadlines;
   }
 
   /** Loads payloads and vectors for the hits' first page. Calls {@code deadlines} per page. */
   static CompletionStage<ResultPage<Slices>> pages(
-      List<Ranking> rankings, Supplier<Deadline> deadlines) {
+      List<RankedHits> rankings, Supplier<Deadline> deadlines) {
     return new HitLoader(rankings, deadlines).nextPage();
   }
 
   /** Loads payloads and vectors for the first page of one hit list. */
   static CompletionStage<ResultPage<List<ScoredPoint>>> pages(
-      Ranking ranking, Supplier<Deadline> deadlines) {
+      RankedHits ranking, Supplier<Deadline> deadlines) {
     return pages(List.of(ranking), deadlines)
         .thenApply(page -> page.map(slices -> slices.lists().items().getFirst()));
   }
 
   /** Loads the payloads and vectors of all hits and returns them as one list. */
-  static CompletionStage<List<ScoredPoint>> all(Ranking ranking, Deadline deadline) {
+  static CompletionStage<List<ScoredPoint>> all(RankedHits ranking, Deadline deadline) {
     return pages(ranking, () -> deadline)
         .thenCompose(page -> ResultPageJoiner.hits(page, deadline.memory()));
   }
@@ -85,7 +85,7 @@ final class HitLoader {
 
   private CompletionStage<ResultPage<Slices>> load(Deadline deadline) {
     var spans = window();
-    var missing = new IdentityHashMap<Ranking.Source, List<ScoredPoint>>(2);
+    var missing = new IdentityHashMap<RankedHits.Source, List<ScoredPoint>>(2);
     int count = 0;
     for (var span : spans) {
       for (var hit : span.hits()) {
@@ -99,7 +99,7 @@ final class HitLoader {
       return page(spans, Map.of(), deadline);
     }
     deadline.check();
-    var scratch = ReservationScope.within(deadline.memory());
+    var scratch = ChildReservation.within(deadline.memory());
     var loaded = Collections.synchronizedMap(new IdentityHashMap<ScoredPoint, ScoredPoint>(count));
     var loads = new ArrayList<CompletionStage<Void>>();
     for (var entry : missing.entrySet()) {
@@ -119,13 +119,13 @@ final class HitLoader {
         .thenCompose(_ -> page(spans, loaded, deadline));
   }
 
-  private List<Ranking> window() {
-    var spans = new ArrayList<Ranking>();
+  private List<RankedHits> window() {
+    var spans = new ArrayList<RankedHits>();
     int left = window;
     for (int i = ranking, from = position; i < rankings.size() && left > 0; i++, from = 0) {
       var hits = rankings.get(i).hits();
       int count = Math.min(left, hits.size() - from);
-      spans.add(new Ranking(hits.subList(from, from + count), rankings.get(i).source()));
+      spans.add(new RankedHits(hits.subList(from, from + count), rankings.get(i).source()));
       left -= count;
     }
     return spans;
@@ -133,7 +133,7 @@ final class HitLoader {
 
   /** Builds a page from the hits in {@code spans}, until it is full or a hit is not loaded. */
   private CompletionStage<ResultPage<Slices>> page(
-      List<Ranking> spans, Map<ScoredPoint, ScoredPoint> loaded, Deadline deadline) {
+      List<RankedHits> spans, Map<ScoredPoint, ScoredPoint> loaded, Deadline deadline) {
     int first = ranking;
     var lists = new ArrayList<List<ScoredPoint>>();
     int taken = 0;
@@ -174,7 +174,7 @@ final class HitLoader {
     }
     deadline.memory().grow(bytes);
     reservedBytes = bytes;
-    var slices = new Slices(first, new PageItems<>(lists, position > 0));
+    var slices = new Slices(first, new GroupOrBatchPage<>(lists, position > 0));
     return CompletableFuture.completedFuture(
         new ResultPage<>(slices, ranking < rankings.size() ? this::nextPage : null));
   }

@@ -1,10 +1,10 @@
 package io.sampo.cluster.data.collection.read;
 
 import io.sampo.cluster.data.collection.routing.CollectionRoutes;
-import io.sampo.cluster.data.collection.routing.ReadShard;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
-import io.sampo.cluster.data.query.QueryInputs;
-import io.sampo.cluster.data.query.QueryInputs.LookupTarget;
+import io.sampo.cluster.data.collection.routing.ShardReadTarget;
+import io.sampo.cluster.data.query.QueryPointIdSubstitution;
+import io.sampo.cluster.data.query.QueryPointIdSubstitution.LookupTarget;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
@@ -52,7 +52,7 @@ final class InputVectorResolver {
             _ -> {
               var found = new HashMap<LookupTarget, Map<PointId, VectorValue>>();
               lookups.forEach((place, vectors) -> found.put(place, vectors.join()));
-              return QueryInputs.resolved(request, found);
+              return QueryPointIdSubstitution.resolved(request, found);
             });
   }
 
@@ -67,10 +67,10 @@ final class InputVectorResolver {
     var selected = new VectorSelector.Named(List.of(place.vector()));
     var params = holder.entry().config().params();
     var lookup = place.lookup();
-    if (lookup != null && !VectorChecks.exists(params, place.vector())) {
+    if (lookup != null && !RequestVectorValidator.exists(params, place.vector())) {
       throw missingVector(place);
     }
-    VectorChecks.selected(params, selected);
+    RequestVectorValidator.selected(params, selected);
     var holders = holder.holders(lookup == null ? request.shardKey() : lookup.shardKey(), ids);
     return ScatterGather.over(holders.keySet(), ReadOptions.DEFAULT)
         .ask(
@@ -79,7 +79,7 @@ final class InputVectorResolver {
                     holders.getOrDefault(source.shard(), List.of()),
                     PayloadSelector.NONE,
                     selected),
-            ReadShard::keyed,
+            ShardReadTarget::keyed,
             deadline)
         .thenApply(shards -> vectors(shards, place, ids));
   }

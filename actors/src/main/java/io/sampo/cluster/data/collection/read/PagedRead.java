@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.collection.read;
 
 import io.sampo.cluster.data.collection.api.ResultPage;
-import io.sampo.storage.memory.ReservationScope;
+import io.sampo.storage.memory.ChildReservation;
 import io.sampo.storage.shard.Deadline;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,7 +19,7 @@ public final class PagedRead {
   private volatile long remainingNanos;
 
   public PagedRead(Deadline deadline) {
-    this.deadline = deadline.reserving(ReservationScope.buffered(deadline.memory()));
+    this.deadline = deadline.reserving(ChildReservation.buffered(deadline.memory()));
   }
 
   /** Returns the deadline for work that starts now. */

@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.collection.read;
 
 import io.sampo.cluster.data.collection.routing.CollectionRoutes;
-import io.sampo.cluster.data.collection.routing.ReadShard;
+import io.sampo.cluster.data.collection.routing.ShardReadTarget;
 import io.sampo.cluster.data.query.PrefetchCandidates;
 import io.sampo.cluster.data.query.QueryStage;
 import io.sampo.cluster.data.query.ShardQuery;
@@ -40,13 +40,16 @@ record QueriedShards(CollectionRoutes collection, ScatterGather all, Deadline de
    * a round trip.
    */
   CompletionStage<List<ScoredPoint>> find(
-      ShardQuery request, int limit, ContentSelection selection) {
+      ShardQuery request, int limit, PayloadAndVectorSelector selection) {
     return ask(all, _ -> request.filter(), request, limit, selection);
   }
 
   /** Rescores the given hits, querying only the shards that own them. */
   CompletionStage<List<ScoredPoint>> rescore(
-      List<List<ScoredPoint>> lists, ShardQuery request, int limit, ContentSelection selection) {
+      List<List<ScoredPoint>> lists,
+      ShardQuery request,
+      int limit,
+      PayloadAndVectorSelector selection) {
     var byShard = new IdentityHashMap<ScatterGather.Source, Set<PointId>>();
     for (var hits : lists) {
       owners(hits)
@@ -69,7 +72,7 @@ record QueriedShards(CollectionRoutes collection, ScatterGather all, Deadline de
       Function<ScatterGather.Source, Filter> filters,
       ShardQuery request,
       int limit,
-      ContentSelection selection) {
+      PayloadAndVectorSelector selection) {
     var payload = selection.payload();
     var vectors = selection.vectors();
     return switch (request) {
@@ -78,7 +81,7 @@ record QueriedShards(CollectionRoutes collection, ScatterGather all, Deadline de
               .ask(
                   source ->
                       new ShardRead.Scroll(null, limit, filters.apply(source), payload, vectors),
-                  ReadShard::keyed,
+                  ShardReadTarget::keyed,
                   deadline)
               .thenApply(
                   found ->
@@ -91,7 +94,7 @@ record QueriedShards(CollectionRoutes collection, ScatterGather all, Deadline de
                   source ->
                       new ShardRead.OrderedScrollRead(
                           order, limit, filters.apply(source), payload, vectors),
-                  ReadShard::keyed,
+                  ShardReadTarget::keyed,
                   deadline)
               .thenApply(
                   found ->
@@ -102,14 +105,14 @@ record QueriedShards(CollectionRoutes collection, ScatterGather all, Deadline de
           shards
               .ask(
                   source -> new ShardRead.Sample(seed, filters.apply(source), limit),
-                  ReadShard::keyedHits,
+                  ShardReadTarget::keyedHits,
                   deadline)
               .thenApply(found -> ShardResultMerger.sampled(found, seed, limit));
       case ShardQuery.Scored scored ->
           shards
               .ask(
                   source -> scored.read(filters.apply(source), limit),
-                  ReadShard::keyedHits,
+                  ShardReadTarget::keyedHits,
                   deadline)
               .thenApply(found -> ShardResultMerger.best(found, true, limit));
       case ShardQuery.Nearest nearest ->
@@ -117,11 +120,12 @@ record QueriedShards(CollectionRoutes collection, ScatterGather all, Deadline de
               .ask(
                   source -> {
                     // Remote shards return payloads and vectors right away, to save a round trip.
-                    var wanted = source.view().isRemote() ? selection : ContentSelection.NONE;
+                    var wanted =
+                        source.view().isRemote() ? selection : PayloadAndVectorSelector.NONE;
                     return nearest.read(
                         filters.apply(source), limit, wanted.payload(), wanted.vectors());
                   },
-                  ReadShard::keyedHits,
+                  ShardReadTarget::keyedHits,
                   deadline)
               .thenApply(found -> nearest.merge(found, limit));
     };
@@ -146,7 +150,7 @@ record QueriedShards(CollectionRoutes collection, ScatterGather all, Deadline de
                     byShard.getOrDefault(source, List.of()),
                     stage.scoreThreshold(),
                     stage.limit()),
-            ReadShard::keyedHits,
+            ShardReadTarget::keyedHits,
             deadline)
         .thenApply(found -> ShardResultMerger.best(found, true, stage.limit()));
   }
@@ -159,7 +163,7 @@ record QueriedShards(CollectionRoutes collection, ScatterGather all, Deadline de
    */
   CompletionStage<Void> load(
       List<ScoredPoint> hits,
-      ContentSelection selection,
+      PayloadAndVectorSelector selection,
       BiConsumer<ScoredPoint, ScoredPoint> found) {
     var parts = new ArrayList<CompletableFuture<?>>();
     owners(hits)

@@ -1,11 +1,11 @@
 package io.sampo.cluster.data.collection.read;
 
-import io.sampo.cluster.data.collection.api.PageItems;
+import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.data.collection.routing.CollectionRoutes;
 import io.sampo.cluster.data.query.QueryPlan;
 import io.sampo.cluster.data.query.QueryStage;
-import io.sampo.storage.memory.ReservationScope;
+import io.sampo.storage.memory.ChildReservation;
 import io.sampo.storage.model.QueryRequest;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ScoredPoint;
@@ -42,7 +42,7 @@ final class QueryBatch {
   /** The index of the first query that has not started. */
   private int next;
 
-  private record Planned(QueryStage stage, int offset, Ranking.Source source) {
+  private record Planned(QueryStage stage, int offset, RankedHits.Source source) {
     long maxHits() {
       return stage.totalLimit() * Math.max(1, source.shards().all().sources().size());
     }
@@ -56,7 +56,7 @@ final class QueryBatch {
   }
 
   /** Starts the batch and returns its first page. Queries that must wait run on {@code reads}. */
-  static CompletionStage<ResultPage<PageItems<List<ScoredPoint>>>> run(
+  static CompletionStage<ResultPage<GroupOrBatchPage<List<ScoredPoint>>>> run(
       QueryExecutor queries,
       CollectionRoutes target,
       List<QueryRequest> requests,
@@ -89,7 +89,8 @@ final class QueryBatch {
 
   private static List<Planned> plan(
       QueryExecutor queries, List<QueryExecutor.Prepared> all, Deadline deadline) {
-    var sources = new IdentityHashMap<QueriedShards, Map<ContentSelection, Ranking.Source>>();
+    var sources =
+        new IdentityHashMap<QueriedShards, Map<PayloadAndVectorSelector, RankedHits.Source>>();
     var planned = new ArrayList<Planned>(all.size());
     for (var query : all) {
       deadline.check();
@@ -97,14 +98,14 @@ final class QueryBatch {
           sources
               .computeIfAbsent(query.shards(), _ -> new HashMap<>())
               .computeIfAbsent(
-                  query.selection(), selection -> new Ranking.Source(query.shards(), selection));
+                  query.selection(), selection -> new RankedHits.Source(query.shards(), selection));
       planned.add(new Planned(queries.plan(query), QueryPlan.offset(query.request()), source));
     }
     return planned;
   }
 
-  private CompletionStage<ResultPage<PageItems<List<ScoredPoint>>>> pages() {
-    var memory = ReservationScope.within(read.deadline().memory());
+  private CompletionStage<ResultPage<GroupOrBatchPage<List<ScoredPoint>>>> pages() {
+    var memory = ChildReservation.within(read.deadline().memory());
     Supplier<Deadline> deadlines = () -> read.deadline().reserving(memory);
     return CompletableFuture.completedFuture(deadlines.get())
         .thenCompose(deadline -> rank(new ArrayList<>(), 0, deadline))
@@ -123,10 +124,10 @@ final class QueryBatch {
   }
 
   /** Runs more queries and appends to {@code rankings}, which has {@code hits} hits so far. */
-  private CompletionStage<List<Ranking>> rank(
-      List<Ranking> rankings, long hits, Deadline deadline) {
+  private CompletionStage<List<RankedHits>> rank(
+      List<RankedHits> rankings, long hits, Deadline deadline) {
     var share = deadline.loadingAtMost(HitLoader.PAGE_BYTES / Math.max(1, planned.size()));
-    var wave = new ArrayList<CompletionStage<Ranking>>();
+    var wave = new ArrayList<CompletionStage<RankedHits>>();
     for (long size = 0; next < planned.size(); next++) {
       var query = planned.get(next);
       size += Math.min(query.maxHits(), MAX_WAVE_HITS);

@@ -1,14 +1,14 @@
 package io.sampo.cluster.data.collection.read;
 
-import io.sampo.cluster.data.collection.api.PageItems;
+import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.data.collection.routing.CollectionRoutes;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
-import io.sampo.cluster.data.query.QueryInputs;
 import io.sampo.cluster.data.query.QueryPlan;
+import io.sampo.cluster.data.query.QueryPointIdSubstitution;
 import io.sampo.cluster.data.query.QueryStage;
 import io.sampo.cluster.data.query.QueryValidator;
-import io.sampo.storage.memory.ReservationScope;
+import io.sampo.storage.memory.ChildReservation;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PayloadSelector;
@@ -64,8 +64,8 @@ public final class QueryExecutor {
       return new Prepared(other, shards, vectors, without);
     }
 
-    ContentSelection selection() {
-      return new ContentSelection(request.payload(), request.vectors());
+    PayloadAndVectorSelector selection() {
+      return new PayloadAndVectorSelector(request.payload(), request.vectors());
     }
   }
 
@@ -77,13 +77,13 @@ public final class QueryExecutor {
                 rank(
                     plan(prepared),
                     QueryPlan.offset(request),
-                    new Ranking.Source(prepared.shards(), prepared.selection()),
+                    new RankedHits.Source(prepared.shards(), prepared.selection()),
                     read.deadline().loadingAtMost(HitLoader.PAGE_BYTES)))
         .thenCompose(ranking -> HitLoader.pages(ranking, read::deadline));
   }
 
   /** Runs several queries. If one fails, the whole batch fails. */
-  public CompletionStage<ResultPage<PageItems<List<ScoredPoint>>>> batch(
+  public CompletionStage<ResultPage<GroupOrBatchPage<List<ScoredPoint>>>> batch(
       String collection, List<QueryRequest> requests, ReadOptions options, PagedRead read) {
     return QueryBatch.run(this, routes.of(collection), requests, options, read, reads);
   }
@@ -91,7 +91,8 @@ public final class QueryExecutor {
   /** Rejects a grouped nearest-neighbor query on a vector that does not exist. */
   void checkGrouped(String collection, QueryRequest request) {
     if (request.query() instanceof Query.Nearest) {
-      VectorChecks.configured(routes.of(collection).entry().config().params(), request.using());
+      RequestVectorValidator.configured(
+          routes.of(collection).entry().config().params(), request.using());
     }
   }
 
@@ -115,14 +116,14 @@ public final class QueryExecutor {
       ReadOptions options,
       Supplier<QueriedShards> queried) {
     QueryValidator.check(request);
-    VectorChecks.selected(target.entry().config().params(), request.vectors());
+    RequestVectorValidator.selected(target.entry().config().params(), request.vectors());
     var shards = queried.get();
-    for (var lookup : QueryInputs.lookups(request)) {
+    for (var lookup : QueryPointIdSubstitution.lookups(request)) {
       options.checkLookup(lookup);
       InputVectorResolver.lookedUp(routes, lookup);
     }
     var inputs = new InputVectorResolver(routes, target, shards.deadline());
-    var points = QueryInputs.of(request);
+    var points = QueryPointIdSubstitution.of(request);
     return inputs
         .resolve(request, points)
         .thenApply(
@@ -143,16 +144,16 @@ public final class QueryExecutor {
    * Runs the stages and returns the ranked hits, with any content that needed no extra round trip.
    * The hits' memory stays reserved; the stages' scratch memory is released.
    */
-  CompletionStage<Ranking> rank(
-      QueryStage stage, int offset, Ranking.Source source, Deadline deadline) {
-    var scratch = ReservationScope.within(deadline.memory());
+  CompletionStage<RankedHits> rank(
+      QueryStage stage, int offset, RankedHits.Source source, Deadline deadline) {
+    var scratch = ChildReservation.within(deadline.memory());
     return run(stage, source.shards().with(deadline.reserving(scratch)), source.selection())
         .whenComplete((_, _) -> scratch.close())
         .thenApply(
             hits -> {
               // A copy, because a merged list may be a view of a longer one.
               var kept = List.copyOf(hits.subList(Math.min(offset, hits.size()), hits.size()));
-              var ranking = new Ranking(kept, source);
+              var ranking = new RankedHits(kept, source);
               deadline.memory().grow(ranking.heapBytes());
               return ranking;
             });
@@ -160,7 +161,7 @@ public final class QueryExecutor {
 
   /** Builds a filter that excludes the query's input points from the same collection. */
   private static Filter without(
-      InputVectorResolver inputs, Map<QueryInputs.LookupTarget, Set<PointId>> points) {
+      InputVectorResolver inputs, Map<QueryPointIdSubstitution.LookupTarget, Set<PointId>> points) {
     var own =
         points.entrySet().stream()
             .filter(entry -> inputs.isOwn(entry.getKey()))
@@ -170,7 +171,7 @@ public final class QueryExecutor {
   }
 
   private CompletionStage<List<ScoredPoint>> run(
-      QueryStage stage, QueriedShards shards, ContentSelection selection) {
+      QueryStage stage, QueriedShards shards, PayloadAndVectorSelector selection) {
     shards.deadline().check();
     return switch (stage) {
       case QueryStage.Find(var request, var limit) -> shards.find(request, limit, selection);
@@ -181,12 +182,13 @@ public final class QueryExecutor {
           runAll(compute.inner(), shards).thenCompose(lists -> shards.compute(lists, compute));
       case QueryStage.Diversify(var candidates, var diversity, var limit) -> {
         var vector = new VectorSelector.Named(List.of(diversity.using()));
-        var compared = new ContentSelection(PayloadSelector.NONE, vector);
+        var compared = new PayloadAndVectorSelector(PayloadSelector.NONE, vector);
         yield run(candidates, shards, compared)
             .thenCompose(
                 hits ->
                     HitLoader.all(
-                        new Ranking(hits, new Ranking.Source(shards, compared)), shards.deadline()))
+                        new RankedHits(hits, new RankedHits.Source(shards, compared)),
+                        shards.deadline()))
             .thenApplyAsync(hits -> diversity.choose(hits, limit, shards.deadline()), reads)
             .thenApply(hits -> hits.stream().map(ScoredPoint::bare).toList());
       }
@@ -198,7 +200,9 @@ public final class QueryExecutor {
   private CompletionStage<List<List<ScoredPoint>>> runAll(
       List<QueryStage> stages, QueriedShards shards) {
     var deadline = shards.deadline();
-    return all(stages.stream().map(stage -> run(stage, shards, ContentSelection.NONE)).toList())
+    return all(stages.stream()
+            .map(stage -> run(stage, shards, PayloadAndVectorSelector.NONE))
+            .toList())
         .thenApply(
             lists -> {
               // The outer stage copies every hit into its own maps and lists.

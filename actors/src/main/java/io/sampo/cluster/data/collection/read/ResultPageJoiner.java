@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.collection.read;
 
-import io.sampo.cluster.data.collection.api.PageItems;
+import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.data.query.DistanceMatrixComputer;
 import io.sampo.storage.model.DistanceMatrix;
@@ -46,12 +46,12 @@ public final class ResultPageJoiner {
   }
 
   public static CompletionStage<List<List<ScoredPoint>>> batch(
-      ResultPage<PageItems<List<ScoredPoint>>> first, Reservation memory) {
+      ResultPage<GroupOrBatchPage<List<ScoredPoint>>> first, Reservation memory) {
     return items(first, memory, ResultPageJoiner::hitBytes, ResultPageJoiner::concat);
   }
 
   public static CompletionStage<List<PointGroup>> groups(
-      ResultPage<PageItems<PointGroup>> first, Reservation memory) {
+      ResultPage<GroupOrBatchPage<PointGroup>> first, Reservation memory) {
     return items(
         first,
         memory,
@@ -77,7 +77,7 @@ public final class ResultPageJoiner {
 
   /** Joins the pages, and the parts of each item that spans several of them. */
   private static <T> CompletionStage<List<T>> items(
-      ResultPage<PageItems<T>> first,
+      ResultPage<GroupOrBatchPage<T>> first,
       Reservation memory,
       ToLongFunction<T> size,
       Function<List<T>, T> joinParts) {
@@ -97,9 +97,9 @@ public final class ResultPageJoiner {
                   }
                 }
               }
-              return new PageItems<>(items, false);
+              return new GroupOrBatchPage<>(items, false);
             })
-        .thenApply(PageItems::items);
+        .thenApply(GroupOrBatchPage::items);
   }
 
   private static <T> CompletionStage<T> join(

@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.collection.read;
 
-import io.sampo.cluster.data.collection.routing.ReadShard;
+import io.sampo.cluster.data.collection.routing.ShardReadTarget;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardRead;
@@ -23,14 +23,14 @@ public record ScatterGather(List<Source> sources) {
   private static final int SHARE_SLACK = 4;
 
   /** A shard and the view through which it is read. */
-  public record Source(ReadShard shard, ShardView view) {}
+  public record Source(ShardReadTarget shard, ShardView view) {}
 
   public ScatterGather {
     sources = List.copyOf(sources);
   }
 
   /** Opens a view of each shard. Fails if a shard has no available replica. */
-  public static ScatterGather over(Collection<ReadShard> shards, ReadOptions options) {
+  public static ScatterGather over(Collection<ShardReadTarget> shards, ReadOptions options) {
     return new ScatterGather(
         shards.stream()
             .map(shard -> new Source(shard, shard.router().retryingView(options)))
@@ -53,7 +53,7 @@ public record ScatterGather(List<Source> sources) {
    */
   public <A> CompletionStage<List<A>> ask(
       Function<Source, ShardRead<A>> request,
-      BiFunction<ReadShard, A, A> named,
+      BiFunction<ShardReadTarget, A, A> named,
       Deadline deadline) {
     deadline.memory().grow(sources.size() * PENDING_READ_BYTES);
     var share = share(deadline, 1, sources.size());

@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.collection.routing;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.operations.resharding.ReshardingRings;
+import io.sampo.cluster.operations.resharding.ReshardingHashRings;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.storage.model.PointId;
@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 public final class CollectionRoutes {
   private final CollectionEntry entry;
   private final Function<ReplicaId, ReplicaSet> sets;
-  private final List<ShardKeyRing> rings;
-  private final List<ShardKeyRing> writing;
-  private final Map<ShardKey, ShardKeyRing> byKey = new HashMap<>();
+  private final List<ShardKeyHashRing> rings;
+  private final List<ShardKeyHashRing> writing;
+  private final Map<ShardKey, ShardKeyHashRing> byKey = new HashMap<>();
   private final Map<ShardId, ShardRouter> routers = new LinkedHashMap<>();
 
   /** Builds the routes for a catalog entry; {@code sets} looks up current replica sets. */
@@ -37,11 +37,11 @@ public final class CollectionRoutes {
       Function<ReplicaId, ReplicaSet> sets) {
     this.entry = entry;
     this.sets = sets;
-    var division = ReshardingRings.of(entry);
-    this.rings = rings(entry, division, ReshardingRings::readers);
+    var division = ReshardingHashRings.of(entry);
+    this.rings = rings(entry, division, ReshardingHashRings::readers);
     this.writing =
         division.filter(now -> !now.readers().equals(now.writers())).isPresent()
-            ? rings(entry, division, ReshardingRings::writers)
+            ? rings(entry, division, ReshardingHashRings::writers)
             : rings;
     for (var ring : rings) {
       if (ring.key() != null) {
@@ -51,10 +51,10 @@ public final class CollectionRoutes {
     entry.shardIds().forEach(shard -> routers.put(shard, router.apply(shard)));
   }
 
-  private static List<ShardKeyRing> rings(
+  private static List<ShardKeyHashRing> rings(
       CollectionEntry entry,
-      Optional<ReshardingRings> division,
-      Function<ReshardingRings, List<ShardId>> shards) {
+      Optional<ReshardingHashRings> division,
+      Function<ReshardingHashRings, List<ShardId>> shards) {
     return entry.isKeyed()
         ? entry.keys().stream()
             .map(key -> ring(key.key(), key.shardIds(), division, shards))
@@ -62,19 +62,19 @@ public final class CollectionRoutes {
         : List.of(ring(null, entry.shardIds(), division, shards));
   }
 
-  private static ShardKeyRing ring(
+  private static ShardKeyHashRing ring(
       @Nullable ShardKey key,
       List<ShardId> all,
-      Optional<ReshardingRings> division,
-      Function<ReshardingRings, List<ShardId>> shards) {
+      Optional<ReshardingHashRings> division,
+      Function<ReshardingHashRings, List<ShardId>> shards) {
     return division
         .filter(now -> Objects.equals(now.change().key(), key))
         .map(
             now ->
                 now.hidesPoints()
-                    ? ShardKeyRing.hiding(key, shards.apply(now))
-                    : ShardKeyRing.of(key, shards.apply(now)))
-        .orElseGet(() -> ShardKeyRing.of(key, all));
+                    ? ShardKeyHashRing.hiding(key, shards.apply(now))
+                    : ShardKeyHashRing.of(key, shards.apply(now)))
+        .orElseGet(() -> ShardKeyHashRing.of(key, all));
   }
 
   public CollectionEntry entry() {
@@ -99,7 +99,7 @@ public final class CollectionRoutes {
     return ring(key).owner(id);
   }
 
-  private ShardKeyRing ring(@Nullable ShardKey key) {
+  private ShardKeyHashRing ring(@Nullable ShardKey key) {
     var ring = key == null ? rings.getFirst() : byKey.get(key);
     if (ring == null) {
       throw new IllegalArgumentException("no key " + key + " in " + entry.name());
@@ -108,7 +108,7 @@ public final class CollectionRoutes {
   }
 
   /** Returns the shards that a read with this shard key selector must query. */
-  public List<ReadShard> readers(@Nullable ShardKeySelector selector) {
+  public List<ShardReadTarget> readers(@Nullable ShardKeySelector selector) {
     return selected(selector).stream()
         .flatMap(ring -> ring.shards().stream().map(shard -> reader(ring, shard)))
         .filter(shard -> isAsked(selector, shard.shard()))
@@ -116,9 +116,9 @@ public final class CollectionRoutes {
   }
 
   /** Groups point ids by the shard that owns them, once for each selected shard key. */
-  public Map<ReadShard, List<PointId>> holders(
+  public Map<ShardReadTarget, List<PointId>> holders(
       @Nullable ShardKeySelector selector, Collection<PointId> ids) {
-    var byShard = new LinkedHashMap<ReadShard, List<PointId>>();
+    var byShard = new LinkedHashMap<ShardReadTarget, List<PointId>>();
     for (var ring : selected(selector)) {
       for (var id : ids) {
         var shard = ring.owner(id);
@@ -130,11 +130,11 @@ public final class CollectionRoutes {
     return byShard;
   }
 
-  private ReadShard reader(ShardKeyRing ring, ShardId shard) {
-    return new ReadShard(ring.key(), shard, router(shard), ring.own().get(shard));
+  private ShardReadTarget reader(ShardKeyHashRing ring, ShardId shard) {
+    return new ShardReadTarget(ring.key(), shard, router(shard), ring.own().get(shard));
   }
 
-  private List<ShardKeyRing> selected(@Nullable ShardKeySelector selector) {
+  private List<ShardKeyHashRing> selected(@Nullable ShardKeySelector selector) {
     return selector == null
         ? rings
         : ShardKeyResolver.readers(selector, this::replicas).stream().map(this::ring).toList();
@@ -149,7 +149,7 @@ public final class CollectionRoutes {
   }
 
   /** Returns the hash ring of each shard key that a write selects; never empty. */
-  public List<ShardKeyRing> writers(@Nullable ShardKeySelector selector) {
+  public List<ShardKeyHashRing> writers(@Nullable ShardKeySelector selector) {
     if (selector != null) {
       return ShardKeyResolver.writers(selector, this::replicas).stream().map(this::writer).toList();
     }
@@ -160,7 +160,7 @@ public final class CollectionRoutes {
   }
 
   /** Returns a shard key's write hash ring. The key is null with automatic sharding. */
-  public ShardKeyRing writer(@Nullable ShardKey key) {
+  public ShardKeyHashRing writer(@Nullable ShardKey key) {
     return writing.stream()
         .filter(ring -> Objects.equals(ring.key(), key))
         .findFirst()

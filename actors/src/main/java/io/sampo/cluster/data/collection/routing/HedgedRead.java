@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.collection.routing;
 
-import io.sampo.cluster.wire.Timers;
+import io.sampo.cluster.wire.CoarseTimeoutScheduler;
 import io.sampo.shard.replication.ReadFanOut;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -55,7 +55,7 @@ public final class HedgedRead<T> {
   }
 
   private void hedge() {
-    Timers.later(
+    CoarseTimeoutScheduler.later(
         spread.hedgeDelay(),
         () -> !result.isDone(),
         () -> {

@@ -3,13 +3,13 @@ package io.sampo.cluster.data.collection.routing;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.ReshardingStage;
-import io.sampo.cluster.operations.resharding.ReshardingRings;
+import io.sampo.cluster.operations.resharding.ReshardingHashRings;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointSelector;
-import io.sampo.storage.model.PointState;
 import io.sampo.storage.model.PointVectors;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.UpdateRequest;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class ReshardingWriteFence {
   /** The hash ring state of all collections that are or were resharded, at one catalog index. */
   private record CachedRings(long index, Map<UUID, RingState> collections) {}
 
-  private record RingState(long ring, Optional<ReshardingRings> division) {}
+  private record RingState(long ring, Optional<ReshardingHashRings> division) {}
 
   public ReshardingWriteFence(Catalog catalog) {
     this.catalog = catalog;
@@ -49,7 +49,7 @@ public final class ReshardingWriteFence {
               || (divided != null
                   && divided
                       .division()
-                      .map(ReshardingRings::change)
+                      .map(ReshardingHashRings::change)
                       .filter(change -> change.number() == number)
                       .filter(change -> change.stage() != ReshardingStage.ABORTING)
                       .isPresent());
@@ -62,7 +62,7 @@ public final class ReshardingWriteFence {
       var collections = new HashMap<UUID, RingState>();
       for (var entry : state.collections().values()) {
         if (entry.resharding() != null || entry.ring() != 0) {
-          collections.put(entry.uuid(), new RingState(entry.ring(), ReshardingRings.of(entry)));
+          collections.put(entry.uuid(), new RingState(entry.ring(), ReshardingHashRings.of(entry)));
         }
       }
       now = new CachedRings(state.index(), Map.copyOf(collections));
@@ -71,12 +71,12 @@ public final class ReshardingWriteFence {
     return now.collections();
   }
 
-  private static boolean isAlive(PointState state) {
+  private static boolean isAlive(ReplicatedPoint state) {
     return state.stamps().alive();
   }
 
   /** Returns true if the write must wait until its points have switched shards. */
-  private static boolean holds(ReshardingRings now, ReplicaId shard, UpdateRequest part) {
+  private static boolean holds(ReshardingHashRings now, ReplicaId shard, UpdateRequest part) {
     return now.change().stage().holdsWrites()
         && now.concerns(shard.shard())
         && ids(part).map(ids -> ids.stream().anyMatch(now::moves)).orElse(true);

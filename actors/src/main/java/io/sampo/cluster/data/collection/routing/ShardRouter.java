@@ -6,9 +6,9 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.Scheduler;
-import io.sampo.shard.replication.PeerView;
+import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaDeactivator;
-import io.sampo.shard.replication.ReplicaSets;
+import io.sampo.shard.replication.ReplicaSetTracker;
 import io.sampo.shard.replication.WriteCoordinator;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ReadOptions;
@@ -16,7 +16,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
-import io.sampo.storage.shard.LocalView;
+import io.sampo.storage.shard.LocalShardView;
 import io.sampo.storage.shard.ReadWatermark;
 import io.sampo.storage.shard.ShardView;
 import java.util.ArrayList;
@@ -44,9 +44,9 @@ public final class ShardRouter {
    */
   public record Dependencies(
       Function<ReplicaId, Optional<ReplicaHandle>> here,
-      RemoteReplicas others,
-      ReplicaSets sets,
-      PeerView peers,
+      RemoteShardClient others,
+      ReplicaSetTracker sets,
+      ClusterMembershipView peers,
       WriteCoordinator lead,
       ReplicaDeactivator deactivation,
       ReshardingWriteFence gate,
@@ -132,7 +132,7 @@ public final class ShardRouter {
     }
     try {
       var now = view(options);
-      return now instanceof LocalView ? now : retrying(() -> now, options);
+      return now instanceof LocalShardView ? now : retrying(() -> now, options);
     } catch (RejectedException e) {
       if (e.rejection() instanceof Rejection.ShardUnavailable) {
         return retrying(() -> view(options), options);

@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.collection.routing;
 
-import io.sampo.shard.model.UpdateInput;
-import io.sampo.storage.model.PointState;
+import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateRequest;
 import java.util.List;
@@ -29,15 +29,15 @@ public sealed interface ShardWrite {
   record Schema(UpdateOperation operation) implements ShardWrite {}
 
   /** Versioned points that resharding migrates to the shard; {@code resharding} is its id. */
-  record Moved(long resharding, List<PointState> points) implements ShardWrite {}
+  record Moved(long resharding, List<ReplicatedPoint> points) implements ShardWrite {}
 
   /** Converts the write to the input that a replica resolves, logs and applies. */
-  default UpdateInput draft() {
+  default UnloggedUpdate draft() {
     return switch (this) {
-      case Points(var part, _) -> UpdateDrafts.of(part);
-      case Schema(var operation) -> new UpdateInput.Resolved(operation);
+      case Points(var part, _) -> UpdateInputFactory.of(part);
+      case Schema(var operation) -> new UnloggedUpdate.Resolved(operation);
       case Moved(_, var points) ->
-          new UpdateInput.Resolved(new UpdateOperation.MergePoints(points));
+          new UnloggedUpdate.Resolved(new UpdateOperation.MergePoints(points));
     };
   }
 }

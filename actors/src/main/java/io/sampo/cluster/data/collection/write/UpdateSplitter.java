@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.collection.write;
 
-import io.sampo.cluster.data.collection.routing.ShardKeyRing;
+import io.sampo.cluster.data.collection.routing.ShardKeyHashRing;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointSelector;
@@ -19,7 +19,7 @@ import java.util.function.Function;
 final class UpdateSplitter {
   private UpdateSplitter() {}
 
-  static Map<ShardId, UpdateRequest> split(ShardKeyRing ring, UpdateRequest request) {
+  static Map<ShardId, UpdateRequest> split(ShardKeyHashRing ring, UpdateRequest request) {
     return switch (request) {
       case UpdateRequest.Upsert(var points, var mode, var filter, var key) ->
           parts(
@@ -48,7 +48,7 @@ final class UpdateSplitter {
   }
 
   private static Map<ShardId, UpdateRequest> selected(
-      ShardKeyRing ring, PointSelector selector, Function<PointSelector, UpdateRequest> part) {
+      ShardKeyHashRing ring, PointSelector selector, Function<PointSelector, UpdateRequest> part) {
     return switch (selector) {
       case PointSelector.Ids(var ids) ->
           parts(ring, ids, id -> id, some -> part.apply(new PointSelector.Ids(some)));
@@ -58,7 +58,7 @@ final class UpdateSplitter {
   }
 
   private static Map<ShardId, UpdateRequest> deleteVectors(
-      ShardKeyRing ring, UpdateRequest.DeleteVectors delete) {
+      ShardKeyHashRing ring, UpdateRequest.DeleteVectors delete) {
     var ids = delete.ids();
     var filter = delete.filter();
     if (ids == null || ids.isEmpty()) {
@@ -95,20 +95,20 @@ final class UpdateSplitter {
   }
 
   private static Map<ShardId, UpdateRequest> everywhere(
-      ShardKeyRing ring, Filter filter, Function<Filter, UpdateRequest> part) {
+      ShardKeyHashRing ring, Filter filter, Function<Filter, UpdateRequest> part) {
     return everywhere(ring, filter, (_, own) -> part.apply(own));
   }
 
   /** Sends a filter to every shard, restricted to the points that the shard owns. */
   private static Map<ShardId, UpdateRequest> everywhere(
-      ShardKeyRing ring, Filter filter, BiFunction<ShardId, Filter, UpdateRequest> part) {
+      ShardKeyHashRing ring, Filter filter, BiFunction<ShardId, Filter, UpdateRequest> part) {
     var all = new LinkedHashMap<ShardId, UpdateRequest>();
     ring.shards().forEach(shard -> all.put(shard, part.apply(shard, ring.among(shard, filter))));
     return all;
   }
 
   private static <T> Map<ShardId, UpdateRequest> parts(
-      ShardKeyRing ring,
+      ShardKeyHashRing ring,
       List<T> items,
       Function<T, PointId> id,
       Function<List<T>, UpdateRequest> part) {

@@ -1,12 +1,12 @@
 package io.sampo.cluster.data.remote.client;
 
-import io.sampo.cluster.control.metadata.Metadata;
-import io.sampo.cluster.data.remote.codec.BatchResults;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.data.remote.codec.ReplicationBatchResults;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec.Batch;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRequestException;
-import io.sampo.cluster.wire.Service;
+import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.TwoPhaseResponse;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -16,13 +16,14 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /** Sends replicated operations over the peer network; {@code executor} encodes large batches. */
-record NetworkReplicationTransport(PeerNetwork network, Metadata metadata, Executor executor)
+record NetworkReplicationTransport(
+    PeerNetwork network, ClusterStateHolder metadata, Executor executor)
     implements ReplicationTransport {
   /** Batches up to this size are encoded on the sending thread. */
   private static final int MAX_INLINE_BYTES = 256 << 10;
 
   @Override
-  public Function<PeerId, BatchResults> send(Batch batch, Duration limit) {
+  public Function<PeerId, ReplicationBatchResults> send(Batch batch, Duration limit) {
     // Encoding a small batch is cheaper than waking another thread.
     boolean here = ReplicationCodec.estimateBytes(batch.operations()) <= MAX_INLINE_BYTES;
     var body =
@@ -30,7 +31,7 @@ record NetworkReplicationTransport(PeerNetwork network, Metadata metadata, Execu
             () -> ReplicationCodec.write(batch), here ? Runnable::run : executor);
     return peer -> {
       var asked = body.thenApply(bytes -> ask(peer, bytes, batch.await(), limit));
-      return new BatchResults(
+      return new ReplicationBatchResults(
           asked.thenCompose(TwoPhaseResponse::first).thenApply(ReplicationCodec::results),
           asked.thenCompose(TwoPhaseResponse::last).thenApply(ReplicationCodec::results));
     };
@@ -41,7 +42,8 @@ record NetworkReplicationTransport(PeerNetwork network, Metadata metadata, Execu
         .state()
         .peers()
         .of(peer)
-        .map(at -> network.askInSteps(network.at(at.uri()), Service.COPY, body, await, limit))
+        .map(
+            at -> network.askInSteps(network.at(at.uri()), PeerRpcService.COPY, body, await, limit))
         .orElseGet(
             () -> {
               CompletionStage<byte[]> lost =

@@ -14,9 +14,9 @@ import java.util.concurrent.CompletionStage;
 
 /** Downloads the files of replicas on other peers. */
 public final class PeerFileClient implements FileClient {
-  private final PeerReplicas peers;
+  private final PeerShardRequestClient peers;
 
-  public PeerFileClient(PeerReplicas peers) {
+  public PeerFileClient(PeerShardRequestClient peers) {
     this.peers = peers;
   }
 

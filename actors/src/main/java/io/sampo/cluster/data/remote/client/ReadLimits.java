@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.remote.client;
 
-import io.sampo.cluster.data.remote.codec.MessageSizes;
+import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardRead;
@@ -18,7 +18,7 @@ record ReadLimits(long maxContentBytes, int maxItems, Reservation memory) {
 
   static ReadLimits of(ShardRead<?> read, Deadline deadline) {
     return new ReadLimits(
-        deadline.maxContentBytes(), MessageSizes.maxItems(read), deadline.memory());
+        deadline.maxContentBytes(), MessageHeapEstimator.maxItems(read), deadline.memory());
   }
 
   /** Returns the limit on payload and vector bytes in the response, or {@code null} if none. */

@@ -11,11 +11,11 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
-import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorSelector;
-import io.sampo.storage.shard.ExampleSearch;
 import io.sampo.storage.shard.ReadWatermark;
+import io.sampo.storage.shard.SearchByExampleVectors;
 import io.sampo.storage.shard.ShardRead;
 import io.sampo.storage.shard.TextSearch;
 import io.sampo.storage.shard.VectorSearch;
@@ -68,7 +68,7 @@ public sealed interface ReadRequest<R> extends ShardRequest<R> {
 
   record Sample(long seed, Filter filter, int limit) implements ForHits {}
 
-  record ByExamples(ExampleSearch search) implements ForHits {}
+  record ByExamples(SearchByExampleVectors search) implements ForHits {}
 
   record Ranked(TextSearch search) implements ForHits {}
 
@@ -102,9 +102,9 @@ public sealed interface ReadRequest<R> extends ShardRequest<R> {
   }
 
   /** Requests a page of points with their version stamps, including tombstones. */
-  record States(@Nullable PointId after, int limit) implements ReadRequest<List<PointState>> {
+  record States(@Nullable PointId after, int limit) implements ReadRequest<List<ReplicatedPoint>> {
     @Override
-    public ResponseType<List<PointState>> responseType() {
+    public ResponseType<List<ReplicatedPoint>> responseType() {
       return ResponseType.STATES;
     }
   }

@@ -22,7 +22,7 @@ import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
-import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.shard.ReadWatermark;
@@ -40,7 +40,7 @@ public final class ResponseType<R> {
   static final ResponseType<List<FacetHit>> FACETS = of(Facets.class, Facets::new, Facets::values);
   static final ResponseType<Long> COUNT = of(Amount.class, Amount::new, Amount::value);
   static final ResponseType<List<PointId>> IDS = of(Ids.class, Ids::new, Ids::ids);
-  static final ResponseType<List<PointState>> STATES =
+  static final ResponseType<List<ReplicatedPoint>> STATES =
       of(States.class, States::new, States::points);
   static final ResponseType<Digest> DIGEST = of(Digested.class, Digested::new, Digested::digest);
   static final ResponseType<ShardStats> STATS = of(Stats.class, Stats::new, Stats::figures);

@@ -6,8 +6,8 @@ import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
-import io.sampo.storage.model.PointState;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.UsageAccount;
@@ -36,7 +36,7 @@ public sealed interface ShardResponse {
 
   record Ids(List<PointId> ids) implements ShardResponse {}
 
-  record States(List<PointState> points) implements ShardResponse {}
+  record States(List<ReplicatedPoint> points) implements ShardResponse {}
 
   record Digested(Digest digest) implements ShardResponse {}
 

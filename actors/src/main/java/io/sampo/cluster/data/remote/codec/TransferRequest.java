@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.remote.codec;
 
-import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.transfer.files.FileProgress;
 import io.sampo.transfer.model.StepResult;
 import java.util.List;
@@ -33,7 +33,7 @@ public sealed interface TransferRequest<R> extends ShardRequest<R> {
   record Clean() implements Step {}
 
   /** Merges points from another shard into the replica, by their version stamps. */
-  record Merge(List<PointState> points) implements TransferRequest<Void> {
+  record Merge(List<ReplicatedPoint> points) implements TransferRequest<Void> {
     @Override
     public ResponseType<Void> responseType() {
       return ResponseType.ACK;

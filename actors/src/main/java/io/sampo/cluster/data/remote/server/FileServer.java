@@ -1,9 +1,9 @@
 package io.sampo.cluster.data.remote.server;
 
 import io.sampo.cluster.data.remote.codec.ChunkRequest;
-import io.sampo.cluster.data.transfer.FrozenReplicas;
+import io.sampo.cluster.data.transfer.ReplicaCheckpointStore;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.Service;
+import io.sampo.cluster.wire.PeerRpcService;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -12,9 +12,9 @@ public final class FileServer {
   private FileServer() {}
 
   /** Starts serving; files are read on {@code executor}. */
-  public static void start(PeerNetwork network, FrozenReplicas frozen, Executor executor) {
+  public static void start(PeerNetwork network, ReplicaCheckpointStore frozen, Executor executor) {
     network.onFileRequest(
-        Service.FILE,
+        PeerRpcService.FILE,
         body ->
             CompletableFuture.supplyAsync(
                 () -> {

@@ -21,7 +21,7 @@ import java.util.concurrent.Executor;
  *
  * @param reads continues a read that had to wait for its replica
  */
-record ReadHandler(ServedReplicas replicas, Executor reads) {
+record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
   CompletionStage<ShardResponse> handle(
       RequestEnvelope envelope, ReadRequest<?> request, Reservation memory) {
     var deadline =

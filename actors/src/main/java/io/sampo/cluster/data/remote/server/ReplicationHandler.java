@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.remote.server;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.data.collection.write.LocalUpdates;
+import io.sampo.cluster.data.collection.write.InternalWriteService;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ResponseType;
@@ -11,9 +11,9 @@ import io.sampo.shard.actor.VersionVectorCodec;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WalDelta;
-import io.sampo.shard.replication.CatchUp;
 import io.sampo.shard.replication.ReplicaClient;
-import io.sampo.shard.replication.Replication;
+import io.sampo.shard.replication.ReplicationComponents;
+import io.sampo.shard.replication.WalCatchUp;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.UpdateResult;
@@ -25,7 +25,10 @@ import java.util.concurrent.CompletionStage;
 
 /** Serves the {@link ReplicationRequest}s of other peers. Thread-safe and non-blocking. */
 record ReplicationHandler(
-    ServedReplicas replicas, Catalog catalog, Replication replication, LocalUpdates updates) {
+    LocalReplicaLookup replicas,
+    Catalog catalog,
+    ReplicationComponents replication,
+    InternalWriteService updates) {
   CompletionStage<ShardResponse> handle(
       ReplicaId id, ReplicationRequest<?> request, Duration timeout) {
     return switch (request) {
@@ -77,11 +80,11 @@ record ReplicationHandler(
             (now, _) -> new ReplicaClient.ReplicaVersion(now.versionVector(), now.latestHlt()));
   }
 
-  private static StepResult pullResult(CatchUp.Result result) {
+  private static StepResult pullResult(WalCatchUp.Result result) {
     return switch (result) {
-      case CatchUp.Result.CaughtUp _ -> StepResult.DONE;
-      case CatchUp.Result.WalTruncated _ -> StepResult.WAL_TRUNCATED;
-      case CatchUp.Result.LogFailed(var why) -> throw new RejectedException(why);
+      case WalCatchUp.Result.CaughtUp _ -> StepResult.DONE;
+      case WalCatchUp.Result.WalTruncated _ -> StepResult.WAL_TRUNCATED;
+      case WalCatchUp.Result.LogFailed(var why) -> throw new RejectedException(why);
     };
   }
 

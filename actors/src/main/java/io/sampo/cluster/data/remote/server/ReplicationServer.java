@@ -1,20 +1,20 @@
 package io.sampo.cluster.data.remote.server;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.data.remote.codec.BatchResults;
+import io.sampo.cluster.data.remote.codec.ReplicationBatchResults;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec.Result;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.Service;
+import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.TwoPhaseResponse;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.SystemScheduler;
-import io.sampo.shard.model.UpdateInput;
+import io.sampo.shard.model.UnloggedUpdate;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.port.StaleLeaderException;
 import io.sampo.shard.port.WriteProgress;
-import io.sampo.shard.replication.ReplicaSets;
+import io.sampo.shard.replication.ReplicaSetTracker;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Failures;
@@ -41,7 +41,7 @@ public final class ReplicationServer {
   private static final int MAX_INLINE_BYTES = 256 << 10;
 
   private final ReplicaRegistry replicas;
-  private final ReplicaSets sets;
+  private final ReplicaSetTracker sets;
   private final Catalog catalog;
   private final Scheduler scheduler;
   private final Executor executor;
@@ -50,16 +50,16 @@ public final class ReplicationServer {
   public static void start(
       PeerNetwork network,
       ReplicaRegistry replicas,
-      ReplicaSets sets,
+      ReplicaSetTracker sets,
       Catalog catalog,
       Executor executor) {
     var server = new ReplicationServer(replicas, sets, catalog, SystemScheduler.INSTANCE, executor);
-    network.onSteps(Service.COPY, server::take);
+    network.onSteps(PeerRpcService.COPY, server::take);
   }
 
   ReplicationServer(
       ReplicaRegistry replicas,
-      ReplicaSets sets,
+      ReplicaSetTracker sets,
       Catalog catalog,
       Scheduler scheduler,
       Executor executor) {
@@ -82,9 +82,9 @@ public final class ReplicationServer {
   }
 
   /** Submits a batch to the local replica. */
-  BatchResults take(CompletionStage<ReplicationCodec.Batch> batch) {
+  ReplicationBatchResults take(CompletionStage<ReplicationCodec.Batch> batch) {
     var taken = batch.thenCompose(come -> submit(come, OPEN_TIMEOUT.dividedBy(POLL)));
-    return new BatchResults(
+    return new ReplicationBatchResults(
         taken.thenCompose(all -> results(all, WriteProgress::logged)),
         taken.thenCompose(all -> results(all, WriteProgress::applied)));
   }
@@ -130,7 +130,7 @@ public final class ReplicationServer {
         .map(
             taken ->
                 replica
-                    .submit(new UpdateInput.Copied(taken.stamp(), taken.update()), batch.await())
+                    .submit(new UnloggedUpdate.Copied(taken.stamp(), taken.update()), batch.await())
                     .here())
         .toList();
   }

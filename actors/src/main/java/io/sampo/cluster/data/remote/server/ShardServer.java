@@ -2,8 +2,8 @@ package io.sampo.cluster.data.remote.server;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.data.collection.routing.PointsMovedException;
-import io.sampo.cluster.data.collection.write.LocalUpdates;
-import io.sampo.cluster.data.remote.codec.MessageSizes;
+import io.sampo.cluster.data.collection.write.InternalWriteService;
+import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.RequestEnvelope;
@@ -12,20 +12,20 @@ import io.sampo.cluster.data.remote.codec.ShardCodec;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.data.remote.codec.WriteCodec;
-import io.sampo.cluster.data.transfer.FrozenReplicas;
-import io.sampo.cluster.data.transfer.PointMover;
+import io.sampo.cluster.data.transfer.ReplicaCheckpointStore;
+import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.Service;
+import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.SystemScheduler;
-import io.sampo.shard.replication.Replication;
+import io.sampo.shard.replication.ReplicationComponents;
+import io.sampo.storage.memory.ChildReservation;
 import io.sampo.storage.memory.MemoryBudget;
-import io.sampo.storage.memory.ReservationScope;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.shard.Failures;
-import io.sampo.transfer.files.FileCopy;
+import io.sampo.transfer.files.ReplicaFileCopier;
 import io.sampo.transfer.points.FilteredPointSender;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -57,28 +57,28 @@ public final class ShardServer {
    *     behind them
    */
   public record TransferServices(
-      FrozenReplicas frozen,
-      FileCopy fileCopy,
+      ReplicaCheckpointStore frozen,
+      ReplicaFileCopier fileCopy,
       FilteredPointSender points,
-      PointMover mover,
+      ReshardingPointMigrator mover,
       Executor executor) {}
 
   /**
    * Starts serving.
    *
-   * @param management starts {@link ManagementRequests}, which must not queue behind searches
+   * @param management starts {@link ManagementRequestMatcher}, which must not queue behind searches
    */
   public static void start(
       PeerNetwork network,
       ReplicaRegistry replicas,
       Catalog catalog,
-      Replication replication,
+      ReplicationComponents replication,
       TransferServices moves,
-      LocalUpdates updates,
+      InternalWriteService updates,
       Executor reads,
       Executor management,
       MemoryBudget budget) {
-    var served = new ServedReplicas(replicas, SystemScheduler.INSTANCE, management);
+    var served = new LocalReplicaLookup(replicas, SystemScheduler.INSTANCE, management);
     var server =
         new ShardServer(
             served,
@@ -87,11 +87,11 @@ public final class ShardServer {
             reads,
             management,
             budget);
-    network.onRequest(Service.SHARD, server::respond);
+    network.onRequest(PeerRpcService.SHARD, server::respond);
   }
 
   private ShardServer(
-      ServedReplicas replicas,
+      LocalReplicaLookup replicas,
       ReplicationHandler replicationHandler,
       TransferServices moves,
       Executor reads,
@@ -114,7 +114,7 @@ public final class ShardServer {
         (SearchCodec.isRequest(body) && body.length <= MAX_INLINE_SEARCH_BYTES)
             || (WriteCodec.isRequest(body) && body.length <= MAX_INLINE_WRITE_BYTES);
     var reservation = budget.open(MemoryBudget.Use.REQUEST);
-    var memory = ReservationScope.buffered(reservation);
+    var memory = ChildReservation.buffered(reservation);
     var response =
         inline
             ? received.thenCompose(_ -> dispatch(body, memory))
@@ -126,7 +126,7 @@ public final class ShardServer {
   }
 
   private static byte[] encode(ShardResponse response, Reservation memory) {
-    memory.grow(MessageSizes.toEncode(response));
+    memory.grow(MessageHeapEstimator.toEncode(response));
     var bytes = ShardCodec.write(response, ShardResponse.class);
     if (bytes.length > PeerNetwork.MAX_MESSAGE_BYTES) {
       throw new RejectedException(
@@ -141,7 +141,7 @@ public final class ShardServer {
     if (WriteCodec.isMoved(body)) {
       return migrations;
     }
-    return ManagementRequests.matches(body) ? management : reads;
+    return ManagementRequestMatcher.matches(body) ? management : reads;
   }
 
   private CompletionStage<ShardResponse> dispatch(byte[] body, Reservation memory) {
@@ -150,7 +150,7 @@ public final class ShardServer {
       case ReadRequest<?> request -> {
         // Smaller requests may be on a network thread, which must not wait for memory.
         if (body.length > MAX_INLINE_SEARCH_BYTES) {
-          memory.grow(MessageSizes.ofRequest(body.length));
+          memory.grow(MessageHeapEstimator.ofRequest(body.length));
         }
         yield readHandler.handle(envelope, request, memory);
       }

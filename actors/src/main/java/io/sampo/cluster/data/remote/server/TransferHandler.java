@@ -5,9 +5,9 @@ import io.sampo.cluster.data.remote.codec.ResponseType;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.model.UpdateInput;
+import io.sampo.shard.model.UnloggedUpdate;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.transfer.points.FilteredPointSender;
@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Serves the {@link TransferRequest}s of other peers. Thread-safe and non-blocking. */
-record TransferHandler(ServedReplicas replicas, ShardServer.TransferServices moves) {
+record TransferHandler(LocalReplicaLookup replicas, ShardServer.TransferServices moves) {
   CompletionStage<ShardResponse> handle(ReplicaId id, TransferRequest<?> request) {
     return switch (request) {
       case TransferRequest.TakeFiles r ->
@@ -42,8 +42,8 @@ record TransferHandler(ServedReplicas replicas, ShardServer.TransferServices mov
     return moves.points().send(id, request.transfer(), target, FilterCodec.read(request.filter()));
   }
 
-  private CompletionStage<Void> merge(ReplicaId id, List<PointState> points) {
-    var merge = new UpdateInput.Resolved(new UpdateOperation.MergePoints(points));
+  private CompletionStage<Void> merge(ReplicaId id, List<ReplicatedPoint> points) {
+    var merge = new UnloggedUpdate.Resolved(new UpdateOperation.MergePoints(points));
     return replicas.get(id).submit(merge, true).here().applied().thenApply(_ -> null);
   }
 }

@@ -12,13 +12,13 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.cluster.control.catalog.TransferEntry;
-import io.sampo.cluster.data.collection.api.ShardChange;
-import io.sampo.cluster.data.collection.api.ShardChange.Abort;
-import io.sampo.cluster.data.collection.api.ShardChange.CopyPoints;
-import io.sampo.cluster.data.collection.api.ShardChange.Drop;
-import io.sampo.cluster.data.collection.api.ShardChange.Restart;
-import io.sampo.cluster.data.collection.api.ShardChange.Transfer;
-import io.sampo.cluster.data.collection.api.ShardChange.TransferRoute;
+import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
+import io.sampo.cluster.data.collection.api.ReplicaChangeRequest.Abort;
+import io.sampo.cluster.data.collection.api.ReplicaChangeRequest.CopyPoints;
+import io.sampo.cluster.data.collection.api.ReplicaChangeRequest.Drop;
+import io.sampo.cluster.data.collection.api.ReplicaChangeRequest.Restart;
+import io.sampo.cluster.data.collection.api.ReplicaChangeRequest.Transfer;
+import io.sampo.cluster.data.collection.api.ReplicaChangeRequest.TransferRoute;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -153,11 +153,11 @@ class ShardChangePlannerTest {
     assertThatThrownBy(() -> plan(new Transfer(way, true, method))).hasMessage(text);
   }
 
-  private static CatalogCommand plan(ShardChange change) {
+  private static CatalogCommand plan(ReplicaChangeRequest change) {
     return plan(ENTRY, change);
   }
 
-  private static CatalogCommand plan(CollectionEntry entry, ShardChange change) {
+  private static CatalogCommand plan(CollectionEntry entry, ReplicaChangeRequest change) {
     return ShardChangePlanner.command(entry, change, KNOWN, Filter::toString);
   }
 

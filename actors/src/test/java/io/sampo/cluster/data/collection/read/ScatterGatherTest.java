@@ -5,16 +5,16 @@ import static io.sampo.cluster.control.catalog.ThreeReplicas.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.catalog.CatalogReplicas;
+import io.sampo.cluster.control.catalog.CatalogReplicaStates;
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.cluster.data.collection.routing.ReadShard;
-import io.sampo.cluster.data.collection.routing.RemoteReplicas;
+import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.cluster.data.collection.routing.ReshardingWriteFence;
+import io.sampo.cluster.data.collection.routing.ShardReadTarget;
 import io.sampo.cluster.data.collection.routing.ShardRouter;
 import io.sampo.shard.actor.SystemScheduler;
-import io.sampo.shard.replication.PeerView;
+import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaDeactivator;
-import io.sampo.shard.replication.ReplicaSets;
+import io.sampo.shard.replication.ReplicaSetTracker;
 import io.sampo.shard.replication.WriteCoordinator;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.ShardId;
@@ -60,12 +60,12 @@ class ScatterGatherTest {
   /** Returns a placeholder router that the test never routes through. */
   private static ShardRouter router() {
     var catalog = new Catalog(CatalogState.EMPTY);
-    var sets = new ReplicaSets(new CatalogReplicas(catalog), SELF);
-    var peers = PeerView.alone(SELF);
+    var sets = new ReplicaSetTracker(new CatalogReplicaStates(catalog), SELF);
+    var peers = ClusterMembershipView.alone(SELF);
     var deactivation =
         new ReplicaDeactivator(
             sets,
-            new CatalogReplicas(catalog),
+            new CatalogReplicaStates(catalog),
             (_, _, _, _, _) -> new CompletableFuture<>(),
             peers,
             System::nanoTime,
@@ -74,7 +74,7 @@ class ScatterGatherTest {
         SHARD,
         new ShardRouter.Dependencies(
             _ -> Optional.empty(),
-            RemoteReplicas.none(),
+            RemoteShardClient.none(),
             sets,
             peers,
             new WriteCoordinator(sets, deactivation, SystemScheduler.INSTANCE),
@@ -87,7 +87,7 @@ class ScatterGatherTest {
     var sources = new ArrayList<ScatterGather.Source>();
     for (var view : views) {
       var shard = new ShardId(sources.size());
-      sources.add(new ScatterGather.Source(new ReadShard(null, shard, router(), null), view));
+      sources.add(new ScatterGather.Source(new ShardReadTarget(null, shard, router(), null), view));
     }
     return new ScatterGather(sources);
   }

@@ -13,14 +13,14 @@ import io.sampo.cluster.control.catalog.CatalogCommand.StartResharding;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.ReshardingStage;
-import io.sampo.cluster.operations.resharding.ReshardingRings;
+import io.sampo.cluster.operations.resharding.ReshardingHashRings;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.PointStamps;
-import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateRequest;
@@ -60,7 +60,7 @@ class ReshardingWriteFenceTest {
   }
 
   private PointSelector point(boolean moves) {
-    var division = ReshardingRings.of(CatalogFixtures.entry(catalog.state())).orElseThrow();
+    var division = ReshardingHashRings.of(CatalogFixtures.entry(catalog.state())).orElseThrow();
     return new PointSelector.Ids(
         LongStream.range(0, 1000)
             .mapToObj(PointId::num)
@@ -107,8 +107,8 @@ class ReshardingWriteFenceTest {
   @Test
   void copiesComeOnlyWhileTheirReshardingNeedsThem() {
     var stamp = new Stamp(new PeerId(1), 1, 1, 1);
-    var copy = List.of(PointState.of(PointId.num(1), PointStamps.put(stamp)));
-    var gone = List.of(PointState.of(PointId.num(1), PointStamps.deleted(stamp)));
+    var copy = List.of(ReplicatedPoint.of(PointId.num(1), PointStamps.put(stamp)));
+    var gone = List.of(ReplicatedPoint.of(PointId.num(1), PointStamps.deleted(stamp)));
     start(false);
     long number = running().number();
     assertThat(gate.admits(SHARD, new ShardWrite.Moved(number, copy))).isTrue();

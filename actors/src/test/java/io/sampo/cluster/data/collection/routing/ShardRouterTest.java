@@ -10,12 +10,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.catalog.CatalogReplicas;
+import io.sampo.cluster.control.catalog.CatalogReplicaStates;
 import io.sampo.shard.actor.SystemScheduler;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.replication.PeerView;
+import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaDeactivator;
-import io.sampo.shard.replication.ReplicaSets;
+import io.sampo.shard.replication.ReplicaSetTracker;
 import io.sampo.shard.replication.WriteCoordinator;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
@@ -27,7 +27,7 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.LocalView;
+import io.sampo.storage.shard.LocalShardView;
 import io.sampo.storage.shard.ShardRead;
 import io.sampo.storage.shard.ShardView;
 import java.time.Duration;
@@ -67,21 +67,22 @@ class ShardRouterTest {
   private static final ShardView FIVE =
       new StubShardView(_ -> CompletableFuture.completedFuture(5L));
 
-  private final LocalView here = StubLocalReplica.unread("here");
+  private final LocalShardView here = StubLocalReplica.unread("here");
   private volatile ShardView there = StubLocalReplica.unread("there");
   private final StubLocalReplica own = new StubLocalReplica(here);
   private final Catalog catalog = new Catalog(state(1, ACTIVE, ACTIVE, ACTIVE));
-  private final ReplicaSets sets = new ReplicaSets(new CatalogReplicas(catalog), SELF);
+  private final ReplicaSetTracker sets =
+      new ReplicaSetTracker(new CatalogReplicaStates(catalog), SELF);
   private final List<PeerId> handedTo = new ArrayList<>();
   private final List<PeerId> viewed = new CopyOnWriteArrayList<>();
   private final ShardRouter router = router();
 
   private ShardRouter router() {
-    var peers = PeerView.alone(SELF);
+    var peers = ClusterMembershipView.alone(SELF);
     var deactivation =
         new ReplicaDeactivator(
             sets,
-            new CatalogReplicas(catalog),
+            new CatalogReplicaStates(catalog),
             (_, _, _, _, _) ->
                 CompletableFuture.failedFuture(new IllegalStateException("no claims here")),
             peers,
@@ -101,7 +102,7 @@ class ShardRouterTest {
   }
 
   /** A stub of the replicas on other peers. */
-  private final class StubRemoteReplicas implements RemoteReplicas {
+  private final class StubRemoteReplicas implements RemoteShardClient {
     @Override
     public CompletionStage<ShardStats> stats(PeerId peer, ReplicaId replica) {
       throw new UnsupportedOperationException();

@@ -1,10 +1,10 @@
 package io.sampo.cluster.data.collection.routing;
 
 import io.sampo.shard.actor.ReplicaHandle;
-import io.sampo.shard.actor.Submission;
+import io.sampo.shard.actor.SubmittedUpdate;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.WriteProgress;
-import io.sampo.storage.shard.LocalView;
+import io.sampo.storage.shard.LocalShardView;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +34,7 @@ final class StubLocalReplica {
    *
    * @param data the view that it returns to readers
    */
-  StubLocalReplica(LocalView data) {
+  StubLocalReplica(LocalShardView data) {
     handle =
         (ReplicaHandle)
             Proxy.newProxyInstance(
@@ -55,10 +55,10 @@ final class StubLocalReplica {
                     });
   }
 
-  private Submission submit() {
+  private SubmittedUpdate submit() {
     operations++;
     var done = CompletableFuture.completedFuture(operations);
-    return new Submission(
+    return new SubmittedUpdate(
         new WriteProgress(done, done), CompletableFuture.completedFuture(List.of()));
   }
 
@@ -67,11 +67,11 @@ final class StubLocalReplica {
   }
 
   /** Returns a stub view on which every read fails. */
-  static LocalView unread(String name) {
-    return (LocalView)
+  static LocalShardView unread(String name) {
+    return (LocalShardView)
         Proxy.newProxyInstance(
-            LocalView.class.getClassLoader(),
-            new Class<?>[] {LocalView.class},
+            LocalShardView.class.getClassLoader(),
+            new Class<?>[] {LocalShardView.class},
             (_, method, _) -> {
               if (method.getName().equals("toString")) {
                 return name;

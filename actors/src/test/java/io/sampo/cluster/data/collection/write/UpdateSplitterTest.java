@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
-import io.sampo.cluster.data.collection.routing.ShardKeyRing;
+import io.sampo.cluster.data.collection.routing.ShardKeyHashRing;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointSelector;
@@ -17,8 +17,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class UpdateSplitterTest {
-  private static final ShardKeyRing RING =
-      ShardKeyRing.of(ShardKeyFixtures.A, List.of(new ShardId(4), new ShardId(9)));
+  private static final ShardKeyHashRing RING =
+      ShardKeyHashRing.of(ShardKeyFixtures.A, List.of(new ShardId(4), new ShardId(9)));
 
   @Test
   void eachIdGoesToItsOwnerInTheRingOfTheKeyAndNoneIsLost() {

@@ -4,10 +4,10 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.coordinator.MetadataGateway;
 import io.sampo.cluster.data.collection.routing.ForwardingDeadline;
 import io.sampo.cluster.data.collection.routing.PointsMovedException;
-import io.sampo.cluster.data.collection.routing.RemoteReplicas;
+import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.cluster.data.collection.routing.ShardStats;
 import io.sampo.cluster.data.collection.routing.ShardWrite;
-import io.sampo.cluster.data.remote.codec.BatchResults;
+import io.sampo.cluster.data.remote.codec.ReplicationBatchResults;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec.Batch;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec.Result;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
@@ -17,7 +17,7 @@ import io.sampo.cluster.operations.resharding.ReshardingPort;
 import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.Scheduler;
-import io.sampo.shard.replication.PeerView;
+import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
@@ -63,7 +63,7 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
 
   /** Returns the real replica client, using this transport. */
   public ReplicaClient client(Catalog catalog, PeerId self) {
-    return new PeerReplicaClient(
+    return new PeerReplicationClient(
         this,
         this,
         () -> catalog.state().index(),
@@ -73,19 +73,19 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
 
   /** Returns the real transfer port, using this transport. */
   public TransferPort transfers(
-      Catalog catalog, Supplier<MetadataGateway> gateway, PeerView others) {
-    return new PeerTransfers(this, catalog, gateway, others);
+      Catalog catalog, Supplier<MetadataGateway> gateway, ClusterMembershipView others) {
+    return new PeerTransferClient(this, catalog, gateway, others);
   }
 
   /** Returns the real resharding port, using this transport. */
   public ReshardingPort reshardings(
-      Catalog catalog, MetadataGateway gateway, PeerView others, Scheduler scheduler) {
-    return new PeerReshardings(this, replicas(), catalog, () -> gateway, others, scheduler);
+      Catalog catalog, MetadataGateway gateway, ClusterMembershipView others, Scheduler scheduler) {
+    return new PeerReshardingClient(this, replicas(), catalog, () -> gateway, others, scheduler);
   }
 
   /** Returns remote replicas that forward writes as the real implementation does. */
-  public RemoteReplicas replicas() {
-    return new RemoteReplicas() {
+  public RemoteShardClient replicas() {
+    return new RemoteShardClient() {
       @Override
       public CompletionStage<ShardStats> stats(PeerId peer, ReplicaId replica) {
         throw new UnsupportedOperationException();
@@ -147,7 +147,7 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
   }
 
   @Override
-  public Function<PeerId, BatchResults> send(Batch batch, Duration limit) {
+  public Function<PeerId, ReplicationBatchResults> send(Batch batch, Duration limit) {
     return peer -> {
       var responses =
           network.<List<Result>>ask(
@@ -158,7 +158,7 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
                 return List.of(results.logged(), results.applied());
               },
               limit);
-      return new BatchResults(responses.getFirst(), responses.getLast());
+      return new ReplicationBatchResults(responses.getFirst(), responses.getLast());
     };
   }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.cluster.data.collection.routing.ForwardingDeadline;
 import io.sampo.cluster.data.collection.routing.ShardStats;
 import io.sampo.cluster.data.collection.routing.ShardWrite;
-import io.sampo.cluster.data.remote.server.ManagementRequests;
+import io.sampo.cluster.data.remote.server.ManagementRequestMatcher;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.digest.DigestBuilder;
 import io.sampo.storage.model.CollectionInfo;
@@ -24,8 +24,8 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.PointStamps;
-import io.sampo.storage.model.PointState;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.ShardKey;
@@ -132,15 +132,15 @@ class ShardCodecTest {
   void whatReadsOrWritesPointsIsNoRequestOfManagement(ShardRequest<?> ask) {
     var request = new RequestEnvelope(new UUID(1, 2), 3, "@", 4_000, ask);
 
-    assertThat(ManagementRequests.matches(ShardCodec.write(request, RequestEnvelope.class)))
+    assertThat(ManagementRequestMatcher.matches(ShardCodec.write(request, RequestEnvelope.class)))
         .isEqualTo(
             ask instanceof ReadRequest.GetStats || ask instanceof ReplicationRequest.ReadWal);
   }
 
   @Test
   void anUndecodableMessageIsNotAManagementRequest() {
-    assertThat(ManagementRequests.matches(new byte[0])).isFalse();
-    assertThat(ManagementRequests.matches(new byte[] {(byte) 0xbf, 0x61})).isFalse();
+    assertThat(ManagementRequestMatcher.matches(new byte[0])).isFalse();
+    assertThat(ManagementRequestMatcher.matches(new byte[] {(byte) 0xbf, 0x61})).isFalse();
   }
 
   static Stream<ShardRequest<?>> questionsWithArrays() {
@@ -226,8 +226,8 @@ class ShardCodecTest {
         new ShardResponse.Digested(digest()),
         new ShardResponse.States(
             List.of(
-                PointState.of(NUMBER, PointStamps.deleted(STAMP)),
-                new PointState(
+                ReplicatedPoint.of(NUMBER, PointStamps.deleted(STAMP)),
+                new ReplicatedPoint(
                     NAME,
                     new PointStamps(
                         Stamp.BEGINNING, true, STAMP, Map.of("a", STAMP), Map.of("", STAMP)),

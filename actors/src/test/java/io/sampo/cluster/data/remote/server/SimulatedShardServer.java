@@ -3,9 +3,9 @@ package io.sampo.cluster.data.remote.server;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.data.collection.routing.ForwardingDeadline;
 import io.sampo.cluster.data.collection.routing.ShardWrite;
-import io.sampo.cluster.data.collection.write.LocalUpdates;
-import io.sampo.cluster.data.remote.codec.BatchResults;
+import io.sampo.cluster.data.collection.write.InternalWriteService;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
+import io.sampo.cluster.data.remote.codec.ReplicationBatchResults;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.RequestEnvelope;
@@ -13,11 +13,11 @@ import io.sampo.cluster.data.remote.codec.ResponseType;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
-import io.sampo.cluster.data.transfer.PointMover;
+import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.Scheduler;
-import io.sampo.shard.replication.Replication;
+import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Reservation;
@@ -40,28 +40,28 @@ public final class SimulatedShardServer {
   }
 
   private final ReplicaRegistry replicas;
-  private final ServedReplicas served;
+  private final LocalReplicaLookup served;
   private final ReplicationHandler replicationHandler;
   private final boolean joinsPoints;
   private final ReplicationServer copies;
   private final Files files;
   private final Scheduler process;
-  private final LocalUpdates updates;
-  private final PointMover mover;
+  private final InternalWriteService updates;
+  private final ReshardingPointMigrator mover;
 
   public SimulatedShardServer(
       ReplicaRegistry replicas,
       Catalog catalog,
-      Replication replication,
+      ReplicationComponents replication,
       Scheduler process,
-      LocalUpdates updates,
-      PointMover mover,
+      InternalWriteService updates,
+      ReshardingPointMigrator mover,
       Files files,
       boolean joinsPoints) {
     this.joinsPoints = joinsPoints;
     this.updates = updates;
     this.mover = mover;
-    this.served = new ServedReplicas(replicas, process, process);
+    this.served = new LocalReplicaLookup(replicas, process, process);
     this.replicationHandler = new ReplicationHandler(served, catalog, replication, updates);
     this.copies = new ReplicationServer(replicas, replication.sets(), catalog, process, process);
     this.replicas = replicas;
@@ -121,7 +121,7 @@ public final class SimulatedShardServer {
         .thenComposeAsync(it -> updates.write(id, it, options, hops, handover), process);
   }
 
-  public BatchResults take(ReplicationCodec.Batch batch) {
+  public ReplicationBatchResults take(ReplicationCodec.Batch batch) {
     return copies.take(CompletableFuture.completedFuture(batch));
   }
 }

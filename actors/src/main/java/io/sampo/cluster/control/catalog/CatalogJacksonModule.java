@@ -1,0 +1,107 @@
+package io.sampo.cluster.control.catalog;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.schema.CollectionDiff;
+import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.FieldSchema;
+import java.io.IOException;
+import java.math.BigInteger;
+
+/**
+ * A Jackson module for value types: ids as numbers, paths as strings, shard keys as either, and
+ * errors with their kind.
+ */
+final class CatalogJacksonModule extends SimpleModule {
+  private static final long serialVersionUID = 1;
+
+  private interface Read<T> {
+    T read(JsonParser json) throws IOException;
+  }
+
+  private interface Write<T> {
+    void write(T value, JsonGenerator json) throws IOException;
+  }
+
+  CatalogJacksonModule() {
+    super("sampo-values");
+    setMixInAnnotation(FieldSchema.TextParams.class, OptionalFieldsMixin.class);
+    setMixInAnnotation(FieldSchema.Params.class, OptionalFieldsMixin.class);
+    setMixInAnnotation(TransferEntry.class, OptionalFieldsMixin.class);
+    setMixInAnnotation(CatalogCommand.RecoverReplica.class, OptionalFieldsMixin.class);
+    setMixInAnnotation(CollectionEntry.class, OptionalFieldsMixin.class);
+    setMixInAnnotation(CollectionParams.class, OptionalFieldsMixin.class);
+    setMixInAnnotation(CollectionDiff.ParamsDiff.class, OptionalFieldsMixin.class);
+    codec(
+        PeerId.class,
+        (peer, json) -> json.writeNumber(peer.value()),
+        json -> new PeerId(json.getLongValue()));
+    codec(
+        ShardId.class,
+        (shard, json) -> json.writeNumber(shard.value()),
+        json -> new ShardId(json.getIntValue()));
+    addKeyDeserializer(
+        ShardId.class,
+        new KeyDeserializer() {
+          @Override
+          public Object deserializeKey(String key, DeserializationContext context) {
+            return new ShardId(Integer.parseInt(key));
+          }
+        });
+    codec(
+        JsonPath.class,
+        (path, json) -> json.writeString(path.text()),
+        json -> JsonPath.of(json.getText()));
+    codec(ShardKey.class, CatalogJacksonModule::writeKey, CatalogJacksonModule::readKey);
+    codec(
+        Rejection.class,
+        (rejection, json) -> json.writePOJO(WireError.of(rejection)),
+        json -> json.readValueAs(WireError.class).rejection());
+  }
+
+  private static void writeKey(ShardKey key, JsonGenerator json) throws IOException {
+    switch (key) {
+      case ShardKey.Name(var word) -> json.writeString(word);
+      case ShardKey.Num(var number) when number >= 0 -> json.writeNumber(number);
+      case ShardKey.Num(var bits) -> json.writeNumber(new BigInteger(Long.toUnsignedString(bits)));
+    }
+  }
+
+  private static ShardKey readKey(JsonParser json) throws IOException {
+    return json.currentToken() == JsonToken.VALUE_STRING
+        ? new ShardKey.Name(json.getText())
+        : new ShardKey.Num(json.getBigIntegerValue().longValue());
+  }
+
+  private <T> void codec(Class<T> type, Write<T> write, Read<T> read) {
+    addSerializer(
+        type,
+        new JsonSerializer<T>() {
+          @Override
+          public void serialize(T value, JsonGenerator json, SerializerProvider provider)
+              throws IOException {
+            write.write(value, json);
+          }
+        });
+    addDeserializer(
+        type,
+        new JsonDeserializer<T>() {
+          @Override
+          public T deserialize(JsonParser json, DeserializationContext context) throws IOException {
+            return read.read(json);
+          }
+        });
+  }
+}

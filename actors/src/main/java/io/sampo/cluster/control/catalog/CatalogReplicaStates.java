@@ -1,0 +1,107 @@
+package io.sampo.cluster.control.catalog;
+
+import io.sampo.cluster.control.placement.HashRing;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.replication.CommittedShardMetadata;
+import io.sampo.shard.replication.ReplicaMetadataView;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ShardId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Adapts the catalog to the view of committed replica states that the shard actors need. */
+public record CatalogReplicaStates(Catalog catalog) implements ReplicaMetadataView {
+  @Override
+  public long index() {
+    return catalog.state().index();
+  }
+
+  @Override
+  public Optional<CommittedShardMetadata> shard(ReplicaId id) {
+    return catalog
+        .state()
+        .collection(id.collection())
+        .map(
+            entry ->
+                new CommittedShardMetadata(
+                    replicas(entry.shards().getOrDefault(id.shard().value(), Map.of())),
+                    entry.config().params(),
+                    entry.indexes(),
+                    entry.movesPoints(),
+                    entry.transfers().stream()
+                        .filter(transfer -> transfer.target() == id.shard().value())
+                        .map(TransferEntry::number)
+                        .collect(Collectors.toUnmodifiableSet()),
+                    entry.fullTransferTargets(id.shard())));
+  }
+
+  @Override
+  public Predicate<PointId> foreign(ReplicaId id) {
+    return catalog
+        .state()
+        .collection(id.collection())
+        .filter(entry -> entry.ring() != 0 && entry.shardIds().contains(id.shard()))
+        .map(entry -> foreign(entry, id.shard()))
+        .orElse(_ -> false);
+  }
+
+  /**
+   * Returns a test for points that cannot belong to the shard. During resharding it omits the added
+   * or removed shard from the hash ring, so that no moving point matches.
+   */
+  private static Predicate<PointId> foreign(CollectionEntry entry, ShardId shard) {
+    var change = entry.resharding();
+    var ring =
+        new HashRing(
+            ReshardingRules.shards(entry, entry.keyOf(shard).orElse(null)).stream()
+                .filter(
+                    other ->
+                        other.equals(shard) || change == null || other.value() != change.shard())
+                .toList());
+    return point -> !ring.owner(point).equals(shard);
+  }
+
+  @Override
+  public Set<PeerId> recovering(UUID collection) {
+    return catalog.state().collection(collection).stream()
+        .flatMap(CatalogReplicaStates::recovering)
+        .map(PeerId::new)
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  private static Stream<Long> recovering(CollectionEntry entry) {
+    return Stream.concat(
+        entry.shards().values().stream()
+            .flatMap(replicas -> replicas.entrySet().stream())
+            .filter(replica -> replica.getValue() == ReplicaState.DEAD)
+            .map(Map.Entry::getKey),
+        entry.transfers().stream().filter(TransferEntry::sync).map(TransferEntry::to));
+  }
+
+  private static Map<PeerId, ReplicaState> replicas(Map<Long, ReplicaState> byPeer) {
+    var replicas = new HashMap<PeerId, ReplicaState>();
+    byPeer.forEach((peer, state) -> replicas.put(new PeerId(peer), state));
+    return replicas;
+  }
+
+  @Override
+  public void listen(Runnable changed) {
+    catalog.listen(_ -> changed.run());
+  }
+
+  @Override
+  public CompletionStage<Void> await(BooleanSupplier condition, Duration limit) {
+    return catalog.await(_ -> condition.getAsBoolean(), limit);
+  }
+}

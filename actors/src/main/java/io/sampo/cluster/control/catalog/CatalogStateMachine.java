@@ -1,0 +1,366 @@
+package io.sampo.cluster.control.catalog;
+
+import io.sampo.cluster.control.catalog.CatalogCommand.AbortTransfer;
+import io.sampo.cluster.control.catalog.CatalogCommand.ChangeAliases;
+import io.sampo.cluster.control.catalog.CatalogCommand.CreateCollection;
+import io.sampo.cluster.control.catalog.CatalogCommand.CreateIndex;
+import io.sampo.cluster.control.catalog.CatalogCommand.CreateShardKey;
+import io.sampo.cluster.control.catalog.CatalogCommand.CreateVector;
+import io.sampo.cluster.control.catalog.CatalogCommand.DeclareDead;
+import io.sampo.cluster.control.catalog.CatalogCommand.DeleteCollection;
+import io.sampo.cluster.control.catalog.CatalogCommand.DropIndex;
+import io.sampo.cluster.control.catalog.CatalogCommand.DropReplica;
+import io.sampo.cluster.control.catalog.CatalogCommand.DropShardKey;
+import io.sampo.cluster.control.catalog.CatalogCommand.DropVector;
+import io.sampo.cluster.control.catalog.CatalogCommand.FinishTransfer;
+import io.sampo.cluster.control.catalog.CatalogCommand.OpenTransfer;
+import io.sampo.cluster.control.catalog.CatalogCommand.RecoverReplica;
+import io.sampo.cluster.control.catalog.CatalogCommand.RemovePeer;
+import io.sampo.cluster.control.catalog.CatalogCommand.ReplaceTransfer;
+import io.sampo.cluster.control.catalog.CatalogCommand.SetKey;
+import io.sampo.cluster.control.catalog.CatalogCommand.SetReplicaStates;
+import io.sampo.cluster.control.catalog.CatalogCommand.StartTransfer;
+import io.sampo.cluster.control.catalog.CatalogCommand.UpdateCollection;
+import io.sampo.cluster.control.catalog.CatalogEvent.AliasRemoved;
+import io.sampo.cluster.control.catalog.CatalogEvent.AliasSet;
+import io.sampo.cluster.control.catalog.CatalogEvent.CollectionCreated;
+import io.sampo.cluster.control.catalog.CatalogEvent.CollectionDeleted;
+import io.sampo.cluster.control.catalog.CatalogEvent.CollectionReconfigured;
+import io.sampo.cluster.control.catalog.CatalogEvent.IndexCreated;
+import io.sampo.cluster.control.catalog.CatalogEvent.IndexDropped;
+import io.sampo.cluster.control.catalog.CatalogEvent.KeyRemoved;
+import io.sampo.cluster.control.catalog.CatalogEvent.KeySet;
+import io.sampo.cluster.control.catalog.CatalogEvent.PeerRemoved;
+import io.sampo.cluster.control.catalog.CatalogEvent.ReplicaStateSet;
+import io.sampo.cluster.control.catalog.CatalogEvent.ShardKeyCreated;
+import io.sampo.cluster.control.catalog.CatalogEvent.ShardKeyDropped;
+import io.sampo.cluster.control.catalog.CatalogEvent.TransferAborted;
+import io.sampo.cluster.control.catalog.CatalogEvent.TransferFinished;
+import io.sampo.cluster.control.catalog.CatalogEvent.TransferStarted;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.AliasAction;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.FieldSchema;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The catalog's pure state machine: commands produce events, and events update the state. */
+public final class CatalogStateMachine {
+  private static final Logger LOG = LoggerFactory.getLogger(CatalogStateMachine.class);
+
+  private CatalogStateMachine() {}
+
+  /**
+   * Validates a command and returns the events to commit, or a rejection. An illegal replica state
+   * transition is a bug in the command's sender and is rejected.
+   *
+   * @param maxCollections the limit on the number of collections
+   */
+  public static CatalogDecision decide(
+      CatalogState state, CatalogCommand command, long maxCollections) {
+    var decision = follow(state, command, maxCollections);
+    var illegal = ReplicaTransitionCheck.illegal(state, decision.events());
+    if (illegal.isEmpty()) {
+      return decision;
+    }
+    assert false : illegal.get();
+    LOG.error("Rejected a {} command: {}", command.getClass().getSimpleName(), illegal.get());
+    return CatalogDecision.reject(new Rejection.Internal(illegal.get()));
+  }
+
+  private static CatalogDecision follow(
+      CatalogState state, CatalogCommand command, long maxCollections) {
+    long next = state.index() + 1;
+    return switch (command) {
+      case CreateCollection create -> create(state, create, maxCollections);
+      case UpdateCollection(var name, var diff) ->
+          reconfigure(state, name, entry -> ConfigChangeResult.merge(entry.config(), diff));
+      case DeleteCollection(var name) when state.collections().containsKey(name) ->
+          CatalogDecision.accept(true, new CollectionDeleted(next, name));
+      case DeleteCollection _ -> CatalogDecision.accept(false);
+      case ChangeAliases change -> aliases(state, change);
+      case CreateIndex(var name, var field, var schema) ->
+          state
+              .resolve(name)
+              .map(
+                  entry ->
+                      schema.equals(entry.indexes().get(field.text()))
+                          ? CatalogDecision.accept(false)
+                          : CatalogDecision.accept(
+                              true, new IndexCreated(next, entry.name(), field.text(), schema)))
+              .orElseGet(() -> CatalogDecision.reject(Rejection.NotFound.collection(name)));
+      case DropIndex(var name, var field) ->
+          state
+              .resolve(name)
+              .map(
+                  entry ->
+                      entry.indexes().containsKey(field.text())
+                          ? CatalogDecision.accept(
+                              true, new IndexDropped(next, entry.name(), field.text()))
+                          : CatalogDecision.accept(false))
+              .orElseGet(() -> CatalogDecision.reject(Rejection.NotFound.collection(name)));
+      case CreateVector(var name, var vectorName, var vector) ->
+          reconfigure(
+              state,
+              name,
+              entry -> ConfigChangeResult.addVector(entry.config(), vectorName, vector));
+      case DropVector(var name, var vectorName) ->
+          reconfigure(
+              state, name, entry -> ConfigChangeResult.dropVector(entry.config(), vectorName));
+      case CreateShardKey create -> ShardKeyRules.create(state, create);
+      case DropShardKey drop -> ShardKeyRules.drop(state, drop);
+      case SetReplicaStates set -> ReplicaRules.setStates(state, set);
+      case DeclareDead dead -> ReplicaRules.declareDead(state, dead);
+      case StartTransfer start -> TransferRules.start(state, start);
+      case RecoverReplica recover -> TransferRules.recover(state, recover);
+      case CatalogCommand.CopyPoints copy -> TransferRules.copyPoints(state, copy);
+      case OpenTransfer open -> TransferRules.open(state, open);
+      case FinishTransfer finish -> TransferRules.finish(state, finish);
+      case AbortTransfer abort -> TransferRules.abort(state, abort);
+      case ReplaceTransfer replace -> TransferRules.replace(state, replace);
+      case CatalogCommand.StartResharding start -> ReshardingRules.start(state, start);
+      case CatalogCommand.AdvanceResharding advance -> ReshardingRules.advance(state, advance);
+      case CatalogCommand.EndResharding end -> ReshardingRules.end(state, end);
+      case CatalogCommand.AbortResharding abort -> ReshardingRules.abort(state, abort);
+      case CatalogCommand.ReviveShard revive -> ReplicaRules.revive(state, revive);
+      case DropReplica drop -> ReplicaRules.drop(state, drop);
+      case RemovePeer(var peer, var force) -> removePeer(state, peer, force);
+      case SetKey(var key, var json) when json != null ->
+          CatalogDecision.accept(true, new KeySet(next, key, json));
+      case SetKey(var key, _) when state.keys().containsKey(key) ->
+          CatalogDecision.accept(true, new KeyRemoved(next, key));
+      case SetKey _ -> CatalogDecision.accept(true);
+    };
+  }
+
+  private static CatalogDecision removePeer(CatalogState state, PeerId peer, boolean force) {
+    boolean holds = state.collections().values().stream().anyMatch(c -> c.isOn(peer.value()));
+    return holds && !force
+        ? CatalogDecision.reject(
+            new Rejection.BadRequest("Cannot remove peer " + peer + " as there are shards on it"))
+        : CatalogDecision.accept(true, new PeerRemoved(state.index() + 1, peer.value()));
+  }
+
+  private static CatalogDecision create(
+      CatalogState state, CreateCollection create, long maxCollections) {
+    var name = create.name();
+    if (state.collections().containsKey(name)) {
+      return CatalogDecision.reject(
+          new Rejection.AlreadyExists("Collection `" + name + "` already exists!"));
+    }
+    if (state.aliases().containsKey(name)) {
+      return CatalogDecision.reject(
+          new Rejection.BadInput(
+              "Can't create collection with name "
+                  + name
+                  + ". Alias with the same name already exists"));
+    }
+    if (state.collections().size() >= maxCollections) {
+      return CatalogDecision.reject(
+          new Rejection.BadRequest(
+              "Can't create collection with name "
+                  + name
+                  + ". Max collections limit reached: "
+                  + maxCollections));
+    }
+    var invalid = VectorNameValidator.check(create.config().params());
+    if (invalid.isPresent()) {
+      return CatalogDecision.reject(invalid.get());
+    }
+    var shards = new TreeMap<Integer, Map<Long, ReplicaState>>();
+    create
+        .placement()
+        .forEach(
+            (shard, peers) -> {
+              var replicas = new HashMap<Long, ReplicaState>();
+              peers.forEach(peer -> replicas.put(peer.value(), create.initial()));
+              shards.put(shard.value(), replicas);
+            });
+    var entry =
+        new CollectionEntry(
+            name, create.uuid(), create.config(), Map.of(), shards, List.of(), List.of(), 0);
+    return CatalogDecision.accept(true, new CollectionCreated(state.index() + 1, entry));
+  }
+
+  private static CatalogDecision reconfigure(
+      CatalogState state, String name, Function<CollectionEntry, ConfigChangeResult> change) {
+    return state
+        .resolve(name)
+        .map(
+            entry ->
+                switch (change.apply(entry)) {
+                  case ConfigChangeResult.Rejected(var why) -> CatalogDecision.reject(why);
+                  case ConfigChangeResult.Changed(var config) -> changed(state, entry, config);
+                })
+        .orElseGet(() -> CatalogDecision.reject(Rejection.NotFound.collection(name)));
+  }
+
+  private static CatalogDecision changed(
+      CatalogState state, CollectionEntry entry, CollectionConfig config) {
+    return config.equals(entry.config())
+        ? CatalogDecision.accept(true)
+        : CatalogDecision.accept(
+            true, new CollectionReconfigured(state.index() + 1, entry.name(), config));
+  }
+
+  private static CatalogDecision aliases(CatalogState state, ChangeAliases change) {
+    var events = new ArrayList<CatalogEvent>();
+    var aliases = new TreeMap<>(state.aliases());
+    for (var action : change.actions()) {
+      long next = state.index() + events.size() + 1;
+      var rejection = Optional.<Rejection>empty();
+      switch (action) {
+        case AliasAction.Create(var collection, var alias) -> {
+          rejection = checkAlias(state, collection, alias);
+          if (rejection.isEmpty()) {
+            events.add(new AliasSet(next, alias, collection));
+            aliases.put(alias, collection);
+          }
+        }
+        case AliasAction.Delete(var alias) -> {
+          if (aliases.remove(alias) != null) {
+            events.add(new AliasRemoved(next, alias));
+          }
+        }
+        case AliasAction.Rename(var old, var renamed) -> {
+          var target = aliases.remove(old);
+          if (target == null) {
+            rejection = Optional.of(new Rejection.NotFound("Alias " + old + " does not exists!"));
+          } else {
+            events.add(new AliasRemoved(next, old));
+            events.add(new AliasSet(next + 1, renamed, target));
+            aliases.put(renamed, target);
+          }
+        }
+      }
+      if (rejection.isPresent()) {
+        return new CatalogDecision(events, false, rejection);
+      }
+    }
+    return new CatalogDecision(events, true, Optional.empty());
+  }
+
+  private static Optional<Rejection> checkAlias(
+      CatalogState state, String collection, String alias) {
+    if (!state.collections().containsKey(collection)) {
+      return Optional.of(Rejection.NotFound.collection(collection));
+    }
+    return state.collections().containsKey(alias)
+        ? Optional.of(new Rejection.AlreadyExists("Collection `" + alias + "` already exists!"))
+        : Optional.empty();
+  }
+
+  private static boolean isOfAliases(CatalogEvent event) {
+    return event instanceof AliasSet || event instanceof AliasRemoved;
+  }
+
+  /** Applies a batch of alias events, copying the alias map only once. */
+  private static CatalogState evolveAliases(CatalogState state, List<CatalogEvent> events) {
+    var aliases = new TreeMap<>(state.aliases());
+    for (var event : events) {
+      if (event instanceof AliasSet(_, var alias, var collection)) {
+        aliases.put(alias, collection);
+      } else if (event instanceof AliasRemoved(_, var alias)) {
+        aliases.remove(alias);
+      }
+    }
+    return state.withAliases(aliases, events.size());
+  }
+
+  /** Applies a change's events and records its outcome. */
+  public static CatalogState evolve(CatalogState state, CatalogChange change) {
+    var now = state;
+    var events = change.events();
+    if (events.size() > 1
+        && events.getFirst().index() == state.index() + 1
+        && events.stream().allMatch(CatalogStateMachine::isOfAliases)) {
+      now = evolveAliases(state, events);
+    } else {
+      for (var event : events) {
+        now = evolve(now, event);
+      }
+    }
+    return now.withOutcomes(now.outcomes().with(change.command(), change.outcome()));
+  }
+
+  /** Applies one event. An already applied event is skipped, and a gap in the indexes throws. */
+  public static CatalogState evolve(CatalogState state, CatalogEvent event) {
+    if (event.index() <= state.index()) {
+      return state;
+    }
+    if (event.index() != state.index() + 1) {
+      throw new IllegalStateException("event " + event.index() + " cannot follow " + state.index());
+    }
+    return switch (event) {
+      case CollectionCreated(_, var entry) -> state.with(entry);
+      case CollectionReconfigured(_, var name, var config) ->
+          state.with(entry(state, name).withConfig(config));
+      case CollectionDeleted(_, var name) -> state.without(name);
+      case IndexCreated(_, var name, var field, var schema) -> {
+        var indexes = new HashMap<>(entry(state, name).indexes());
+        indexes.put(field, schema);
+        yield state.with(entry(state, name).withIndexes(indexes));
+      }
+      case IndexDropped(_, var name, var field) -> {
+        var indexes = new HashMap<String, FieldSchema>(entry(state, name).indexes());
+        indexes.remove(field);
+        yield state.with(entry(state, name).withIndexes(indexes));
+      }
+      case ShardKeyCreated(_, var name, var key, var shards) ->
+          state.with(entry(state, name).withKey(key, shards));
+      case ShardKeyDropped(_, var name, var key) -> state.with(entry(state, name).withoutKey(key));
+      case AliasSet(_, var alias, var collection) -> {
+        var aliases = new TreeMap<>(state.aliases());
+        aliases.put(alias, collection);
+        yield state.withAliases(aliases, 1);
+      }
+      case AliasRemoved(_, var alias) -> {
+        var aliases = new TreeMap<>(state.aliases());
+        aliases.remove(alias);
+        yield state.withAliases(aliases, 1);
+      }
+      case ReplicaStateSet(_, var name, var shard, var peer, var replicaState) ->
+          state.with(entry(state, name).withReplica(shard, peer, replicaState));
+      case TransferStarted(_, var name, var transfer) ->
+          state.with(TransferRules.started(entry(state, name), transfer));
+      case TransferFinished(_, var name, var number) ->
+          state.with(TransferRules.finished(entry(state, name), number));
+      case TransferAborted(_, var name, var number) ->
+          state.with(TransferRules.aborted(entry(state, name), number));
+      case CatalogEvent.ReshardingStarted(_, var name, var resharding, var replicas) ->
+          state.with(ReshardingRules.started(entry(state, name), resharding, replicas));
+      case CatalogEvent.ReshardingAdvanced(var index, var name, var stage) ->
+          state.with(ReshardingRules.advanced(entry(state, name), stage, index));
+      case CatalogEvent.ReshardingEnded(_, var name) ->
+          state.with(ReshardingRules.ended(entry(state, name)));
+      case PeerRemoved(_, var peer) -> state.withoutPeer(peer);
+      case KeySet(_, var key, var json) -> {
+        var keys = new HashMap<>(state.keys());
+        keys.put(key, json);
+        yield state.withKeys(keys);
+      }
+      case KeyRemoved(_, var key) -> {
+        var keys = new HashMap<>(state.keys());
+        keys.remove(key);
+        yield state.withKeys(keys);
+      }
+    };
+  }
+
+  static CollectionEntry entry(CatalogState state, String name) {
+    var entry = state.collections().get(name);
+    if (entry == null) {
+      throw new IllegalStateException("the history knows no collection " + name);
+    }
+    return entry;
+  }
+}

@@ -1,0 +1,74 @@
+package io.sampo.cluster.control.catalog;
+
+import io.sampo.cluster.control.catalog.CatalogEvent.ReplicaStateSet;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.ShardId;
+import java.util.ArrayList;
+import java.util.Objects;
+
+/**
+ * Sets the in-sync replicas of a shard to Resharding or ReshardingScaleDown while points migrate to
+ * it, and to Active otherwise.
+ *
+ * <p>The transitions are explicit events in the change that causes them, so peers of every version
+ * derive the same metadata from the Raft log.
+ */
+public final class ReshardingReplicaStateRules {
+  private ReshardingReplicaStateRules() {}
+
+  /**
+   * Returns the decision plus events that move replicas into or out of the resharding states.
+   *
+   * @param supported true if all peers treat those states as in sync; otherwise replicas stay
+   *     Active
+   */
+  public static CatalogDecision align(
+      CatalogState state, CatalogDecision decision, boolean supported) {
+    var collection =
+        decision.events().stream()
+            .flatMap(event -> ReplicaTransitionCheck.collection(event).stream())
+            .findAny();
+    if (collection.isEmpty()) {
+      return decision;
+    }
+    var after = state;
+    for (var event : decision.events()) {
+      after = CatalogStateMachine.evolve(after, event);
+    }
+    var entry = CatalogStateMachine.entry(after, collection.get());
+    var events = new ArrayList<>(decision.events());
+    entry
+        .shards()
+        .forEach(
+            (shard, replicas) -> {
+              var wanted = supported ? completeState(entry, shard) : ReplicaState.ACTIVE;
+              replicas.forEach(
+                  (peer, current) -> {
+                    if (current.isActive() && current != wanted) {
+                      events.add(
+                          new ReplicaStateSet(
+                              TransferRules.next(state, events),
+                              entry.name(),
+                              shard,
+                              peer,
+                              wanted));
+                    }
+                  });
+            });
+    return new CatalogDecision(events, decision.result(), decision.rejection());
+  }
+
+  private static ReplicaState completeState(CollectionEntry entry, int shard) {
+    var resharding = entry.resharding();
+    if (resharding == null || resharding.stage() != ReshardingStage.MIGRATING_POINTS) {
+      return ReplicaState.ACTIVE;
+    }
+    if (shard == resharding.shard()) {
+      return resharding.up() ? ReplicaState.RESHARDING : ReplicaState.ACTIVE;
+    }
+    return !resharding.up()
+            && Objects.equals(entry.keyOf(new ShardId(shard)).orElse(null), resharding.key())
+        ? ReplicaState.RESHARDING_SCALE_DOWN
+        : ReplicaState.ACTIVE;
+  }
+}

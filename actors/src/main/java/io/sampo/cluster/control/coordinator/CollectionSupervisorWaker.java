@@ -1,0 +1,125 @@
+package io.sampo.cluster.control.coordinator;
+
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.coordinator.CollectionSupervisor.Command;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+
+/**
+ * Wakes the {@link CollectionSupervisor} of every collection that has work, at each change of the
+ * collection and periodically. A wake-up also restarts a supervisor whose peer has died.
+ *
+ * <p>While a supervisor does not acknowledge, a child of the coordinator runs in its place. Its
+ * peer's catalog may lag, or Cluster Sharding may route to a region that is gone: remoting runs in
+ * untrusted mode, which drops death watch messages. Used on the coordinator's thread only.
+ */
+final class CollectionSupervisorWaker {
+  /** Keep-alive messages per idle timeout, so that losing a few does not stop a busy supervisor. */
+  private static final int WAKES_PER_TIMEOUT = 5;
+
+  /** The fallback delay while a resharding blocks writes; well below their timeout. */
+  private static final Duration BLOCKED_WRITES_DELAY = Duration.ofSeconds(2);
+
+  private final ActorContext<?> context;
+  private final SupervisorRegion region;
+  private final LongSupplier nanoTime;
+  private final Duration wakeInterval;
+
+  /**
+   * How long a supervisor may stay silent before a local one replaces it; it has stopped by then.
+   */
+  private final Duration fallbackDelay;
+
+  private Map<UUID, Contact> contacts = Map.of();
+
+  /** The last wake-up of a supervisor, and when the first unacknowledged one was sent. */
+  private static final class Contact {
+    CollectionEntry entry;
+    long wokenNanos;
+    long silentSinceNanos;
+    volatile boolean acknowledged = true;
+
+    Contact(CollectionEntry entry) {
+      this.entry = entry;
+    }
+  }
+
+  CollectionSupervisorWaker(ActorContext<?> context, SupervisorRegion region) {
+    this.context = context;
+    this.region = region;
+    this.nanoTime = region.dependencies().recoveries().nanoTime();
+    this.wakeInterval = region.dependencies().idleTimeout().dividedBy(WAKES_PER_TIMEOUT);
+    this.fallbackDelay = region.dependencies().idleTimeout().multipliedBy(2);
+  }
+
+  /** Pings each supervisor that has work, if due. Call on catalog changes and periodically. */
+  void follow(CatalogState state) {
+    long now = nanoTime.getAsLong();
+    var busy = new HashMap<UUID, Contact>();
+    for (var entry : state.collections().values()) {
+      if (CollectionSupervisor.hasWork(entry)) {
+        var known = contacts.get(entry.uuid());
+        var contact = known == null ? new Contact(entry) : known;
+        busy.put(entry.uuid(), contact);
+        if (known == null
+            || !entry.equals(known.entry)
+            || now - known.wokenNanos >= wakeInterval(entry).toNanos()) {
+          contact.entry = entry;
+          contact.wokenNanos = now;
+          wake(contact, state.index());
+        }
+      }
+    }
+    contacts = busy;
+  }
+
+  private Duration fallbackDelay(CollectionEntry entry) {
+    var resharding = entry.resharding();
+    return resharding != null && resharding.stage().holdsWrites()
+        ? BLOCKED_WRITES_DELAY
+        : fallbackDelay;
+  }
+
+  private Duration wakeInterval(CollectionEntry entry) {
+    return Collections.min(List.of(wakeInterval, fallbackDelay(entry).dividedBy(2)));
+  }
+
+  private void wake(Contact contact, long index) {
+    var collection = contact.entry.uuid();
+    if (contact.acknowledged) {
+      contact.acknowledged = false;
+      contact.silentSinceNanos = contact.wokenNanos;
+    }
+    region.wake(collection, index).thenRun(() -> contact.acknowledged = true);
+    var name = "supervisor-" + collection;
+    var fallback = context.getChild(name).map(ActorRef::<Command>unsafeUpcast);
+    if (contact.wokenNanos - contact.silentSinceNanos < fallbackDelay(contact.entry).toNanos()) {
+      fallback.ifPresent(context::stop);
+    } else {
+      fallback
+          .orElseGet(() -> spawnFallback(contact.entry, name))
+          .tell(new Command.Wake(index, context.getSystem().ignoreRef()));
+    }
+  }
+
+  private ActorRef<Command> spawnFallback(CollectionEntry entry, String name) {
+    context
+        .getLog()
+        .warn(
+            "The supervisor of collection {} has not responded for {} s; running its workflows here",
+            entry.name(),
+            fallbackDelay(entry).toSeconds());
+    return context.spawn(
+        CollectionSupervisor.create(
+            entry.uuid(), region.dependencies(), self -> self.tell(CollectionSupervisor.Stop.STOP)),
+        name);
+  }
+}

@@ -1,0 +1,165 @@
+package io.sampo.cluster.control.coordinator;
+
+import io.sampo.cluster.control.catalog.CatalogChange;
+import io.sampo.cluster.control.catalog.CatalogCodec;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CatalogStateMachine;
+import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.control.metadata.LogCodec;
+import io.sampo.cluster.wire.Protocol;
+import io.sampo.storage.model.Rejection;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+
+/**
+ * Rejects metadata changes that some peer could not read, apply or hold in memory. A command
+ * travels to the coordinator, and the resulting change into the Raft log, from which it cannot be
+ * removed.
+ */
+final class MetadataChangeLimits {
+  /** Maximum command size, so that it fits in a Pekko remoting frame with its envelope. */
+  static final int MAX_COMMAND_BYTES = 900 << 10;
+
+  private static final int MAX_PACKED_BYTES =
+      RaftGroup.MAX_OPERATION_BYTES - LogCodec.ENTRY_OVERHEAD_BYTES;
+
+  /**
+   * Maximum uncompressed change size. Repeated updates grow a collection's metadata, and each
+   * change contains all of it.
+   */
+  private static final int MAX_CHANGE_BYTES = 4 << 20;
+
+  /** Limit on the heap that aliases, metadata keys and collection metadata take on every peer. */
+  private static final long MAX_USER_METADATA_BYTES = 32L << 20;
+
+  /** Limits error text, because the catalog stores recent errors, which may quote requests. */
+  private static final int MAX_ERROR_CHARS = 4096;
+
+  private MetadataChangeLimits() {}
+
+  /** Returns an error if the command is too large, or some peer could not parse it. */
+  static Optional<Rejection> rejection(CatalogCommand command, PeerProtocolCheck readers) {
+    var json = CatalogCodec.write(command, CatalogCommand.class);
+    if (json.length > MAX_COMMAND_BYTES) {
+      return Optional.of(tooLarge(command, "%d bytes", json.length, MAX_COMMAND_BYTES));
+    }
+    return unreadableValues(command, json, readers);
+  }
+
+  /** Returns the error if the command's resulting change must not enter the Raft log. */
+  static Optional<Rejection> rejection(
+      CatalogState state, CatalogCommand command, CatalogChange change, PeerProtocolCheck readers) {
+    var error = change.outcome().refusal();
+    if (error != null && error.text().codePoints().count() > MAX_ERROR_CHARS) {
+      var text = error.text();
+      return Optional.of(
+          new Rejection.BadRequest(
+              text.substring(0, text.offsetByCodePoints(0, MAX_ERROR_CHARS)) + "..."));
+    }
+    var json = LogCodec.json(change);
+    if (json.length > MAX_CHANGE_BYTES) {
+      return Optional.of(tooLarge(command, "%d bytes", json.length, MAX_CHANGE_BYTES));
+    }
+    int packedBytes = LogCodec.packedBytes(json);
+    if (packedBytes > MAX_PACKED_BYTES) {
+      return Optional.of(tooLarge(command, "%d bytes when packed", packedBytes, MAX_PACKED_BYTES));
+    }
+    return unreadableValues(command, json, readers).or(() -> dryRun(state, command, json));
+  }
+
+  private static Optional<Rejection> unreadableValues(
+      CatalogCommand command, byte[] json, PeerProtocolCheck readers) {
+    return MetadataJsonValidator.fault(json)
+        .map(fault -> invalid(command, fault))
+        .or(
+            () ->
+                readers
+                    .unsupportedBy(Protocol.CURRENT)
+                    .filter(_ -> !MetadataJsonValidator.isReadByEarlierBuilds(json))
+                    .map(
+                        peer ->
+                            new Rejection.Precondition(
+                                ("%s not readable by peer %s, which runs an earlier version or has"
+                                        + " not been reached yet: it contains an integer above"
+                                        + " 2^63 - 1 or a very long key. Upgrade or start that"
+                                        + " peer, and try again")
+                                    .formatted(what(command), peer))));
+  }
+
+  /** Decodes and applies the change as every peer will. */
+  private static Optional<Rejection> dryRun(
+      CatalogState state, CatalogCommand command, byte[] json) {
+    CatalogState next;
+    try {
+      next = CatalogStateMachine.evolve(state, LogCodec.readChange(json));
+    } catch (UncheckedIOException e) {
+      return Optional.of(invalid(command, String.valueOf(e.getMessage())));
+    }
+    if (!addsUserMetadata(command)) {
+      return Optional.empty();
+    }
+    long bytes = UserMetadataSize.bytes(next);
+    return bytes > MAX_USER_METADATA_BYTES && bytes > UserMetadataSize.bytes(state)
+        ? Optional.of(
+            new Rejection.BadRequest(
+                ("Aliases, cluster metadata keys and collection metadata would take about %d bytes"
+                        + " of memory; the limit is %d. Delete some of them")
+                    .formatted(bytes, MAX_USER_METADATA_BYTES)))
+        : Optional.empty();
+  }
+
+  private static boolean addsUserMetadata(CatalogCommand command) {
+    return command instanceof CatalogCommand.CreateCollection
+        || command instanceof CatalogCommand.UpdateCollection
+        || command instanceof CatalogCommand.ChangeAliases
+        || command instanceof CatalogCommand.SetKey;
+  }
+
+  private static Rejection invalid(CatalogCommand command, String fault) {
+    return new Rejection.BadRequest("%s invalid: %s".formatted(what(command), fault));
+  }
+
+  private static Rejection tooLarge(CatalogCommand command, String size, int bytes, int most) {
+    return new Rejection.BadRequest(
+        "%s too large: %s, and no more than %d are kept"
+            .formatted(what(command), size.formatted(bytes), most));
+  }
+
+  private static String what(CatalogCommand command) {
+    return switch (command) {
+      case CatalogCommand.CreateCollection create ->
+          "The definition of collection `" + create.name() + "`, with its metadata, is";
+      case CatalogCommand.UpdateCollection update ->
+          "The change of collection `" + update.name() + "` is";
+      case CatalogCommand.ChangeAliases(var actions) ->
+          "The list of " + actions.size() + " changes of aliases is";
+      case CatalogCommand.SetKey set -> "The value of metadata key `" + set.key() + "` is";
+      case CatalogCommand.CreateShardKey create ->
+          "The placement of shard key " + create.key() + " is";
+      case CatalogCommand.DeleteCollection _,
+          CatalogCommand.CreateIndex _,
+          CatalogCommand.DropIndex _,
+          CatalogCommand.CreateVector _,
+          CatalogCommand.DropVector _,
+          CatalogCommand.DropShardKey _,
+          CatalogCommand.SetReplicaStates _,
+          CatalogCommand.DeclareDead _,
+          CatalogCommand.StartTransfer _,
+          CatalogCommand.RecoverReplica _,
+          CatalogCommand.CopyPoints _,
+          CatalogCommand.OpenTransfer _,
+          CatalogCommand.FinishTransfer _,
+          CatalogCommand.AbortTransfer _,
+          CatalogCommand.ReplaceTransfer _,
+          CatalogCommand.StartResharding _,
+          CatalogCommand.AdvanceResharding _,
+          CatalogCommand.EndResharding _,
+          CatalogCommand.AbortResharding _,
+          CatalogCommand.DropReplica _,
+          CatalogCommand.ReviveShard _,
+          CatalogCommand.RemovePeer _ ->
+          "This change of the cluster's metadata is";
+    };
+  }
+}

@@ -1,0 +1,79 @@
+package io.sampo.cluster.control.coordinator;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.core.JsonToken;
+import io.sampo.storage.payload.Payloads;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** Validates the JSON of a command or change before it is proposed to Raft. */
+final class MetadataJsonValidator {
+  /** A request's maximum nesting depth, plus room for the enclosing records. */
+  private static final int MAX_DEPTH = Payloads.MAX_DEPTH + 16;
+
+  /** A parser factory with the limits under which older releases read the log. */
+  private static final JsonFactory EARLIER = new JsonFactory();
+
+  private static final JsonFactory CURRENT =
+      Payloads.JSON
+          .rebuild()
+          .streamReadConstraints(
+              Payloads.JSON.streamReadConstraints().rebuild().maxNestingDepth(MAX_DEPTH).build())
+          .build();
+
+  private MetadataJsonValidator() {}
+
+  /**
+   * Describes any value in the JSON that cannot be stored or sent to clients. REST and gRPC reject
+   * such values themselves, but an uploaded snapshot's settings may contain them.
+   */
+  static Optional<String> fault(byte[] json) {
+    try (var parser = CURRENT.createParser(new String(json, StandardCharsets.UTF_8))) {
+      for (var token = parser.nextToken(); token != null; token = parser.nextToken()) {
+        boolean isText = token == JsonToken.FIELD_NAME || token == JsonToken.VALUE_STRING;
+        if (isText && parser.getText().codePoints().anyMatch(MetadataJsonValidator::isSurrogate)) {
+          return Optional.of("a string contains a lone surrogate");
+        }
+      }
+      return Optional.empty();
+    } catch (IOException _) {
+      return Optional.of("values are nested more than " + Payloads.MAX_DEPTH + " levels deep");
+    }
+  }
+
+  private static boolean isSurrogate(int codePoint) {
+    return codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE;
+  }
+
+  /** Returns whether peers of the oldest supported release can read the JSON. */
+  static boolean isReadByEarlierBuilds(byte[] json) {
+    try (var parser = EARLIER.createParser(json)) {
+      for (var token = parser.nextToken(); token != null; token = parser.nextToken()) {
+        if (token == JsonToken.VALUE_NUMBER_INT
+            && parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+            && isInMetadata(parser.getParsingContext())) {
+          return false;
+        }
+      }
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /**
+   * Returns true inside a {@code metadata} object. Large numbers elsewhere are shard keys, which
+   * all releases can read.
+   */
+  private static boolean isInMetadata(JsonStreamContext context) {
+    for (var at = context; at != null; at = at.getParent()) {
+      if ("metadata".equals(at.getCurrentName())) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

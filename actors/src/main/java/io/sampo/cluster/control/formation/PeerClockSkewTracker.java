@@ -1,0 +1,107 @@
+package io.sampo.cluster.control.formation;
+
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+
+/**
+ * Tracks the peers' wall clocks from heartbeats and derives the cluster time that bounds this
+ * peer's timestamps. Thread-safe.
+ *
+ * <p>The cluster time is the median clock of all live peers, including this one. With an even count
+ * the earlier clock wins, because a timestamp from the future does lasting damage. Each clock is
+ * stored as an offset from {@code System.nanoTime}, so the bound holds immediately after the local
+ * clock is changed and while no peer is reachable.
+ */
+public final class PeerClockSkewTracker {
+  /** The tolerated clock skew; so large that NTP-synchronized clocks are never corrected. */
+  public static final Duration MAX_SKEW = Duration.ofSeconds(10);
+
+  /**
+   * The sampling window. A peer counts as live for one window, and a clock that is set back takes
+   * effect after two.
+   */
+  private static final Duration WINDOW = Duration.ofSeconds(5);
+
+  private static final long UNKNOWN = Long.MIN_VALUE;
+
+  private final Map<PeerId, Clock> clocks = new HashMap<>();
+  private volatile long medianBaseMillis = UNKNOWN;
+
+  /**
+   * Estimates one peer's clock. The largest recent reading comes from the fastest heartbeat and is
+   * the most accurate.
+   */
+  private static final class Clock {
+    long heardNanos;
+    long windowFromNanos;
+    long inWindowMillis = UNKNOWN;
+    long beforeMillis = UNKNOWN;
+
+    Clock(long nowNanos) {
+      windowFromNanos = nowNanos;
+    }
+
+    void read(long baseMillis, long nowNanos) {
+      if (nowNanos - windowFromNanos > WINDOW.toNanos()) {
+        windowFromNanos = nowNanos;
+        beforeMillis = inWindowMillis;
+        inWindowMillis = UNKNOWN;
+      }
+      inWindowMillis = Math.max(inWindowMillis, baseMillis);
+      heardNanos = nowNanos;
+    }
+
+    boolean isLive(long nowNanos) {
+      return nowNanos - heardNanos <= WINDOW.toNanos();
+    }
+
+    long baseMillis() {
+      return Math.max(inWindowMillis, beforeMillis);
+    }
+  }
+
+  /** Records the clock in a peer's heartbeat, which arrived at local time {@code ownMillis}. */
+  synchronized void recordHeartbeat(PeerId peer, long peerMillis, long ownMillis, long nowNanos) {
+    clocks
+        .computeIfAbsent(peer, _ -> new Clock(nowNanos))
+        .read(base(peerMillis, nowNanos), nowNanos);
+    var others =
+        clocks.values().stream()
+            .filter(clock -> clock.isLive(nowNanos))
+            .mapToLong(Clock::baseMillis);
+    var all =
+        LongStream.concat(others, LongStream.of(base(ownMillis, nowNanos))).sorted().toArray();
+    medianBaseMillis = all[(all.length - 1) / 2];
+  }
+
+  /** Returns the local wall time, or the peers' median time if the two differ by over 10 s. */
+  public long bounded(long ownMillis, long nowNanos) {
+    long median = medianBaseMillis;
+    if (median == UNKNOWN) {
+      return ownMillis;
+    }
+    long skewMillis = median - base(ownMillis, nowNanos);
+    return Math.abs(skewMillis) <= MAX_SKEW.toMillis() ? ownMillis : ownMillis + skewMillis;
+  }
+
+  /** Returns how far each live peer is ahead of the local clock, if beyond {@link #MAX_SKEW}. */
+  public synchronized Map<PeerId, Duration> skews(long ownMillis, long nowNanos) {
+    var skews = new HashMap<PeerId, Duration>();
+    clocks.forEach(
+        (peer, clock) -> {
+          long skewMillis = clock.baseMillis() - base(ownMillis, nowNanos);
+          if (clock.isLive(nowNanos) && Math.abs(skewMillis) > MAX_SKEW.toMillis()) {
+            skews.put(peer, Duration.ofMillis(skewMillis));
+          }
+        });
+    return skews;
+  }
+
+  private static long base(long wallMillis, long nowNanos) {
+    return wallMillis - TimeUnit.NANOSECONDS.toMillis(nowNanos);
+  }
+}

@@ -1,0 +1,252 @@
+package io.sampo.cluster.control.formation;
+
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * The heartbeat-based failure detector shared by elections, the control cluster and shard
+ * placement. It detects pauses of its own process, so that it does not blame them on other peers.
+ * Thread-safe; times are in {@code System.nanoTime} units.
+ */
+public final class PeerLivenessTracker {
+  /** A longer gap between heartbeat ticks means that this process was paused, as by GC. */
+  private static final Duration STALL = Duration.ofMillis(500);
+
+  /** After a pause of this process, no peer is declared failed for this long. */
+  private static final Duration GRACE = Duration.ofMillis(700);
+
+  /** How long after a start or pause this peer awaits heartbeats before assuming a partition. */
+  private static final Duration WAKING = Duration.ofSeconds(3);
+
+  /** A peer whose Raft thread has not run for this long is declared failed. */
+  private static final Duration WEDGED = Duration.ofSeconds(8);
+
+  /** A peer without a Raft leader for this many failure timeouts is declared failed. */
+  private static final int ELECTIONS = 3;
+
+  /** The window for estimating clock offsets. A clock change takes effect after two windows. */
+  private static final Duration CLOCK_WINDOW = Duration.ofSeconds(5);
+
+  private final Duration failureTimeout;
+  private final PeerClockSkewTracker clocks = new PeerClockSkewTracker();
+  private final Map<Long, LastHeartbeat> recordHeartbeat = new HashMap<>();
+  private final Map<Long, MemberId> incarnations = new HashMap<>();
+  private final List<Runnable> stallListeners = new CopyOnWriteArrayList<>();
+  private final List<Runnable> beatListeners = new CopyOnWriteArrayList<>();
+  private volatile long beatNanos;
+  private volatile boolean beats;
+  private volatile long wokeNanos;
+  private long lastTickNanos;
+  private boolean ticked;
+  private long graceUntilNanos;
+  private long stalls;
+  private long maxGapNanos;
+
+  /** The latest heartbeat and clock offset of one member. */
+  private static final class LastHeartbeat {
+    long nanos;
+    Heartbeat heartbeat;
+    long ledNanos;
+    long windowFromNanos;
+    long leastInWindowMillis = Long.MAX_VALUE;
+    long leastBeforeMillis = Long.MAX_VALUE;
+
+    LastHeartbeat(Heartbeat heartbeat, long nowNanos) {
+      this.heartbeat = heartbeat;
+      this.nanos = nowNanos;
+      this.ledNanos = nowNanos;
+      this.windowFromNanos = nowNanos;
+    }
+
+    /** Shifts the timestamps so that a local pause does not count as the peer's silence. */
+    void shift(long gapNanos, long nowNanos) {
+      nanos += gapNanos;
+      ledNanos += gapNanos;
+      if (nanos - nowNanos > 0) {
+        nanos = nowNanos;
+      }
+    }
+
+    /**
+     * Records a clock difference. The minimum comes from the fastest message and is closest to the
+     * true offset.
+     */
+    void clock(long differenceMillis, long nowNanos) {
+      if (nowNanos - windowFromNanos > CLOCK_WINDOW.toNanos()) {
+        windowFromNanos = nowNanos;
+        leastBeforeMillis = leastInWindowMillis;
+        leastInWindowMillis = Long.MAX_VALUE;
+      }
+      leastInWindowMillis = Math.min(leastInWindowMillis, differenceMillis);
+    }
+
+    long offsetMillis() {
+      return Math.min(leastInWindowMillis, leastBeforeMillis);
+    }
+  }
+
+  /** Creates a detector. A peer is lost after {@code failureTimeout} without a heartbeat. */
+  public PeerLivenessTracker(Duration failureTimeout) {
+    this.failureTimeout = failureTimeout;
+  }
+
+  /** Returns the peers' wall clocks, as estimated from heartbeats. */
+  public PeerClockSkewTracker clocks() {
+    return clocks;
+  }
+
+  /** Records a received heartbeat; {@code clockMillis} is this peer's wall clock. */
+  public synchronized void recordHeartbeat(Heartbeat heartbeat, long nowNanos, long clockMillis) {
+    var known =
+        recordHeartbeat.computeIfAbsent(
+            heartbeat.from().value(), _ -> new LastHeartbeat(heartbeat, nowNanos));
+    known.nanos = nowNanos;
+    known.heartbeat = heartbeat;
+    known.ledNanos = heartbeat.led() ? nowNanos : known.ledNanos;
+    known.clock(clockMillis - heartbeat.clockMillis(), nowNanos);
+    clocks.recordHeartbeat(heartbeat.from().peer(), heartbeat.clockMillis(), clockMillis, nowNanos);
+    heartbeat.control().ifPresent(control -> incarnations.put(control.uid(), heartbeat.from()));
+  }
+
+  /** Registers a listener for detected pauses of this process. It runs on the heartbeat thread. */
+  public void onStall(Runnable listener) {
+    stallListeners.add(listener);
+  }
+
+  /** Registers a short callback that the heartbeat thread runs once per heartbeat interval. */
+  public void onBeat(Runnable listener) {
+    beatListeners.add(listener);
+  }
+
+  /** Called once per heartbeat interval; detects pauses of this process. */
+  public void tick(long nowNanos) {
+    if (beat(nowNanos)) {
+      stallListeners.forEach(Runnable::run);
+    }
+    beatListeners.forEach(Runnable::run);
+    beatNanos = nowNanos;
+    beats = true;
+  }
+
+  /**
+   * Returns false if this process was paused and the stall listeners have not run yet. A request
+   * can arrive in that gap.
+   */
+  public boolean isAwake(long nowNanos) {
+    return !beats || nowNanos - beatNanos <= STALL.toNanos();
+  }
+
+  /** Returns true within 3 seconds after this process started or resumed from a pause. */
+  public boolean hasJustWoken(long nowNanos) {
+    return !beats || !isAwake(nowNanos) || nowNanos - wokeNanos < WAKING.toNanos();
+  }
+
+  /**
+   * Returns true if every live member has sent a heartbeat since this process resumed. The first
+   * ones to arrive may be stale, having waited in a socket buffer.
+   *
+   * @param clockMillis this peer's wall clock
+   */
+  public synchronized boolean hasHeardAllSinceWaking(long nowNanos, long clockMillis) {
+    long wokeMillis = clockMillis - Duration.ofNanos(nowNanos - wokeNanos).toMillis();
+    return isAwake(nowNanos)
+        && (stalls == 0
+            || recordHeartbeat.values().stream()
+                .filter(known -> nowNanos - known.nanos < failureTimeout.toNanos())
+                .allMatch(
+                    known -> known.heartbeat.clockMillis() + known.offsetMillis() >= wokeMillis));
+  }
+
+  private synchronized boolean beat(long nowNanos) {
+    boolean stalled = false;
+    if (ticked) {
+      long gap = nowNanos - lastTickNanos;
+      maxGapNanos = Math.max(maxGapNanos, gap);
+      if (gap > STALL.toNanos()) {
+        stalls++;
+        stalled = true;
+        graceUntilNanos = nowNanos + GRACE.toNanos();
+        recordHeartbeat.values().forEach(known -> known.shift(gap, nowNanos));
+      }
+    }
+    if (stalled || !ticked) {
+      wokeNanos = nowNanos;
+    }
+    ticked = true;
+    lastTickNanos = nowNanos;
+    return stalled;
+  }
+
+  /**
+   * Returns true if a known member has timed out, or has reported for too long that it has no
+   * leader or a stuck Raft thread. A full disk or a one-way partition causes the latter.
+   */
+  public synchronized boolean isLost(MemberId member, long nowNanos) {
+    var known = recordHeartbeat.get(member.value());
+    if (known == null || (stalls > 0 && nowNanos - graceUntilNanos < 0)) {
+      return false;
+    }
+    return nowNanos - known.nanos >= failureTimeout.toNanos()
+        || nowNanos - known.ledNanos >= ELECTIONS * failureTimeout.toNanos()
+        || known.heartbeat.logAgeMillis() >= WEDGED.toMillis();
+  }
+
+  /** Returns true if the member's last heartbeat is within the failure timeout. */
+  public synchronized boolean isAlive(MemberId member, long nowNanos) {
+    var known = recordHeartbeat.get(member.value());
+    return known != null && nowNanos - known.nanos < failureTimeout.toNanos();
+  }
+
+  /** Returns true if the member is alive and not in recovery mode. */
+  public boolean opensShards(MemberId member, long nowNanos) {
+    return heartbeat(member, nowNanos).filter(now -> !now.opensNothing()).isPresent();
+  }
+
+  /** Returns the member's latest heartbeat if it is within the failure timeout. */
+  public synchronized Optional<Heartbeat> heartbeat(MemberId member, long nowNanos) {
+    var known = recordHeartbeat.get(member.value());
+    return known != null && nowNanos - known.nanos < failureTimeout.toNanos()
+        ? Optional.of(known.heartbeat)
+        : Optional.empty();
+  }
+
+  /** Returns the member that announced the actor system with this uid. */
+  public synchronized Optional<MemberId> owner(long uid) {
+    return Optional.ofNullable(incarnations.get(uid));
+  }
+
+  /** Returns the time since the member's last heartbeat, or empty if there was none. */
+  public synchronized Optional<Duration> age(MemberId member, long nowNanos) {
+    return Optional.ofNullable(recordHeartbeat.get(member.value()))
+        .map(known -> Duration.ofNanos(nowNanos - known.nanos));
+  }
+
+  /**
+   * Converts an instant from a peer's clock to the local clock, using the peer's most recently
+   * heard incarnation. An unknown peer has no offset.
+   */
+  public synchronized Instant onOwnClock(Instant moment, PeerId peer) {
+    return recordHeartbeat.entrySet().stream()
+        .filter(entry -> new MemberId(entry.getKey()).peer().equals(peer))
+        .max((one, other) -> Long.signum(one.getValue().nanos - other.getValue().nanos))
+        .map(entry -> moment.plusMillis(entry.getValue().offsetMillis()))
+        .orElse(moment);
+  }
+
+  /** Returns the number of detected pauses of this process. */
+  public synchronized long stalls() {
+    return stalls;
+  }
+
+  /** Returns the longest gap between two ticks. */
+  public synchronized Duration maxGap() {
+    return Duration.ofNanos(maxGapNanos);
+  }
+}

@@ -1,0 +1,135 @@
+package io.sampo.cluster.control.journal;
+
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.LogOperation;
+import io.sampo.cluster.control.metadata.LogResult;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+import org.apache.pekko.actor.ExtensionIdProvider;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A Pekko extension that gives the journal and snapshot plug-ins the Raft client and the
+ * coordinator's fencing epoch.
+ */
+public final class RaftJournalExtension implements Extension {
+  /** Timeout of a journal write: above a Raft election's time, below Pekko's circuit breaker. */
+  private static final Duration LIMIT = Duration.ofSeconds(6);
+
+  /**
+   * Fenced attempts after which the coordinator acquires the journal unconditionally. Attempts are
+   * about a second apart, and a replaced control plane stops within three.
+   */
+  private static final int MAX_FENCED_ATTEMPTS = 8;
+
+  private volatile @Nullable RaftProposalClient log;
+  private volatile @Nullable ClusterStateHolder metadata;
+  private volatile @Nullable Long held;
+  private volatile @Nullable UUID self;
+  private volatile int rejections;
+
+  private static final class Id extends AbstractExtensionId<RaftJournalExtension>
+      implements ExtensionIdProvider {
+    private static final Id INSTANCE = new Id();
+
+    @Override
+    public RaftJournalExtension createExtension(ExtendedActorSystem system) {
+      return new RaftJournalExtension();
+    }
+
+    @Override
+    public Id lookup() {
+      return INSTANCE;
+    }
+  }
+
+  public static RaftJournalExtension of(ClassicActorSystemProvider system) {
+    return Id.INSTANCE.get(system);
+  }
+
+  /**
+   * Connects the Pekko Persistence plug-ins to the Raft log. Call before the coordinator starts.
+   *
+   * @param self a unique id of this actor system
+   */
+  public void connect(RaftProposalClient log, ClusterStateHolder metadata, UUID self) {
+    this.log = log;
+    this.metadata = metadata;
+    this.self = self;
+  }
+
+  /**
+   * Drops the fencing epoch, so that the next attempt to own the journal fences any other owner. A
+   * new coordinator may do that; a restarted one may not.
+   */
+  public void forget() {
+    held = null;
+    rejections = 0;
+  }
+
+  /** Makes this coordinator the journal's only writer and waits until all entries are applied. */
+  CompletionStage<LogResult.Acquired> acquire() {
+    return log()
+        .submit(new LogOperation.Acquire(held, connected(self)), LIMIT)
+        .thenCompose(
+            logged ->
+                switch (logged.response()) {
+                  case LogResult.Acquired acquired -> {
+                    held = acquired.epoch();
+                    rejections = 0;
+                    yield log().awaitApplied(logged.index(), LIMIT).thenApply(_ -> acquired);
+                  }
+                  case LogResult.Fenced(var epoch) -> {
+                    rejected();
+                    yield CompletableFuture.failedFuture(
+                        new IllegalStateException("the journal was taken over, epoch " + epoch));
+                  }
+                  case LogResult.Done _, LogResult.Conflict _ ->
+                      CompletableFuture.failedFuture(
+                          new IllegalStateException("no answer to an acquisition: " + logged));
+                });
+  }
+
+  /**
+   * Counts a fenced attempt. A replaced coordinator is stopped soon, so one that survives was
+   * fenced by a departing coordinator and may acquire the journal again.
+   */
+  private synchronized void rejected() {
+    if (++rejections >= MAX_FENCED_ATTEMPTS) {
+      forget();
+    }
+  }
+
+  CompletionStage<RaftProposalClient.Logged> append(LogOperation.Append append) {
+    return log().submit(append, LIMIT);
+  }
+
+  long epoch() {
+    var epoch = held;
+    if (epoch == null) {
+      throw new IllegalStateException("the journal was not acquired");
+    }
+    return epoch;
+  }
+
+  ClusterStateHolder metadata() {
+    return connected(metadata);
+  }
+
+  private RaftProposalClient log() {
+    return connected(log);
+  }
+
+  private static <T> T connected(@Nullable T value) {
+    if (value == null) {
+      throw new IllegalStateException("the journal is not connected to a log");
+    }
+    return value;
+  }
+}

@@ -1,0 +1,95 @@
+package io.sampo.cluster.control.journal;
+
+import io.sampo.cluster.control.consensus.ConsensusException;
+import io.sampo.cluster.control.consensus.ConsensusException.Kind;
+import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.control.consensus.RaftListener;
+import io.sampo.cluster.control.metadata.LogCodec;
+import io.sampo.cluster.control.metadata.LogOperation;
+import io.sampo.cluster.control.metadata.LogResult;
+import io.sampo.storage.shard.Failures;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** Proposes operations to the current Raft leader, retrying until a deadline. Thread-safe. */
+public final class RaftProposalClient {
+  /** The pause between proposal attempts; short, because it adds to every failover. */
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  /** Timeout of one proposal to the Raft leader, which may have died undetected. */
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
+
+  private final RaftGroup group;
+  private final RaftLeaderClient link;
+  private final LongSupplier nanoTime;
+  private final RaftListener listener;
+
+  /** The log index and result of a committed operation. */
+  public record Logged(long index, LogResult response) {}
+
+  /** Creates a client. The listener receives commit latencies, on any thread. */
+  public RaftProposalClient(
+      RaftGroup group, RaftLeaderClient link, LongSupplier nanoTime, RaftListener listener) {
+    this.group = group;
+    this.link = link;
+    this.nanoTime = nanoTime;
+    this.listener = listener;
+  }
+
+  /**
+   * Proposes an operation and retries after an unknown outcome. Retries are safe: appends are
+   * deduplicated, a second acquisition replaces the first, and announcements are idempotent.
+   */
+  public CompletionStage<Logged> submit(LogOperation operation, Duration limit) {
+    var result = new CompletableFuture<Logged>();
+    long beginNanos = nanoTime.getAsLong();
+    attempt(
+        new Proposal(LogCodec.write(operation), beginNanos, beginNanos + limit.toNanos(), result));
+    return result;
+  }
+
+  private record Proposal(
+      byte[] operation, long beginNanos, long deadlineNanos, CompletableFuture<Logged> result) {}
+
+  /** Completes once this peer has applied the log entry at {@code index}. */
+  public CompletionStage<Void> awaitApplied(long index, Duration limit) {
+    return group.awaitApplied(index, limit);
+  }
+
+  private void attempt(Proposal proposal) {
+    long left = proposal.deadlineNanos() - nanoTime.getAsLong();
+    var limit = Duration.ofNanos(Math.clamp(left, 1, ATTEMPT_TIMEOUT.toNanos()));
+    var view = group.view();
+    CompletionStage<RaftGroup.Applied> attempt;
+    if (view.leads()) {
+      attempt = group.propose(proposal.operation());
+    } else if (view.leader().isPresent() && !view.leader().get().equals(view.self())) {
+      attempt = link.propose(view.leader().get(), proposal.operation(), limit);
+    } else {
+      attempt =
+          CompletableFuture.failedFuture(
+              new ConsensusException(Kind.NOT_LEADER, "no leader is known"));
+    }
+    attempt.whenComplete(
+        (applied, failure) -> {
+          if (failure == null) {
+            listener.committed(nanoTime.getAsLong() - proposal.beginNanos());
+            proposal.result().complete(new Logged(applied.index(), (LogResult) applied.answer()));
+          } else if (isFinal(failure)
+              || nanoTime.getAsLong() + PAUSE.toNanos() > proposal.deadlineNanos()) {
+            proposal.result().completeExceptionally(Failures.cause(failure));
+          } else {
+            CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS)
+                .execute(() -> attempt(proposal));
+          }
+        });
+  }
+
+  private static boolean isFinal(Throwable failure) {
+    return !(Failures.cause(failure) instanceof ConsensusException consensus)
+        || consensus.kind() == Kind.REFUSED;
+  }
+}

@@ -1,0 +1,246 @@
+package io.sampo.cluster.control.membership;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.control.consensus.MembershipChange;
+import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.control.journal.RaftProposalClient;
+import io.sampo.cluster.control.membership.MembershipMessages.JoinReply;
+import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.LogOperation;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.operations.balance.Balancer;
+import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles join requests and, on the leader, reconciles Raft membership with the peer registry.
+ * Reconciliation runs on one thread, and every wait has a timeout.
+ */
+public final class MembershipService implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MembershipService.class);
+  private static final Duration PERIOD = Duration.ofMillis(200);
+
+  /** The reconciliation interval while peers join, each first as a learner, then as a voter. */
+  private static final Duration BUSY_PERIOD = Duration.ofMillis(50);
+
+  private static final Duration STEP_TIMEOUT = Duration.ofSeconds(4);
+  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
+
+  private final Dependencies dependencies;
+  private final Executor joins;
+  private final Thread thread;
+  private volatile boolean closed;
+
+  /**
+   * The collaborators of the membership service.
+   *
+   * @param cluster the cluster id
+   * @param alive tests whether a peer is reachable
+   * @param replace requests replacements for the replicas of a lost peer
+   */
+  public record Dependencies(
+      RaftGroup group,
+      RaftProposalClient log,
+      MetadataGateway gateway,
+      ClusterStateHolder metadata,
+      PeerNetwork network,
+      UUID cluster,
+      Predicate<PeerId> alive,
+      Function<PeerId, CompletionStage<Boolean>> replace) {}
+
+  /**
+   * Starts the join handler and the membership thread.
+   *
+   * @param joins runs join requests, which block for seconds, one at a time
+   */
+  public static MembershipService start(Dependencies dependencies, Executor joins) {
+    return new MembershipService(dependencies, joins);
+  }
+
+  private MembershipService(Dependencies dependencies, Executor joins) {
+    this.dependencies = dependencies;
+    this.joins = joins;
+    dependencies.network().onRequest(PeerRpcService.JOIN, this::onJoin);
+    this.thread = Thread.ofPlatform().daemon().name("sampo-membership").start(this::run);
+  }
+
+  private void run() {
+    while (!closed) {
+      try {
+        boolean busy = false;
+        try {
+          busy = step();
+        } catch (RuntimeException e) {
+          LOG.warn("Failed to reconcile Raft membership; retrying", e);
+        }
+        Thread.sleep(busy ? BUSY_PERIOD : PERIOD);
+      } catch (InterruptedException e) {
+        return;
+      }
+    }
+  }
+
+  /** Attempts the next membership change, and returns true if more work may follow soon. */
+  private boolean step() throws InterruptedException {
+    var view = dependencies.group().view();
+    if (!view.leads()) {
+      return false;
+    }
+    var change = MembershipChangePlanner.next(view, dependencies.metadata().state().peers());
+    if (change.isPresent()) {
+      try {
+        await(dependencies.group().change(change.get()), STEP_TIMEOUT);
+        LOG.info("Raft membership change committed: {}", describe(change.get()));
+      } catch (ExecutionException | TimeoutException e) {
+        LOG.debug("Cannot {} yet: {}", describe(change.get()), e.toString());
+      }
+    }
+    return change.isPresent() || !view.voters().containsAll(view.members());
+  }
+
+  private static String describe(MembershipChange change) {
+    return switch (change) {
+      case MembershipChange.AddLearner(var member) -> "add peer " + member + " as a learner";
+      case MembershipChange.Promote(var member) -> "promote peer " + member + " to voter";
+      case MembershipChange.Remove(var member) -> "remove peer " + member;
+    };
+  }
+
+  /** Handles a join request on the leader, or forwards it there. */
+  private CompletionStage<byte[]> onJoin(byte[] body) {
+    var view = dependencies.group().view();
+    if (view.leads()) {
+      var request = MembershipMessages.read(body, JoinRequest.class);
+      return CompletableFuture.supplyAsync(() -> MembershipMessages.write(join(request)), joins);
+    }
+    return view.leader()
+        .filter(leader -> !leader.equals(view.self()))
+        .flatMap(leader -> dependencies.metadata().state().peers().uriOf(leader))
+        .map(
+            uri ->
+                dependencies
+                    .network()
+                    .ask(PeerAddress.of(uri), PeerRpcService.JOIN, body, JOIN_TIMEOUT))
+        .orElseGet(
+            () -> CompletableFuture.failedFuture(new IllegalStateException("no leader is known")));
+  }
+
+  private JoinReply join(JoinRequest request) {
+    try {
+      return admit(request);
+    } catch (ExecutionException | TimeoutException e) {
+      throw new IllegalStateException("the cluster did not agree in time: " + e, e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("this peer is stopping", e);
+    }
+  }
+
+  private JoinReply admit(JoinRequest request)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    var peer = new PeerId(request.peer());
+    var peers = dependencies.metadata().state().peers();
+    if (peers.uriOf(dependencies.group().view().self()).isEmpty()) {
+      // The joiner looks up the leader's address in the peer registry, which still lacks it.
+      throw new IllegalStateException("this peer is only just entering the book of peers itself");
+    }
+    var holder = peers.at(request.uri()).filter(other -> !other.equals(peer));
+    if (holder.isPresent()) {
+      var before = holder.get();
+      var catalog = dependencies.metadata().catalog().state();
+      if (!MembershipChangePlanner.isExpendable(catalog, before, dependencies.alive())) {
+        return JoinReply.reject(
+            ("peer URI %s/ already used by peer %s which still has shards, remove its shards first"
+                    + " or use a different URI")
+                .formatted(request.uri(), before));
+      }
+      boolean holds = MembershipChangePlanner.holds(catalog, before);
+      if (holds && dependencies.alive().test(before)) {
+        throw new IllegalStateException(
+            "peer %s is still heard at %s".formatted(before, request.uri()));
+      }
+      if (holds) {
+        await(dependencies.replace().apply(before), STEP_TIMEOUT);
+      }
+      LOG.info("Peer {} replaces peer {}, which had the same address", peer, before);
+      await(
+          dependencies
+              .gateway()
+              .execute(new CatalogCommand.RemovePeer(before, holds), STEP_TIMEOUT),
+          STEP_TIMEOUT);
+    }
+    var member = memberFor(request, peer, peers);
+    if (member == null) {
+      return JoinReply.reject("peer " + peer + " was removed from this cluster");
+    }
+    if (peers.of(peer).isEmpty()
+        && Balancer.draining(dependencies.metadata().catalog().state()).contains(peer)) {
+      // The peer rejoins before the balancer has cleaned up, and would be drained again.
+      await(dependencies.gateway().execute(Balancer.endOfDrain(peer), STEP_TIMEOUT), STEP_TIMEOUT);
+    }
+    await(
+        dependencies
+            .log()
+            .submit(
+                new LogOperation.Announce(
+                    new PeerRegistry.Peer(
+                        member.value(), request.uri(), request.version(), request.token())),
+                STEP_TIMEOUT),
+        STEP_TIMEOUT);
+    LOG.info("Registered peer {} at {} as Raft member {}", peer, request.uri(), member);
+    return new JoinReply(
+        null,
+        member.value(),
+        dependencies.group().view().self().value(),
+        dependencies.cluster(),
+        dependencies.metadata().state().peers(),
+        MembershipChangePlanner.holds(dependencies.metadata().catalog().state(), peer));
+  }
+
+  /**
+   * Returns the joiner's member id: its existing one, the one from an earlier attempt, or a new
+   * incarnation. Returns null if it was removed.
+   */
+  private static @Nullable MemberId memberFor(
+      JoinRequest request, PeerId peer, PeerRegistry peers) {
+    var known = peers.of(peer);
+    if (request.member() != null) {
+      return known.map(PeerRegistry.Peer::member).filter(request.member()::equals).isPresent()
+          ? new MemberId(request.member())
+          : null;
+    }
+    return known
+        .filter(before -> before.token().equals(request.token()))
+        .map(PeerRegistry.Peer::memberId)
+        .orElseGet(() -> MemberId.of(peer, peers.nextIncarnation(peer)));
+  }
+
+  private static <T> T await(CompletionStage<T> stage, Duration limit)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    return stage.toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    thread.interrupt();
+  }
+}

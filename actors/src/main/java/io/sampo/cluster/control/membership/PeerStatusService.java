@@ -1,0 +1,248 @@
+package io.sampo.cluster.control.membership;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.control.consensus.RaftView.Condition;
+import io.sampo.cluster.control.consensus.RaftView.Role;
+import io.sampo.cluster.control.membership.ClusterStatus.ConsensusThread;
+import io.sampo.cluster.control.membership.ClusterStatus.RaftInfo;
+import io.sampo.cluster.control.membership.MembershipMessages.ReplicaReport;
+import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;
+import io.sampo.cluster.control.membership.MembershipMessages.StatusRequest;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.operations.balance.ReplicaLoadReport;
+import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.shard.ShardInfo;
+import io.sampo.storage.shard.ShardStats;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+/** Serves this peer's status to other peers and fetches theirs. Thread-safe. */
+public final class PeerStatusService {
+  private static final int LEVEL_OF_REPLICAS = 3;
+
+  private final Dependencies dependencies;
+
+  /** The collaborators of the status service. */
+  public record Dependencies(
+      RaftGroup group,
+      ClusterStateHolder metadata,
+      ReplicaRegistry replicas,
+      PeerNetwork network,
+      PeerId self,
+      String version,
+      InstantSource clock,
+      LongSupplier nanoTime,
+      Executor management) {}
+
+  /** Creates the service and registers its request handler. */
+  public static PeerStatusService start(Dependencies dependencies) {
+    var service = new PeerStatusService(dependencies);
+    dependencies
+        .network()
+        .onRequest(
+            PeerRpcService.STATUS,
+            body ->
+                CompletableFuture.supplyAsync(
+                    () ->
+                        MembershipMessages.write(
+                            service.respond(MembershipMessages.read(body, StatusRequest.class))),
+                    dependencies.management()));
+    return service;
+  }
+
+  private PeerStatusService(Dependencies dependencies) {
+    this.dependencies = dependencies;
+  }
+
+  /** Fetches the status of one peer. */
+  CompletionStage<StatusReport> ask(PeerAddress peer, int detailsLevel, Duration limit) {
+    var request = new StatusRequest(dependencies.group().view().self().value(), detailsLevel);
+    return dependencies
+        .network()
+        .ask(peer, PeerRpcService.STATUS, MembershipMessages.write(request), limit)
+        .thenApply(body -> MembershipMessages.read(body, StatusReport.class));
+  }
+
+  /** Fetches the status of all peers. A peer that times out maps to empty. */
+  CompletionStage<SortedMap<Long, Optional<StatusReport>>> all(int detailsLevel, Duration limit) {
+    var asked = new TreeMap<Long, CompletableFuture<Optional<StatusReport>>>();
+    dependencies
+        .metadata()
+        .state()
+        .peers()
+        .known()
+        .forEach(
+            (peer, at) ->
+                asked.put(
+                    peer,
+                    peer == dependencies.self().value()
+                        ? CompletableFuture.supplyAsync(
+                            () -> Optional.of(own(detailsLevel)), dependencies.management())
+                        : ask(PeerAddress.of(at.uri()), detailsLevel, limit)
+                            .<Optional<StatusReport>>thenApply(Optional::of)
+                            .exceptionally(_ -> Optional.empty())
+                            .toCompletableFuture()));
+    return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
+        .thenApply(
+            _ -> {
+              var reports = new TreeMap<Long, Optional<StatusReport>>();
+              asked.forEach((peer, report) -> reports.put(peer, report.join()));
+              return reports;
+            });
+  }
+
+  /** Fetches replica sizes and search load from all responsive peers. */
+  public CompletionStage<List<ReplicaLoadReport>> replicaUses(Duration limit) {
+    return all(LEVEL_OF_REPLICAS, limit)
+        .thenApply(
+            reports -> {
+              var uses = new ArrayList<ReplicaLoadReport>();
+              reports.forEach(
+                  (peer, report) ->
+                      report.ifPresent(told -> uses.addAll(uses(new PeerId(peer), told))));
+              return uses;
+            });
+  }
+
+  private List<ReplicaLoadReport> uses(PeerId peer, StatusReport report) {
+    var uses = new ArrayList<ReplicaLoadReport>();
+    for (var entry : dependencies.metadata().catalog().state().collections().values()) {
+      for (var replica : report.replicas().getOrDefault(entry.name(), List.of())) {
+        uses.add(
+            new ReplicaLoadReport(
+                entry.replica(new ShardId(replica.shard())),
+                peer,
+                replica.vectorsBytes() + replica.payloadsBytes(),
+                replica.searchedBytes()));
+      }
+    }
+    return uses;
+  }
+
+  /** Returns this peer's status. */
+  StatusReport own(int detailsLevel) {
+    return respond(new StatusRequest(dependencies.group().view().self().value(), detailsLevel));
+  }
+
+  /** Returns the local Raft status. */
+  RaftInfo raft() {
+    var view = dependencies.group().view();
+    boolean ran = view.term() > 0;
+    return new RaftInfo(
+        view.term(),
+        view.commit(),
+        Math.max(0, view.commit() - view.applied()),
+        view.leader().map(MemberId::peer),
+        ran ? Optional.of(role(view.role())) : Optional.empty(),
+        view.votes());
+  }
+
+  /** Returns the status of the local consensus thread. */
+  ConsensusThread thread() {
+    var view = dependencies.group().view();
+    return switch (view.condition()) {
+      case Condition.Working() -> new ConsensusThread.Working(at(view.tickNanos()));
+      case Condition.Stopped() -> new ConsensusThread.Stopped();
+      case Condition.Failed(var reason) -> new ConsensusThread.StoppedWithError(reason);
+    };
+  }
+
+  private Instant at(long nanos) {
+    return dependencies.clock().instant().minusNanos(dependencies.nanoTime().getAsLong() - nanos);
+  }
+
+  private static ClusterStatus.Role role(Role role) {
+    return switch (role) {
+      case LEADER -> ClusterStatus.Role.Leader;
+      case CANDIDATE -> ClusterStatus.Role.Candidate;
+      case FOLLOWER, LEARNER -> ClusterStatus.Role.Follower;
+    };
+  }
+
+  private StatusReport respond(StatusRequest request) {
+    var asker = new MemberId(request.asker());
+    var peers = dependencies.metadata().state().peers();
+    var raft = raft();
+    var thread = thread();
+    return new StatusReport(
+        peers.uriOf(asker).isPresent(),
+        peers.lives().getOrDefault(asker.peer().value(), -1),
+        dependencies.version(),
+        raft.term(),
+        raft.commit(),
+        raft.commit() - raft.pendingOperations(),
+        raft.leader().map(PeerId::value).orElse(null),
+        raft.role().map(Enum::name).orElse(null),
+        raft.isVoter(),
+        thread instanceof ConsensusThread.StoppedWithError(var error) ? error : null,
+        thread instanceof ConsensusThread.Stopped,
+        thread instanceof ConsensusThread.Working(var lastUpdate) ? lastUpdate.toString() : "",
+        request.detailsLevel() >= LEVEL_OF_REPLICAS ? replicas() : Map.of());
+  }
+
+  private Map<String, List<ReplicaReport>> replicas() {
+    var all = new TreeMap<String, List<ReplicaReport>>();
+    Catalog catalog = dependencies.metadata().catalog();
+    for (var entry : catalog.state().collections().values()) {
+      var mine = new ArrayList<ReplicaReport>();
+      for (var shard : entry.shardIds()) {
+        var state = entry.stateAt(dependencies.self(), shard);
+        var replica =
+            dependencies
+                .replicas()
+                .find(entry.replica(shard))
+                .filter(found -> found.damage().isEmpty());
+        if (state.isPresent() && replica.isPresent()) {
+          var vectors = entry.config().params().vectors().byName().keySet();
+          mine.add(
+              report(shard, state.get(), vectors, replica.get().info(), replica.get().stats()));
+        }
+      }
+      all.put(entry.name(), mine);
+    }
+    return all;
+  }
+
+  /**
+   * Builds the status of one replica.
+   *
+   * @param vectors the collection's vector names, which are reported even if no point has them
+   */
+  static ReplicaReport report(
+      ShardId shard, ReplicaState state, Set<String> vectors, ShardInfo info, ShardStats stats) {
+    var byName = new TreeMap<String, Long>();
+    vectors.forEach(name -> byName.put(name, 0L));
+    byName.putAll(stats.vectorsByName());
+    return new ReplicaReport(
+        shard.value(),
+        state.name(),
+        info.status().name(),
+        stats.optimizations().points(),
+        stats.vectorBytes(),
+        stats.payloadBytes(),
+        stats.points(),
+        stats.vectors(),
+        byName,
+        stats.usage().vectorBytesCompared());
+  }
+}

@@ -1,0 +1,183 @@
+package io.sampo.cluster.control.membership;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.control.consensus.RaftView.Condition;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The readiness check. A peer becomes ready once it has applied the commit index of a majority and
+ * its replicas are healthy. It then stays ready for as long as it is a member and applies the Raft
+ * log.
+ */
+public final class ReadinessCheck {
+  private static final Duration PERIOD = Duration.ofMillis(100);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
+
+  private final Dependencies dependencies;
+  private final ConsensusHealth consensus;
+  private final CompletableFuture<Void> ready = new CompletableFuture<>();
+
+  /**
+   * The inputs of the readiness check.
+   *
+   * @param replicas the local replicas
+   * @param joined true if this peer joined at this startup, so it must first learn of the other
+   *     peers
+   */
+  public record Dependencies(
+      RaftGroup group,
+      ClusterStateHolder metadata,
+      PeerStatusService status,
+      PeerId self,
+      ReplicaRegistry replicas,
+      boolean joined) {}
+
+  public static ReadinessCheck start(Dependencies dependencies) {
+    var readiness = new ReadinessCheck(dependencies);
+    readiness.look();
+    return readiness;
+  }
+
+  private ReadinessCheck(Dependencies dependencies) {
+    this.dependencies = dependencies;
+    this.consensus = ConsensusHealth.of(dependencies.group());
+  }
+
+  /** Completes with true as soon as the peer is ready, or with false after the timeout. */
+  CompletionStage<Boolean> within(Duration longest) {
+    if (!takesPart()) {
+      return CompletableFuture.completedFuture(false);
+    }
+    return ready
+        .thenApply(_ -> takesPart())
+        .completeOnTimeout(false, longest.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /**
+   * Returns false if the peer was removed or its consensus has stopped or failed, since its
+   * metadata is then stale.
+   */
+  private boolean takesPart() {
+    return consensus.isHealthy()
+        && !dependencies.metadata().state().peers().wasRemoved(dependencies.group().view().self());
+  }
+
+  private void look() {
+    check()
+        .whenComplete(
+            (good, failure) -> {
+              if (failure == null && good) {
+                ready.complete(null);
+              } else {
+                CompletableFuture.delayedExecutor(PERIOD.toMillis(), TimeUnit.MILLISECONDS)
+                    .execute(this::look);
+              }
+            });
+  }
+
+  private CompletionStage<Boolean> check() {
+    var state = dependencies.metadata().state();
+    var known = state.peers().known();
+    if (dependencies.group().view().condition() instanceof Condition.Stopped) {
+      return CompletableFuture.completedFuture(true); // ends the polling; the peer stays unready
+    }
+    if (!known.containsKey(dependencies.self().value())
+        || (dependencies.joined() && known.size() < 2)) {
+      return CompletableFuture.completedFuture(false);
+    }
+    boolean healthy = replicasAreHealthy();
+    if (known.size() == 1 || !healthy) {
+      return CompletableFuture.completedFuture(healthy);
+    }
+    return othersCommit(known.values().stream().toList(), known.size() / 2)
+        .thenApply(
+            commit -> dependencies.group().view().applied() >= commit && replicasAreHealthy());
+  }
+
+  /**
+   * Returns the highest commit index among the first {@code wanted} other peers to respond, or
+   * among fewer if the rest fail.
+   */
+  private CompletionStage<Long> othersCommit(List<PeerRegistry.Peer> peers, int wanted) {
+    var highest = new CompletableFuture<Long>();
+    var responses = new ArrayList<Long>();
+    var asked = new ArrayList<CompletableFuture<?>>();
+    for (var peer : peers) {
+      MemberId member = peer.memberId();
+      if (member.peer().equals(dependencies.self())) {
+        continue;
+      }
+      asked.add(
+          dependencies
+              .status()
+              .ask(PeerAddress.of(peer.uri()), 0, REQUEST_TIMEOUT)
+              .thenAccept(
+                  report -> {
+                    synchronized (responses) {
+                      responses.add(report.commit());
+                      if (responses.size() >= wanted) {
+                        highest.complete(
+                            responses.stream().mapToLong(Long::longValue).max().orElse(0));
+                      }
+                    }
+                  })
+              .exceptionally(_ -> null)
+              .toCompletableFuture());
+    }
+    CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+        .thenRun(
+            () -> {
+              synchronized (responses) {
+                highest.complete(responses.stream().mapToLong(Long::longValue).max().orElse(0));
+              }
+            });
+    return highest;
+  }
+
+  private boolean replicasAreHealthy() {
+    return dependencies.metadata().catalog().state().collections().values().stream()
+        .allMatch(entry -> entry.shardIds().stream().allMatch(shard -> isHealthy(entry, shard)));
+  }
+
+  /**
+   * Returns true if the local replica does not block readiness. A readable replica must be serving,
+   * and a recovering one must have finished, unless no Active replica exists to recover from.
+   */
+  private boolean isHealthy(CollectionEntry entry, ShardId shard) {
+    return entry
+        .stateAt(dependencies.self(), shard)
+        .map(
+            state ->
+                (state.isHealthy() || (state.isTransferLike() && !entry.hasActive(shard)))
+                    && (!(state.servesReads() || state == ReplicaState.RESHARDING)
+                        || dependencies
+                            .replicas()
+                            .find(entry.replica(shard))
+                            .filter(replica -> isSettled(replica, state))
+                            .isPresent()))
+        .orElse(true);
+  }
+
+  /** Resharding replicas serve no reads, but the migration needs them open and caught up. */
+  private static boolean isSettled(ReplicaHandle replica, ReplicaState state) {
+    return replica.damage().isPresent()
+        || (state.servesReads()
+            ? replica.view().isPresent()
+            : replica.isOpen() && replica.isCaughtUp());
+  }
+}

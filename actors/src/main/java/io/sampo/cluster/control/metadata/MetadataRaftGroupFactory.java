@@ -1,0 +1,37 @@
+package io.sampo.cluster.control.metadata;
+
+import io.sampo.cluster.control.consensus.MicroRaftGroup;
+import io.sampo.cluster.control.consensus.RaftEnvironment;
+import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.control.consensus.RaftListener;
+import io.sampo.cluster.control.consensus.RaftSettings;
+import io.sampo.cluster.control.consensus.RaftStartMode;
+import io.sampo.cluster.control.consensus.RaftThread;
+import io.sampo.cluster.control.consensus.RaftTransport;
+import io.sampo.storage.keyvalue.LevelDbStore;
+import java.nio.file.Path;
+import java.util.Random;
+
+/** Starts this node's member of the metadata Raft group. */
+public final class MetadataRaftGroupFactory {
+  private MetadataRaftGroupFactory() {}
+
+  public static RaftGroup start(
+      Path folder,
+      RaftStartMode start,
+      RaftSettings settings,
+      RaftTransport transport,
+      ClusterStateHolder metadata,
+      RaftListener listener) {
+    return MicroRaftGroup.start(
+        start,
+        settings,
+        new RaftEnvironment(
+            () -> LevelDbStore.open(folder),
+            store -> new MetadataStateMachine(store, metadata),
+            transport,
+            RaftThread.named("sampo-raft"),
+            new Random(start.self().value()),
+            listener));
+  }
+}

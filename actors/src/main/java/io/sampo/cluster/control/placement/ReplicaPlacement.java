@@ -1,0 +1,57 @@
+package io.sampo.cluster.control.placement;
+
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Assigns the replicas of new shards to peers. */
+public final class ReplicaPlacement {
+  private ReplicaPlacement() {}
+
+  /**
+   * Returns the candidate peers: the live ones, or all if too few are alive for the replication
+   * factor. Replicas on offline peers start when those return.
+   *
+   * @param known all peers, alive or not
+   */
+  public static List<PeerId> pool(int replicas, List<PeerId> known, List<PeerId> alive) {
+    return alive.size() >= replicas ? alive : known;
+  }
+
+  /**
+   * Assigns replicas round-robin over a random permutation of the peers. A shard's replicas are on
+   * different peers, and the peers' replica counts differ by at most one.
+   *
+   * @param replicas replicas per shard, capped at the number of peers
+   * @param seed the seed of the permutation
+   */
+  public static Map<ShardId, List<PeerId>> assign(
+      int shards, int replicas, List<PeerId> peers, long seed) {
+    var order = new ArrayList<>(peers);
+    order.sort(
+        Comparator.<PeerId>comparingLong(peer -> mix(peer.value() ^ seed))
+            .thenComparingLong(PeerId::value));
+    var placement = new LinkedHashMap<ShardId, List<PeerId>>();
+    int next = 0;
+    for (int shard = 0; shard < shards; shard++) {
+      var holders = new ArrayList<PeerId>();
+      for (int replica = 0; replica < Math.min(replicas, peers.size()); replica++) {
+        holders.add(order.get(next));
+        next = (next + 1) % order.size();
+      }
+      placement.put(new ShardId(shard), holders);
+    }
+    return placement;
+  }
+
+  /** The finaliser of SplitMix64 (Steele, Lea, Flood 2014). */
+  private static long mix(long value) {
+    long z = (value ^ (value >>> 30)) * 0xbf58476d1ce4e5b9L;
+    z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
+    return z ^ (z >>> 31);
+  }
+}

@@ -1,0 +1,293 @@
+package io.sampo.cluster.data.collection;
+
+import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
+import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.data.collection.api.ResultPage;
+import io.sampo.cluster.data.collection.read.FacetAndMatrixExecutor;
+import io.sampo.cluster.data.collection.read.GroupQueryExecutor;
+import io.sampo.cluster.data.collection.read.PagedRead;
+import io.sampo.cluster.data.collection.read.QueryExecutor;
+import io.sampo.cluster.data.collection.read.RequestVectorValidator;
+import io.sampo.cluster.data.collection.read.ReshardingReadRetrier;
+import io.sampo.cluster.data.collection.read.ResultPageJoiner;
+import io.sampo.cluster.data.collection.read.RetrieveAndScrollExecutor;
+import io.sampo.cluster.data.collection.read.ScatterGather;
+import io.sampo.cluster.data.collection.routing.RoutingTable;
+import io.sampo.cluster.data.collection.write.ShardUpdateDispatcher;
+import io.sampo.cluster.data.strict.DataSize;
+import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.actor.WriteBacklog;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.model.DistanceMatrix;
+import io.sampo.storage.model.FacetHit;
+import io.sampo.storage.model.FacetRequest;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.GroupRequest;
+import io.sampo.storage.model.MatrixRequest;
+import io.sampo.storage.model.PointGroup;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.QueryRequest;
+import io.sampo.storage.model.ReadOptions;
+import io.sampo.storage.model.ReadRequest;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.ScrollPage;
+import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardRead;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Implements the points API by routing each request to local or remote shards. */
+final class RoutingPointsApi implements PointsApi {
+  /** The number of points fetched at a time while a scroll in id order is streamed. */
+  private static final int SCROLL_STEP = 500;
+
+  private final RoutingTable routes;
+  private final WriteBacklog backlog;
+  private final ShardUpdateDispatcher updates;
+  private final ReshardingReadRetrier divided;
+  private final RetrieveAndScrollExecutor records;
+  private final QueryExecutor queries;
+  private final GroupQueryExecutor grouped;
+  private final FacetAndMatrixExecutor gatherings;
+  private final Duration searchTimeout;
+
+  /**
+   * Creates the API over a routing table.
+   *
+   * @param seeds supplies seeds for random sampling
+   * @param reads the executor for vector scoring outside of shards
+   */
+  RoutingPointsApi(
+      RoutingTable routes,
+      WriteBacklog backlog,
+      ClusterMembershipView peers,
+      LongSupplier seeds,
+      Executor reads,
+      Duration searchTimeout) {
+    this.routes = routes;
+    this.backlog = backlog;
+    this.updates = new ShardUpdateDispatcher(routes, SystemScheduler.INSTANCE);
+    this.divided = new ReshardingReadRetrier(routes, peers, SystemScheduler.INSTANCE);
+    this.records = new RetrieveAndScrollExecutor(routes, divided);
+    this.queries = new QueryExecutor(routes, seeds, reads);
+    this.grouped = new GroupQueryExecutor(queries, records);
+    this.gatherings = new FacetAndMatrixExecutor(routes, seeds, reads);
+    this.searchTimeout = searchTimeout;
+  }
+
+  @Override
+  public CompletionStage<UpdateResult> update(
+      String collection, UpdateRequest request, WriteOptions options) {
+    return admit(collection, options).thenCompose(_ -> write(collection, request, options));
+  }
+
+  /** Applies backpressure once per request, so that a rejected batch has written nothing. */
+  private CompletionStage<Void> admit(String collection, WriteOptions options) {
+    return refusable(() -> backlog.admit(routes.of(collection).entry().uuid(), options.timeout()));
+  }
+
+  private CompletionStage<UpdateResult> write(
+      String collection, UpdateRequest request, WriteOptions options) {
+    return refusable(
+        () -> {
+          var target = routes.of(collection);
+          var rings = target.writers(request.shardKey());
+          RequestVectorValidator.writable(target.entry().config().params(), request);
+          if (options.usage() != null) {
+            DataSize.charge(request, options.usage());
+          }
+          return updates.write(target, rings, request, options);
+        });
+  }
+
+  @Override
+  public CompletionStage<List<UpdateResult>> updateBatch(
+      String collection, List<UpdateRequest> requests, WriteOptions options) {
+    CompletionStage<List<UpdateResult>> done =
+        requests.isEmpty()
+            ? CompletableFuture.completedStage(List.of())
+            : admit(collection, options).thenApply(_ -> new ArrayList<>());
+    for (var request : requests) {
+      done =
+          done.thenCompose(
+              results ->
+                  write(collection, request, options)
+                      .thenApply(
+                          result -> {
+                            results.add(result);
+                            return results;
+                          }));
+    }
+    return done;
+  }
+
+  @Override
+  public CompletionStage<List<PointRecord>> retrieve(
+      String collection, ReadRequest.Retrieve request, ReadOptions options) {
+    return records
+        .retrieve(collection, request, options, begin("Retrieve", options))
+        .thenCompose(page -> ResultPageJoiner.records(page, options.memory()));
+  }
+
+  @Override
+  public CompletionStage<ResultPage<List<PointRecord>>> retrievePages(
+      String collection, ReadRequest.Retrieve request, ReadOptions options) {
+    var read = begin("Retrieve", options);
+    return records.retrieve(collection, request, options, read).thenCompose(read::stream);
+  }
+
+  @Override
+  public CompletionStage<ScrollPage> scroll(
+      String collection, ReadRequest.Scroll request, ReadOptions options) {
+    return records
+        .scroll(collection, request, options, begin("Scroll", options), Integer.MAX_VALUE)
+        .thenCompose(page -> ResultPageJoiner.scroll(page, options.memory()));
+  }
+
+  @Override
+  public CompletionStage<ResultPage<ScrollPage>> scrollPages(
+      String collection, ReadRequest.Scroll request, ReadOptions options) {
+    var read = begin("Scroll", options);
+    return records
+        .scroll(collection, request, options, read, SCROLL_STEP)
+        .thenCompose(read::stream);
+  }
+
+  @Override
+  public CompletionStage<Long> count(
+      String collection, ReadRequest.Count request, ReadOptions options) {
+    return divided.read(
+        collection,
+        () ->
+            ScatterGather.over(routes.of(collection).readers(request.shardKey()), options)
+                .ask(
+                    _ -> new ShardRead.Count(filter(request.filter()), request.exact()),
+                    (_, count) -> count,
+                    deadline("Count", options))
+                .thenApply(counts -> counts.stream().mapToLong(Long::longValue).sum()));
+  }
+
+  @Override
+  public CompletionStage<List<ScoredPoint>> query(
+      String collection, QueryRequest request, ReadOptions options) {
+    var read = begin("Query", options);
+    return divided.read(
+        collection,
+        () ->
+            queries
+                .query(collection, request, options, read)
+                .thenCompose(page -> ResultPageJoiner.hits(page, options.memory())));
+  }
+
+  @Override
+  public CompletionStage<ResultPage<List<ScoredPoint>>> queryPages(
+      String collection, QueryRequest request, ReadOptions options) {
+    return stream(collection, options, read -> queries.query(collection, request, options, read));
+  }
+
+  @Override
+  public CompletionStage<List<PointGroup>> queryGroups(
+      String collection, GroupRequest request, ReadOptions options) {
+    var read = begin("Query", options);
+    return divided.read(
+        collection,
+        () ->
+            grouped
+                .query(collection, request, options, read)
+                .thenCompose(page -> ResultPageJoiner.groups(page, options.memory())));
+  }
+
+  @Override
+  public CompletionStage<ResultPage<GroupOrBatchPage<PointGroup>>> queryGroupsPages(
+      String collection, GroupRequest request, ReadOptions options) {
+    return stream(collection, options, read -> grouped.query(collection, request, options, read));
+  }
+
+  @Override
+  public CompletionStage<List<FacetHit>> facet(
+      String collection, FacetRequest request, ReadOptions options) {
+    var read = begin("Facet", options);
+    return divided.read(
+        collection, () -> gatherings.facet(collection, request, options, read.deadline()));
+  }
+
+  @Override
+  public CompletionStage<DistanceMatrix> matrix(
+      String collection, MatrixRequest request, ReadOptions options) {
+    var read = begin("Query", options);
+    return divided.read(
+        collection,
+        () ->
+            gatherings
+                .matrix(collection, request, options, read)
+                .thenCompose(page -> ResultPageJoiner.matrix(page, options.memory())));
+  }
+
+  @Override
+  public CompletionStage<ResultPage<DistanceMatrix>> matrixPages(
+      String collection, MatrixRequest request, ReadOptions options) {
+    return stream(
+        collection, options, read -> gatherings.matrix(collection, request, options, read));
+  }
+
+  @Override
+  public CompletionStage<List<List<ScoredPoint>>> queryBatch(
+      String collection, List<QueryRequest> requests, ReadOptions options) {
+    var read = begin("Query", options);
+    return divided.read(
+        collection,
+        () ->
+            queries
+                .batch(collection, requests, options, read)
+                .thenCompose(page -> ResultPageJoiner.batch(page, options.memory())));
+  }
+
+  @Override
+  public CompletionStage<ResultPage<GroupOrBatchPage<List<ScoredPoint>>>> queryBatchPages(
+      String collection, List<QueryRequest> requests, ReadOptions options) {
+    return stream(collection, options, read -> queries.batch(collection, requests, options, read));
+  }
+
+  private <T> CompletionStage<ResultPage<T>> stream(
+      String collection,
+      ReadOptions options,
+      Function<PagedRead, CompletionStage<ResultPage<T>>> query) {
+    var read = begin("Query", options);
+    return divided.pages(collection, () -> query.apply(read)).thenCompose(read::stream);
+  }
+
+  private PagedRead begin(String operation, ReadOptions options) {
+    return new PagedRead(deadline(operation, options));
+  }
+
+  private Deadline deadline(String operation, ReadOptions options) {
+    return Deadline.in(operation, Objects.requireNonNullElse(options.timeout(), searchTimeout))
+        .chargedTo(options.usage())
+        .reserving(options.memory());
+  }
+
+  private static Filter filter(@Nullable Filter filter) {
+    return filter == null ? Filter.ALL : filter;
+  }
+
+  private static <T> CompletionStage<T> refusable(Supplier<CompletionStage<T>> work) {
+    try {
+      return work.get();
+    } catch (RejectedException e) {
+      return CompletableFuture.failedStage(e);
+    }
+  }
+}

@@ -1,0 +1,408 @@
+package io.sampo.cluster.data.collection;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
+import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.data.collection.api.ResultPage;
+import io.sampo.cluster.data.collection.write.UpdateSemaphore;
+import io.sampo.cluster.data.collection.write.VisibilityWait;
+import io.sampo.cluster.data.strict.DataSize;
+import io.sampo.cluster.data.strict.RateLimits;
+import io.sampo.cluster.data.strict.RequestCost;
+import io.sampo.cluster.data.strict.StrictMode;
+import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
+import io.sampo.storage.model.DistanceMatrix;
+import io.sampo.storage.model.FacetHit;
+import io.sampo.storage.model.FacetRequest;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.GroupRequest;
+import io.sampo.storage.model.MatrixRequest;
+import io.sampo.storage.model.PointGroup;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.QueryRequest;
+import io.sampo.storage.model.QueryRequest.Prefetch;
+import io.sampo.storage.model.ReadOptions;
+import io.sampo.storage.model.ReadRequest;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.ScrollPage;
+import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A points API decorator that enforces strict mode, rate and concurrency limits, and quotas. It
+ * reports slow reads that filter on unindexed fields as issues.
+ */
+final class StrictModePointsApi implements PointsApi {
+  private static final CompletionStage<Boolean> ADMITTED = CompletableFuture.completedStage(true);
+
+  private final PointsApi points;
+  private final Dependencies dependencies;
+  private final RateLimitCharger charges;
+
+  /** The collaborators of the strict mode, rate limit and quota checks. */
+  record Dependencies(
+      Catalog catalog,
+      RateLimits rates,
+      CollectionSizeCache sizes,
+      VisibilityWait visibility,
+      QuotasAndIssues upkeep,
+      Optional<UpdateSemaphore> permits,
+      LongSupplier nanoTime) {}
+
+  StrictModePointsApi(PointsApi points, Dependencies dependencies) {
+    this.points = points;
+    this.dependencies = dependencies;
+    this.charges = new RateLimitCharger(points, dependencies.rates());
+    dependencies
+        .catalog()
+        .listenToCollections(
+            state -> {
+              var there =
+                  state.collections().values().stream()
+                      .map(CollectionEntry::uuid)
+                      .collect(Collectors.toSet());
+              dependencies.rates().retainOnly(there);
+              dependencies.sizes().retainOnly(there);
+            });
+  }
+
+  /**
+   * Checks a read against strict mode and the rate limit, then runs it.
+   *
+   * @param stages the filter of each query stage
+   */
+  private <T> CompletionStage<T> read(
+      String collection,
+      ReadOptions options,
+      List<Filter> stages,
+      Consumer<StrictMode> check,
+      Supplier<CompletionStage<T>> read) {
+    return admit(
+        collection,
+        stages,
+        (entry, mode) -> {
+          mode.check(options);
+          check.accept(mode);
+          dependencies.rates().read(entry.uuid(), mode, RequestCost.of(stages));
+          return ADMITTED;
+        },
+        read);
+  }
+
+  /** Checks and runs queries, whose rate limit cost depends on their vectors. */
+  private <T> CompletionStage<T> search(
+      String collection,
+      ReadOptions options,
+      List<QueryRequest> queries,
+      Consumer<StrictMode> check,
+      Supplier<CompletionStage<T>> read) {
+    return admit(
+        collection,
+        stages(queries),
+        (entry, mode) -> {
+          mode.check(options);
+          check.accept(mode);
+          return charges.queries(entry, mode, queries, options);
+        },
+        read);
+  }
+
+  private <T> CompletionStage<T> admit(
+      String collection,
+      List<Filter> stages,
+      BiFunction<CollectionEntry, StrictMode, CompletionStage<?>> admission,
+      Supplier<CompletionStage<T>> read) {
+    var entry = dependencies.catalog().state().resolve(collection);
+    if (entry.isEmpty()) {
+      return read.get();
+    }
+    var found = entry.get();
+    var strict = StrictMode.of(found.config(), found.indexes());
+    if (strict.isEmpty()) {
+      return timed(found, stages, read);
+    }
+    try {
+      return admission.apply(found, strict.get()).thenCompose(_ -> timed(found, stages, read));
+    } catch (RejectedException e) {
+      return CompletableFuture.failedStage(e);
+    }
+  }
+
+  private <T> CompletionStage<T> timed(
+      CollectionEntry entry, List<Filter> stages, Supplier<CompletionStage<T>> read) {
+    long start = dependencies.nanoTime().getAsLong();
+    return read.get().whenComplete((_, _) -> ended(entry, stages, start));
+  }
+
+  private void ended(CollectionEntry entry, List<Filter> stages, long start) {
+    var issues = dependencies.upkeep().issues();
+    if (issues.isSlow(dependencies.nanoTime().getAsLong() - start)) {
+      stages.forEach(
+          filter -> issues.add(entry.name(), StrictMode.missing(entry.indexes(), filter)));
+    }
+  }
+
+  private static List<Filter> stage(@Nullable Filter filter) {
+    return List.of(filter == null ? Filter.ALL : filter);
+  }
+
+  private static List<Filter> stages(List<QueryRequest> queries) {
+    var stages = new ArrayList<Filter>();
+    for (var query : queries) {
+      stages.addAll(stage(query.filter()));
+      inner(query.prefetch(), stages);
+    }
+    return stages;
+  }
+
+  private static void inner(List<Prefetch> prefetches, List<Filter> stages) {
+    for (var prefetch : prefetches) {
+      stages.addAll(stage(prefetch.filter()));
+      inner(prefetch.prefetch(), stages);
+    }
+  }
+
+  private CompletionStage<List<UpdateResult>> change(
+      String collection,
+      List<UpdateRequest> requests,
+      WriteOptions options,
+      Supplier<CompletionStage<List<UpdateResult>>> update) {
+    var permits = dependencies.permits();
+    Supplier<CompletionStage<List<UpdateResult>>> write =
+        permits.isEmpty() ? update : () -> permits.get().run(update);
+    var entry = dependencies.catalog().state().resolve(collection);
+    if (entry.isEmpty()) {
+      return write.get();
+    }
+    var found = entry.get();
+    Supplier<CompletionStage<List<UpdateResult>>> change =
+        () -> dependencies.visibility().after(found, requests, options, write);
+    var strict = StrictMode.of(found.config(), found.indexes());
+    try {
+      if (strict.isEmpty()) {
+        return withinQuotas(found, strict, requests, change);
+      }
+      requests.forEach(strict.get()::check);
+      return charges
+          .updates(found, strict.get(), requests)
+          .thenCompose(_ -> withinQuotas(found, strict, requests, change));
+    } catch (RejectedException e) {
+      return CompletableFuture.failedStage(e);
+    }
+  }
+
+  private <T> CompletionStage<T> withinQuotas(
+      CollectionEntry found,
+      Optional<StrictMode> strict,
+      List<UpdateRequest> requests,
+      Supplier<CompletionStage<T>> change) {
+    // Deletes bypass quotas, because they are how a client gets back under one.
+    if (requests.stream().allMatch(UpdateRequest.Delete.class::isInstance)) {
+      return change.get();
+    }
+    dependencies.upkeep().quotas().check(strict.map(StrictMode::maxResidentMemoryPercent));
+    return dependencies
+        .upkeep()
+        .peers()
+        .admit(found)
+        .thenCompose(_ -> grow(found, strict, requests, change));
+  }
+
+  private <T> CompletionStage<T> grow(
+      CollectionEntry found,
+      Optional<StrictMode> strict,
+      List<UpdateRequest> requests,
+      Supplier<CompletionStage<T>> change) {
+    if (strict.isEmpty() || !strict.get().limitsSizes()) {
+      return change.get();
+    }
+    var growth = requests.stream().map(DataSize::of).reduce(DataSize.NONE, DataSize::plus);
+    return growth.equals(DataSize.NONE)
+        ? change.get()
+        : dependencies.sizes().admit(found, strict.get(), growth).thenCompose(_ -> change.get());
+  }
+
+  @Override
+  public CompletionStage<UpdateResult> update(
+      String collection, UpdateRequest request, WriteOptions options) {
+    return change(
+            collection,
+            List.of(request),
+            options,
+            () -> points.update(collection, request, options).thenApply(List::of))
+        .thenApply(List::getFirst);
+  }
+
+  @Override
+  public CompletionStage<List<UpdateResult>> updateBatch(
+      String collection, List<UpdateRequest> requests, WriteOptions options) {
+    return change(
+        collection, requests, options, () -> points.updateBatch(collection, requests, options));
+  }
+
+  @Override
+  public CompletionStage<List<PointRecord>> retrieve(
+      String collection, ReadRequest.Retrieve request, ReadOptions options) {
+    return guard(collection, request, options, () -> points.retrieve(collection, request, options));
+  }
+
+  @Override
+  public CompletionStage<ResultPage<List<PointRecord>>> retrievePages(
+      String collection, ReadRequest.Retrieve request, ReadOptions options) {
+    return guard(
+        collection, request, options, () -> points.retrievePages(collection, request, options));
+  }
+
+  private <T> CompletionStage<T> guard(
+      String collection,
+      ReadRequest.Retrieve request,
+      ReadOptions options,
+      Supplier<CompletionStage<T>> read) {
+    return read(
+        collection, options, Collections.nCopies(request.ids().size(), Filter.ALL), _ -> {}, read);
+  }
+
+  @Override
+  public CompletionStage<ScrollPage> scroll(
+      String collection, ReadRequest.Scroll request, ReadOptions options) {
+    return guard(collection, request, options, () -> points.scroll(collection, request, options));
+  }
+
+  @Override
+  public CompletionStage<ResultPage<ScrollPage>> scrollPages(
+      String collection, ReadRequest.Scroll request, ReadOptions options) {
+    return guard(
+        collection, request, options, () -> points.scrollPages(collection, request, options));
+  }
+
+  private <T> CompletionStage<T> guard(
+      String collection,
+      ReadRequest.Scroll request,
+      ReadOptions options,
+      Supplier<CompletionStage<T>> read) {
+    return read(collection, options, stage(request.filter()), mode -> mode.check(request), read);
+  }
+
+  @Override
+  public CompletionStage<Long> count(
+      String collection, ReadRequest.Count request, ReadOptions options) {
+    return read(
+        collection,
+        options,
+        stage(request.filter()),
+        mode -> mode.check(request),
+        () -> points.count(collection, request, options));
+  }
+
+  @Override
+  public CompletionStage<List<ScoredPoint>> query(
+      String collection, QueryRequest request, ReadOptions options) {
+    return guard(collection, request, options, () -> points.query(collection, request, options));
+  }
+
+  @Override
+  public CompletionStage<ResultPage<List<ScoredPoint>>> queryPages(
+      String collection, QueryRequest request, ReadOptions options) {
+    return guard(
+        collection, request, options, () -> points.queryPages(collection, request, options));
+  }
+
+  private <T> CompletionStage<T> guard(
+      String collection,
+      QueryRequest request,
+      ReadOptions options,
+      Supplier<CompletionStage<T>> read) {
+    return search(collection, options, List.of(request), mode -> mode.check(request), read);
+  }
+
+  @Override
+  public CompletionStage<List<PointGroup>> queryGroups(
+      String collection, GroupRequest request, ReadOptions options) {
+    return guard(
+        collection, request, options, () -> points.queryGroups(collection, request, options));
+  }
+
+  @Override
+  public CompletionStage<ResultPage<GroupOrBatchPage<PointGroup>>> queryGroupsPages(
+      String collection, GroupRequest request, ReadOptions options) {
+    return guard(
+        collection, request, options, () -> points.queryGroupsPages(collection, request, options));
+  }
+
+  private <T> CompletionStage<T> guard(
+      String collection,
+      GroupRequest request,
+      ReadOptions options,
+      Supplier<CompletionStage<T>> read) {
+    return search(collection, options, List.of(request.query()), mode -> mode.check(request), read);
+  }
+
+  @Override
+  public CompletionStage<List<FacetHit>> facet(
+      String collection, FacetRequest request, ReadOptions options) {
+    return read(
+        collection,
+        options,
+        stage(request.filter()),
+        mode -> mode.check(request),
+        () -> points.facet(collection, request, options));
+  }
+
+  @Override
+  public CompletionStage<DistanceMatrix> matrix(
+      String collection, MatrixRequest request, ReadOptions options) {
+    return guard(collection, request, options, () -> points.matrix(collection, request, options));
+  }
+
+  @Override
+  public CompletionStage<ResultPage<DistanceMatrix>> matrixPages(
+      String collection, MatrixRequest request, ReadOptions options) {
+    return guard(
+        collection, request, options, () -> points.matrixPages(collection, request, options));
+  }
+
+  private <T> CompletionStage<T> guard(
+      String collection,
+      MatrixRequest request,
+      ReadOptions options,
+      Supplier<CompletionStage<T>> read) {
+    return read(collection, options, stage(request.filter()), mode -> mode.check(request), read);
+  }
+
+  @Override
+  public CompletionStage<List<List<ScoredPoint>>> queryBatch(
+      String collection, List<QueryRequest> requests, ReadOptions options) {
+    return guard(
+        collection, requests, options, () -> points.queryBatch(collection, requests, options));
+  }
+
+  @Override
+  public CompletionStage<ResultPage<GroupOrBatchPage<List<ScoredPoint>>>> queryBatchPages(
+      String collection, List<QueryRequest> requests, ReadOptions options) {
+    return guard(
+        collection, requests, options, () -> points.queryBatchPages(collection, requests, options));
+  }
+
+  private <T> CompletionStage<T> guard(
+      String collection,
+      List<QueryRequest> requests,
+      ReadOptions options,
+      Supplier<CompletionStage<T>> read) {
+    return search(collection, options, requests, mode -> mode.checkBatch(requests), read);
+  }
+}

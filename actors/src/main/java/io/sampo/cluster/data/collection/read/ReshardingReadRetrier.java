@@ -1,0 +1,97 @@
+package io.sampo.cluster.data.collection.read;
+
+import io.sampo.cluster.data.collection.api.ResultPage;
+import io.sampo.cluster.data.collection.routing.RoutingTable;
+import io.sampo.shard.port.Scheduler;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Retries a read if resharding changed the hash ring while it ran, because the shards that it
+ * queried may have lost or gained points.
+ */
+public record ReshardingReadRetrier(
+    RoutingTable routes, ClusterMembershipView peers, Scheduler scheduler) {
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  /** Limits the wait for missed catalog changes to 3 s; the read then trusts the local catalog. */
+  private static final int MAX_POLLS = 150;
+
+  /** Bounds retries, so that consecutive reshardings cannot keep a slow read running forever. */
+  private static final int MAX_ATTEMPTS = 4;
+
+  /**
+   * Runs a read and retries it if the hash ring changed meanwhile.
+   *
+   * @param read resolves its shards on each call; may throw a rejection
+   */
+  public <T> CompletionStage<T> read(String collection, Supplier<CompletionStage<T>> read) {
+    return read(collection, read, MAX_ATTEMPTS);
+  }
+
+  /** Runs a paged read. A hash ring change retries the first page but fails later ones. */
+  public <T> CompletionStage<ResultPage<T>> pages(
+      String collection, Supplier<CompletionStage<ResultPage<T>>> read) {
+    return read(
+        collection,
+        () -> {
+          long version = routes.readVersion(collection);
+          return read.get()
+              .thenApply(
+                  first ->
+                      first.intercept(
+                          load ->
+                              load.get()
+                                  .thenApply(
+                                      page -> {
+                                        if (routes.readVersion(collection) != version) {
+                                          throw resharded(collection);
+                                        }
+                                        return page;
+                                      })));
+        });
+  }
+
+  private static RejectedException resharded(String collection) {
+    return new RejectedException(
+        new Rejection.ShardUnavailable(
+            "the number of shards of " + collection + " has changed during the read"));
+  }
+
+  private <T> CompletionStage<T> read(
+      String collection, Supplier<CompletionStage<T>> read, int attempts) {
+    if (attempts == 0) {
+      return CompletableFuture.failedFuture(resharded(collection));
+    }
+    long version = routes.readVersion(collection);
+    CompletionStage<T> response;
+    try {
+      response = read.get();
+    } catch (RejectedException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    return response
+        .handle((_, _) -> MAX_POLLS)
+        .thenCompose(this::informed)
+        .thenCompose(
+            _ ->
+                routes.readVersion(collection) == version
+                    ? response
+                    : read(collection, read, attempts - 1));
+  }
+
+  /**
+   * Polls up to {@code polls} times until this peer is sure that its catalog is current. Resharding
+   * does not wait for peers that are paused or down.
+   */
+  private CompletionStage<Void> informed(int polls) {
+    return polls > 0 && peers.mayHaveMissedMetadata()
+        ? scheduler.pause(POLL).thenCompose(_ -> informed(polls - 1))
+        : CompletableFuture.completedFuture(null);
+  }
+}

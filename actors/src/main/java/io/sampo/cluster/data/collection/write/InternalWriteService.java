@@ -1,0 +1,65 @@
+package io.sampo.cluster.data.collection.write;
+
+import io.sampo.cluster.data.collection.routing.ForwardingDeadline;
+import io.sampo.cluster.data.collection.routing.RoutingTable;
+import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ReplicatedPoint;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The entry point for forwarded updates, resharding migration and local schema repair. */
+public final class InternalWriteService {
+  private final RoutingTable routes;
+  private final ReplicaRegistry replicas;
+
+  public InternalWriteService(RoutingTable routes, ReplicaRegistry replicas) {
+    this.routes = routes;
+    this.replicas = replicas;
+  }
+
+  /** Routes a write that has {@code hops} forwards left and must start by {@code handover}. */
+  public CompletionStage<UpdateResult> write(
+      ReplicaId id,
+      ShardWrite write,
+      WriteOptions options,
+      int hops,
+      Optional<ForwardingDeadline> handover) {
+    if (!(write instanceof ShardWrite.Points)) {
+      return routes.router(id).write(write, options, hops, handover);
+    }
+    return replicas
+        .backlog()
+        .admit(id.collection(), options.timeout())
+        .thenCompose(_ -> routes.router(id).write(write, options, hops, handover));
+  }
+
+  /** Merges points migrated by the resharding with that id into all replicas of a shard. */
+  public CompletionStage<Void> merge(ReplicaId id, long resharding, List<ReplicatedPoint> points) {
+    return routes
+        .router(id)
+        .write(new ShardWrite.Moved(resharding, points), WriteOptions.WAIT)
+        .thenApply(_ -> null);
+  }
+
+  /** Applies a missed schema change to the local replica only. */
+  public CompletionStage<Long> repair(ReplicaId id, UpdateOperation operation) {
+    return replicas
+        .find(id)
+        .orElseThrow(
+            () ->
+                new RejectedException(
+                    new Rejection.Precondition("no local replica of shard " + id.shard())))
+        .submit(new UnloggedUpdate.Local(operation), false)
+        .here()
+        .logged();
+  }
+}

@@ -1,0 +1,45 @@
+package io.sampo.cluster.data.hosting;
+
+import io.sampo.shard.port.EngineFactory;
+import io.sampo.storage.engine.SegmentedShard;
+import io.sampo.storage.engine.ShardSnapshotInstaller;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.segment.EngineSettings;
+import io.sampo.storage.shard.ShardEngine;
+import java.nio.file.Path;
+import java.util.UUID;
+import java.util.function.BinaryOperator;
+
+/** Opens and removes shard engines in this node's {@link ShardFolders}. */
+public final class LocalShardEngineFactory implements EngineFactory {
+  private final EngineSettings settings;
+  private final CollectionInfoFileWriter copies;
+
+  public LocalShardEngineFactory(EngineSettings settings, CollectionInfoFileWriter copies) {
+    this.settings = settings;
+    this.copies = copies;
+  }
+
+  @Override
+  public void claim(Path folder, UUID collection) {
+    copies.claim(folder, collection);
+  }
+
+  @Override
+  public ShardEngine open(Path folder, CollectionConfig config) {
+    var shard = SegmentedShard.open(folder, config, settings);
+    copies.refresh();
+    return shard;
+  }
+
+  @Override
+  public void adopt(Path folder, Path frozen, BinaryOperator<byte[]> replicaState) {
+    ShardSnapshotInstaller.adopt(folder, frozen, replicaState);
+  }
+
+  /** Removes the shard's folder, and the collection's folder with its last shard. */
+  @Override
+  public void remove(Path folder) {
+    copies.remove(folder);
+  }
+}

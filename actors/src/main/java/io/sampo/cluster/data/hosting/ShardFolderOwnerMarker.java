@@ -1,0 +1,68 @@
+package io.sampo.cluster.data.hosting;
+
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.WriteOnceFiles;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Prevents a collection from opening the shard folders of a deleted collection with the same name.
+ * A crash between the deletion and the removal of its files leaves such folders behind.
+ *
+ * <p>An empty file {@code collection-<uuid>} in a shard's folder names its owner. A folder from an
+ * older release has none, and belongs to the first collection that claims it.
+ */
+record ShardFolderOwnerMarker(Disk disk, ShardFolders folders) {
+  private static final Logger LOG = LoggerFactory.getLogger(ShardFolderOwnerMarker.class);
+
+  private static final String MARKER = "collection-";
+
+  /**
+   * Assigns the folder to the collection. Another owner's files move to {@code orphans/}, and move
+   * back if that owner claims the folder again, as can happen while the Raft log is replayed.
+   */
+  void claim(Path folder, UUID collection) {
+    var own = MARKER + collection;
+    if (disk.exists(folder.resolve(own))) {
+      return;
+    }
+    marker(folder).ifPresent(other -> moveAside(folder, other));
+    var orphan = orphan(folder, own);
+    if (!disk.exists(folder) && disk.exists(orphan)) {
+      disk.createFolder(folder.resolveSibling(""));
+      WriteOnceFiles.publish(orphan, folder);
+      return;
+    }
+    try {
+      disk.createFolder(folder);
+      disk.create(folder.resolve(own)).close();
+    } catch (StorageException e) {
+      LOG.debug("Cannot write the owner marker in {}; opening the shard without it", folder, e);
+    }
+  }
+
+  private Optional<String> marker(Path folder) {
+    return WriteOnceFiles.isFolder(folder)
+        ? disk.list(folder).stream().filter(name -> name.startsWith(MARKER)).findFirst()
+        : Optional.empty();
+  }
+
+  private void moveAside(Path folder, String marker) {
+    var orphan = orphan(folder, marker);
+    disk.createFolder(orphan.resolveSibling(""));
+    WriteOnceFiles.publish(folder, orphan);
+    LOG.warn(
+        "{} held a shard of another collection of the same name. It was moved to {}; delete it if"
+            + " that collection was deleted",
+        folder,
+        orphan);
+  }
+
+  private Path orphan(Path folder, String marker) {
+    return folders.storage().resolve("orphans").resolve(marker).resolve(folder.getFileName());
+  }
+}

@@ -1,0 +1,38 @@
+package io.sampo.cluster.data.hosting;
+
+import io.sampo.shard.model.ReplicaEvent;
+import io.sampo.shard.port.RetainedWalReader;
+import io.sampo.storage.journal.JournalExtension;
+import io.sampo.storage.journal.RetainedReadResult;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** Reads a replica's past operations from its WAL, even those that a restart would not replay. */
+public final class WalOperationReader implements RetainedWalReader {
+  private final JournalExtension log;
+
+  public WalOperationReader(ActorSystem<?> system) {
+    this.log = JournalExtension.get(system);
+  }
+
+  @Override
+  public long firstRetained(String persistenceId) {
+    return log.firstRetained(persistenceId);
+  }
+
+  @Override
+  public boolean read(String persistenceId, long from, long to, Predicate<ReplicaEvent> sink) {
+    try {
+      var end = log.history(persistenceId, from, to, (_, event) -> sink.test((ReplicaEvent) event));
+      return switch (end) {
+        case RetainedReadResult.Complete(var last) -> last >= to;
+        case RetainedReadResult.Stopped _ -> true;
+        case RetainedReadResult.NotRetained _ -> false;
+      };
+    } catch (RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new IllegalStateException("the history of " + persistenceId + " cannot be read", e);
+    }
+  }
+}

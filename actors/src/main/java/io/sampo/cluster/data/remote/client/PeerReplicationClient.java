@@ -1,0 +1,184 @@
+package io.sampo.cluster.data.remote.client;
+
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.data.remote.codec.ReadRequest;
+import io.sampo.cluster.data.remote.codec.ReplicationCodec;
+import io.sampo.cluster.data.remote.codec.ReplicationCodec.Result;
+import io.sampo.cluster.data.remote.codec.ReplicationRequest;
+import io.sampo.cluster.data.remote.codec.ShardResponse;
+import io.sampo.cluster.data.remote.codec.TransferRequest;
+import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
+import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.shard.actor.VersionVectorCodec;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.shard.model.WalDelta;
+import io.sampo.shard.port.RemoteWrite;
+import io.sampo.shard.port.StaleLeaderException;
+import io.sampo.shard.port.WriteProgress;
+import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.transfer.model.StepResult;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The replication client: sends operations to replicas on other peers and fetches missing ones. */
+public final class PeerReplicationClient implements ReplicaClient {
+  private final ReplicationTransport copies;
+  private final ShardTransport requests;
+  private final LongSupplier catalogIndex;
+  private final PeerId self;
+  private final RemoteCallRecorder calls;
+
+  /**
+   * Creates a client that uses the peer network.
+   *
+   * @param executor encodes large batches
+   * @param calls records the outcome of each call
+   */
+  public PeerReplicationClient(
+      PeerNetwork network,
+      ClusterStateHolder metadata,
+      PeerId self,
+      Executor executor,
+      RemoteCallRecorder calls) {
+    this(
+        new NetworkReplicationTransport(network, metadata, executor),
+        new PeerShardRequestClient(network, metadata, calls),
+        () -> metadata.catalog().state().index(),
+        self,
+        calls);
+  }
+
+  /**
+   * Creates a client with custom transports, for simulations.
+   *
+   * @param catalogIndex the catalog index that this peer has applied
+   */
+  PeerReplicationClient(
+      ReplicationTransport copies,
+      ShardTransport requests,
+      LongSupplier catalogIndex,
+      PeerId self,
+      RemoteCallRecorder calls) {
+    this.copies = copies;
+    this.requests = requests;
+    this.catalogIndex = catalogIndex;
+    this.self = self;
+    this.calls = calls;
+  }
+
+  @Override
+  public List<List<RemoteWrite>> send(
+      List<PeerId> peers,
+      ReplicaId replica,
+      List<OperationLogged> operations,
+      boolean await,
+      Duration limit) {
+    if (peers.isEmpty()) {
+      return operations.stream().map(_ -> List.<RemoteWrite>of()).toList();
+    }
+    var batch =
+        new ReplicationCodec.Batch(replica, self, catalogIndex.getAsLong(), await, operations);
+    var way = copies.send(batch, limit);
+    List<List<RemoteWrite>> sent = new ArrayList<>();
+    operations.forEach(_ -> sent.add(new ArrayList<>()));
+    for (var peer : peers) {
+      var running = calls.update(peer, replica);
+      var results = way.apply(peer);
+      var logged = results.logged();
+      var applied = results.applied();
+      logged.whenComplete(
+          (all, failure) ->
+              running.end(
+                  failure == null && all.stream().allMatch(result -> result.refusal().isEmpty())));
+      for (int i = 0; i < operations.size(); i++) {
+        sent.get(i)
+            .add(new RemoteWrite(peer, new WriteProgress(result(logged, i), result(applied, i))));
+      }
+    }
+    return sent.stream().map(List::copyOf).toList();
+  }
+
+  @Override
+  public CompletionStage<DeltaResponse> missing(
+      PeerId peer, ReplicaId replica, VersionVector known, long maxBytes, Duration limit) {
+    var request =
+        new ReplicationRequest.ReadWal(self.value(), VersionVectorCodec.write(known), maxBytes);
+    return requests
+        .ask(peer, replica, request, "Catching up", limit)
+        .thenApply(PeerReplicationClient::offer);
+  }
+
+  private static DeltaResponse offer(ShardResponse.WalDelta offered) {
+    var batch = offered.parcel();
+    var missing =
+        batch == null
+            ? new WalDelta.Truncated()
+            : new WalDelta.Operations(ReplicationCodec.batch(batch).operations(), offered.more());
+    return new DeltaResponse(missing, Optional.ofNullable(offered.yours()));
+  }
+
+  @Override
+  public CompletionStage<ReplicaVersion> version(PeerId peer, ReplicaId replica, Duration limit) {
+    return requests.ask(peer, replica, new ReplicationRequest.GetVersions(), "Transfer", limit);
+  }
+
+  @Override
+  public CompletionStage<Boolean> requestCatchUp(PeerId peer, ReplicaId replica, Duration limit) {
+    return requests
+        .ask(peer, replica, new ReplicationRequest.Pull(self.value()), "Catching up", limit)
+        .thenApply(StepResult.DONE::equals);
+  }
+
+  @Override
+  public CompletionStage<Boolean> join(
+      PeerId peer, ReplicaId replica, long number, Duration limit) {
+    return requests
+        .ask(
+            peer,
+            replica,
+            new ReplicationRequest.PointJoin(self.value(), number),
+            "Transfer",
+            limit)
+        .thenApply(StepResult.DONE::equals);
+  }
+
+  @Override
+  public CompletionStage<Boolean> clean(PeerId peer, ReplicaId replica, Duration limit) {
+    return requests
+        .ask(peer, replica, new TransferRequest.Clean(), "Resharding", limit)
+        .thenApply(StepResult.DONE::equals);
+  }
+
+  @Override
+  public CompletionStage<Page> page(
+      PeerId peer, ReplicaId replica, @Nullable PointId after, int most, Duration limit) {
+    return requests
+        .ask(peer, replica, new ReadRequest.States(after, most), "Transfer", limit)
+        .thenApply(Page::new);
+  }
+
+  private static CompletionStage<Long> result(CompletionStage<List<Result>> results, int at) {
+    return results.thenApply(
+        all -> {
+          var result = all.get(at);
+          if (result.isOutdated()) {
+            throw new StaleLeaderException(result.refusal().orElseThrow());
+          }
+          if (result.refusal().isPresent()) {
+            throw new RejectedException(result.refusal().get());
+          }
+          return result.operation();
+        });
+  }
+}

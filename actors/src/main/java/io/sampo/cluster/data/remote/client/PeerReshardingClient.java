@@ -1,0 +1,188 @@
+package io.sampo.cluster.data.remote.client;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.data.collection.routing.RemoteShardClient;
+import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.cluster.data.remote.codec.ReadRequest;
+import io.sampo.cluster.data.remote.codec.ReplicationRequest;
+import io.sampo.cluster.data.remote.codec.ShardRequest;
+import io.sampo.cluster.data.remote.codec.TransferRequest;
+import io.sampo.cluster.operations.resharding.ReshardingPort;
+import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.port.Scheduler;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.transfer.model.StepResult;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Carries out the steps of a resharding through peer requests and catalog commands. */
+public final class PeerReshardingClient implements ReshardingPort {
+  /** The timeout of one peer request. Longer work is split into several requests. */
+  private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
+
+  private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration INDEXING_TIMEOUT = Duration.ofHours(2);
+  private static final Duration POLL = Duration.ofMillis(200);
+
+  private final ShardTransport peers;
+  private final RemoteShardClient replicas;
+  private final Catalog catalog;
+  private final Scheduler scheduler;
+  private final Supplier<MetadataGateway> gateway;
+  private final ClusterMembershipView others;
+
+  public PeerReshardingClient(
+      PeerShardRequestClient peers,
+      Catalog catalog,
+      Supplier<MetadataGateway> gateway,
+      ClusterMembershipView others) {
+    this(peers, peers, catalog, gateway, others, SystemScheduler.INSTANCE);
+  }
+
+  PeerReshardingClient(
+      ShardTransport peers,
+      RemoteShardClient replicas,
+      Catalog catalog,
+      Supplier<MetadataGateway> gateway,
+      ClusterMembershipView others,
+      Scheduler scheduler) {
+    this.peers = peers;
+    this.replicas = replicas;
+    this.catalog = catalog;
+    this.scheduler = scheduler;
+    this.gateway = gateway;
+    this.others = others;
+  }
+
+  @Override
+  public CompletionStage<Void> commit(CatalogCommand command) {
+    return gateway.get().execute(command, COMMIT_TIMEOUT).thenApply(_ -> null);
+  }
+
+  @Override
+  public CompletionStage<Void> awaitCatalogOnAll(long index) {
+    // The coordinator may see the entry before its own peer's catalog has applied it.
+    return catalog
+        .await(index, COMMIT_TIMEOUT)
+        .thenCompose(_ -> others.awaitCatalog(index, COMMIT_TIMEOUT));
+  }
+
+  @Override
+  public CompletionStage<Void> awaitCatalogOn(PeerId peer, ReplicaId replica, long index) {
+    return ask(peer, replica, new ReplicationRequest.AwaitCatalog(index));
+  }
+
+  @Override
+  public CompletionStage<Void> index(CollectionEntry entry, ShardId shard) {
+    var replica = entry.replica(shard);
+    var leader =
+        entry.shards().getOrDefault(shard.value(), Map.of()).keySet().stream()
+            .map(PeerId::new)
+            .filter(others::isAlive)
+            .findFirst();
+    if (leader.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new RejectedException(new Rejection.ShardUnavailable("no live peer has shard " + shard)));
+    }
+    var made = new ArrayList<CompletableFuture<?>>();
+    entry
+        .indexes()
+        .forEach(
+            (field, schema) ->
+                made.add(
+                    replicas
+                        .write(
+                            leader.get(),
+                            replica,
+                            new ShardWrite.Schema(
+                                new UpdateOperation.CreateFieldIndex(JsonPath.of(field), schema)),
+                            WriteOptions.WAIT,
+                            1,
+                            Optional.empty(),
+                            STEP_TIMEOUT)
+                        .toCompletableFuture()));
+    return CompletableFuture.allOf(made.toArray(CompletableFuture[]::new));
+  }
+
+  @Override
+  public CompletionStage<Void> pull(PeerId peer, ReplicaId replica, PeerId from) {
+    return ask(peer, replica, new ReplicationRequest.Pull(from.value()))
+        .thenAccept(
+            response -> {
+              if (response == StepResult.WAL_TRUNCATED) {
+                throw new RejectedException(
+                    new Rejection.ShardUnavailable(
+                        "the WAL of peer " + from + " does not reach back far enough"));
+              }
+            });
+  }
+
+  @Override
+  public CompletionStage<StepResult> migratePoints(PeerId peer, ReplicaId source, long resharding) {
+    return ask(peer, source, new TransferRequest.GivePoints(resharding));
+  }
+
+  @Override
+  public CompletionStage<Void> awaitGraphs(PeerId peer, ReplicaId replica) {
+    var done = new CompletableFuture<Void>();
+    awaitGraphs(peer, replica, Long.MAX_VALUE, done);
+    return scheduler.within(INDEXING_TIMEOUT, done).exceptionally(_ -> null);
+  }
+
+  /**
+   * Polls until the replica has indexed the points that it had at the start. Later points are
+   * ignored, because continuous writes could keep it busy forever.
+   */
+  private void awaitGraphs(
+      PeerId peer, ReplicaId replica, long points, CompletableFuture<Void> done) {
+    ask(peer, replica, new ReadRequest.GetStats())
+        .whenComplete(
+            (stats, failure) -> {
+              if (!done.isDone()
+                  && failure == null
+                  && stats.status() == CollectionInfo.Status.YELLOW
+                  && stats.indexedVectors() < points) {
+                scheduler.later(
+                    POLL, () -> awaitGraphs(peer, replica, Math.min(points, stats.points()), done));
+              } else {
+                done.complete(null);
+              }
+            });
+  }
+
+  @Override
+  public CompletionStage<Void> clean(PeerId peer, ReplicaId shard) {
+    return peers.askUntilDone(peer, shard, new TransferRequest.Clean(), "Resharding", STEP_TIMEOUT);
+  }
+
+  private <R> CompletionStage<R> ask(PeerId peer, ReplicaId replica, ShardRequest<R> request) {
+    return peers.ask(peer, replica, request, "Resharding", STEP_TIMEOUT);
+  }
+
+  @Override
+  public CompletionStage<Void> within(Duration limit, CompletionStage<Void> work) {
+    return scheduler.within(limit, work.toCompletableFuture());
+  }
+
+  @Override
+  public boolean isAlive(PeerId peer) {
+    return others.isAlive(peer);
+  }
+}

@@ -1,0 +1,214 @@
+package io.sampo.cluster.data.remote.client;
+
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.data.collection.routing.ForwardingDeadline;
+import io.sampo.cluster.data.collection.routing.RemoteShardClient;
+import io.sampo.cluster.data.collection.routing.ShardStats;
+import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.cluster.data.remote.codec.FilterCodec;
+import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
+import io.sampo.cluster.data.remote.codec.ReadRequest;
+import io.sampo.cluster.data.remote.codec.ReplicationRequest;
+import io.sampo.cluster.data.remote.codec.RequestEnvelope;
+import io.sampo.cluster.data.remote.codec.ShardCodec;
+import io.sampo.cluster.data.remote.codec.ShardRequest;
+import io.sampo.cluster.data.remote.codec.ShardResponse;
+import io.sampo.cluster.data.remote.codec.TransferRequest;
+import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
+import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.cluster.wire.Protocol;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ReplicatedPoint;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.ReadWatermark;
+import io.sampo.storage.shard.ShardView;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/** The client for reads and forwarded writes to replicas on other peers. */
+public final class PeerShardRequestClient implements RemoteShardClient, ShardTransport {
+  private static final Duration MERGE_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration STATS_TIMEOUT = Duration.ofSeconds(2);
+
+  /** Added to each timeout, so that the peer's timeout error arrives before the local one. */
+  private static final Duration NETWORK_MARGIN = Duration.ofMillis(500);
+
+  private final PeerNetwork network;
+  private final ClusterStateHolder metadata;
+  private final RemoteCallRecorder calls;
+
+  public PeerShardRequestClient(
+      PeerNetwork network, ClusterStateHolder metadata, RemoteCallRecorder calls) {
+    this.network = network;
+    this.metadata = metadata;
+    this.calls = calls;
+  }
+
+  @Override
+  public CompletionStage<ShardStats> stats(PeerId peer, ReplicaId replica) {
+    return ask(peer, replica, new ReadRequest.GetStats(), "Info", STATS_TIMEOUT);
+  }
+
+  @Override
+  public CompletionStage<ReadWatermark> visibility(PeerId peer, ReplicaId replica) {
+    return protocolOf(peer) < Protocol.CURRENT
+        ? RemoteShardClient.super.visibility(peer, replica)
+        : ask(peer, replica, new ReadRequest.GetVisibility(), "Update", STATS_TIMEOUT);
+  }
+
+  @Override
+  public String encodeFilter(Filter filter) {
+    return FilterCodec.write(filter);
+  }
+
+  /** Merges versioned points and tombstones into a peer's replica, by last-write-wins. */
+  public CompletionStage<Void> merge(PeerId peer, ReplicaId replica, List<ReplicatedPoint> points) {
+    return ask(peer, replica, new TransferRequest.Merge(points), "Transfer", MERGE_TIMEOUT);
+  }
+
+  @Override
+  public ShardView view(PeerId peer, ReplicaId replica) {
+    return new RemoteShardView(
+        (request, operation, limit, limits) -> {
+          var running = calls.search(peer, replica);
+          return send(peer, replica, request, operation, limit, limits)
+              .whenComplete((_, failure) -> running.end(failure == null));
+        });
+  }
+
+  @Override
+  public CompletionStage<UpdateResult> write(
+      PeerId peer,
+      ReplicaId replica,
+      ShardWrite write,
+      WriteOptions options,
+      int hops,
+      Optional<ForwardingDeadline> handover,
+      Duration limit) {
+    var timeout = options.timeout();
+    var request =
+        new ReplicationRequest.Write(
+            write,
+            options.await(),
+            options.ordering(),
+            timeout == null ? null : timeout.toMillis(),
+            hops,
+            handover.orElse(null));
+    var running = calls.update(peer, replica);
+    return send(peer, replica, request, "Update", limit)
+        .whenComplete((_, failure) -> running.end(failure == null))
+        .thenApply(request.responseType()::decode);
+  }
+
+  @Override
+  public CompletionStage<ShardResponse> send(
+      PeerId peer, ReplicaId replica, ShardRequest<?> request, String operation, Duration limit) {
+    return send(peer, replica, request, operation, limit, ReadLimits.NONE);
+  }
+
+  private CompletionStage<ShardResponse> send(
+      PeerId peer,
+      ReplicaId replica,
+      ShardRequest<?> request,
+      String operation,
+      Duration limit,
+      ReadLimits limits) {
+    var envelope =
+        new RequestEnvelope(
+            replica.collection(),
+            replica.shard().value(),
+            operation,
+            limit.toMillis(),
+            request,
+            limits.contentLimit());
+    return send(peer, ShardCodec.write(envelope, RequestEnvelope.class), limit, limits);
+  }
+
+  /** Returns a peer's protocol version, or this node's own version if the peer is unknown. */
+  private int protocolOf(PeerId peer) {
+    return metadata
+        .state()
+        .peers()
+        .of(peer)
+        .map(at -> network.protocolOf(network.at(at.uri())))
+        .orElse(Protocol.CURRENT);
+  }
+
+  private CompletionStage<ShardResponse> send(
+      PeerId peer, byte[] body, Duration limit, ReadLimits limits) {
+    var memory = limits.memory();
+    memory.grow(body.length);
+    // This may be an event loop, which must not wait for memory.
+    return exchange(peer, body, limit)
+        .thenCompose(
+            response ->
+                memory
+                    .growAsync(MessageHeapEstimator.toDecode(response.length, limits.maxItems()))
+                    .thenApply(_ -> response))
+        .thenApply(
+            reply -> {
+              var read = ShardCodec.read(reply, ShardResponse.class);
+              if (read instanceof ShardResponse.Rejected(var why)) {
+                throw new RejectedException(why);
+              }
+              return read;
+            });
+  }
+
+  /** Sends an encoded request; fails with a {@code RejectedException} that names the peer. */
+  private CompletionStage<byte[]> exchange(PeerId peer, byte[] body, Duration limit) {
+    if (body.length > PeerNetwork.MAX_MESSAGE_BYTES) {
+      return CompletableFuture.failedFuture(
+          new RejectedException(
+              new Rejection.BadRequest(
+                  "the request for one shard exceeds %d bytes"
+                      .formatted(PeerNetwork.MAX_MESSAGE_BYTES))));
+    }
+    return reach(
+        peer, at -> network.ask(at, PeerRpcService.SHARD, body, limit.plus(NETWORK_MARGIN)));
+  }
+
+  /** Requests a file chunk from a peer and receives it directly into the buffer {@code place}. */
+  CompletionStage<ByteBuffer> askInto(ByteBuffer place, PeerId peer, byte[] body, Duration limit) {
+    return reach(
+        peer,
+        at -> network.askInto(place, at, PeerRpcService.FILE, body, limit.plus(NETWORK_MARGIN)));
+  }
+
+  private <T> CompletionStage<T> reach(
+      PeerId peer, Function<PeerAddress, CompletionStage<T>> request) {
+    var at = metadata.state().peers().of(peer);
+    if (at.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new RejectedException(new Rejection.Internal("no address found for peer " + peer)));
+    }
+    return request
+        .apply(network.at(at.get().uri()))
+        .handle(
+            (response, failure) -> {
+              if (failure != null) {
+                var why = Failures.cause(failure);
+                throw new RejectedException(
+                    new Rejection.Internal(
+                        why instanceof TimeoutException
+                            ? "peer " + peer + " did not answer in time"
+                            : "peer " + peer + " cannot answer: " + why.getMessage()));
+              }
+              return response;
+            });
+  }
+}

@@ -1,0 +1,202 @@
+package io.sampo.cluster.data.remote.client;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.data.remote.codec.ReplicationRequest;
+import io.sampo.cluster.data.remote.codec.ShardRequest;
+import io.sampo.cluster.data.remote.codec.TransferRequest;
+import io.sampo.shard.model.ReplicaSet;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.model.PeerId;
+import io.sampo.transfer.model.StepResult;
+import io.sampo.transfer.model.Transfer;
+import io.sampo.transfer.model.TransferMethod;
+import io.sampo.transfer.port.TransferPort;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Carries out the steps of a shard transfer through peer requests and catalog commands. */
+public final class PeerTransferClient implements TransferPort {
+  /** Timeout of one peer request. Longer work is split into several requests. */
+  private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
+
+  private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
+
+  private final ShardTransport peers;
+  private final Catalog catalog;
+  private final Supplier<MetadataGateway> gateway;
+  private final ClusterMembershipView others;
+
+  public PeerTransferClient(
+      ShardTransport peers,
+      Catalog catalog,
+      Supplier<MetadataGateway> gateway,
+      ClusterMembershipView others) {
+    this.peers = peers;
+    this.catalog = catalog;
+    this.gateway = gateway;
+    this.others = others;
+  }
+
+  @Override
+  public List<PeerId> activePeers(Transfer transfer) {
+    return catalog.state().collection(transfer.replica().collection()).stream()
+        .flatMap(
+            entry ->
+                entry
+                    .shards()
+                    .getOrDefault(transfer.replica().shard().value(), Map.of())
+                    .entrySet()
+                    .stream())
+        .filter(replica -> replica.getValue().isActive())
+        .map(replica -> new PeerId(replica.getKey()))
+        .filter(peer -> !peer.equals(transfer.to()))
+        .sorted(ReplicaSet.BY_ID)
+        .toList();
+  }
+
+  @Override
+  public CompletionStage<StepResult> replayWal(Transfer transfer, PeerId source) {
+    return ask(transfer.to(), transfer, new ReplicationRequest.Pull(source.value()));
+  }
+
+  @Override
+  public CompletionStage<StepResult> copyPoints(Transfer transfer) {
+    var request = new ReplicationRequest.PointCopy(transfer.from().value(), transfer.number());
+    return ask(transfer.to(), transfer, request);
+  }
+
+  @Override
+  public CompletionStage<StepResult> copyFiles(Transfer transfer) {
+    var request = new TransferRequest.TakeFiles(transfer.from().value(), transfer.number());
+    return ask(transfer.to(), transfer, request);
+  }
+
+  @Override
+  public CompletionStage<StepResult> sendSelectedPoints(Transfer transfer) {
+    var selection = transfer.selection().orElseThrow();
+    var request =
+        new TransferRequest.SendChosen(
+            transfer.number(),
+            selection.into().shard().value(),
+            transfer.to().value(),
+            selection.filter());
+    return ask(transfer.from(), transfer, request);
+  }
+
+  @Override
+  public CompletionStage<Void> setTargetState(
+      Transfer transfer, ReplicaState from, ReplicaState to) {
+    var target = transfer.selection().map(Transfer.Selection::into).orElse(transfer.replica());
+    return commit(
+        new CatalogCommand.SetReplicaStates(
+            target.collection(), List.of(target.shard()), transfer.to(), from, to));
+  }
+
+  @Override
+  public CompletionStage<Void> awaitAllPeers(Transfer transfer) {
+    return others.awaitCatalog(catalog.state().index(), COMMIT_TIMEOUT);
+  }
+
+  @Override
+  public CompletionStage<Void> awaitActiveReplicas(Transfer transfer) {
+    // The coordinator may start a transfer before its own peer's catalog has applied it.
+    return catalog
+        .await(transfer.number(), COMMIT_TIMEOUT)
+        .thenCompose(_ -> awaitActiveReplicas(transfer, catalog.state().index()));
+  }
+
+  private CompletionStage<Void> awaitActiveReplicas(Transfer transfer, long index) {
+    var all =
+        activePeers(transfer).stream()
+            .map(
+                peer ->
+                    ask(peer, transfer, new ReplicationRequest.AwaitCatalog(index))
+                        .exceptionallyCompose(_ -> markDead(transfer, peer))
+                        .toCompletableFuture())
+            .toArray(CompletableFuture[]::new);
+    return CompletableFuture.allOf(all);
+  }
+
+  /** Marks an unreachable replica Dead, since it could lead writes that the target misses. */
+  private CompletionStage<Void> markDead(Transfer transfer, PeerId peer) {
+    return gateway
+        .get()
+        .execute(
+            new CatalogCommand.SetReplicaStates(
+                transfer.replica().collection(),
+                List.of(transfer.replica().shard()),
+                peer,
+                ReplicaState.ACTIVE,
+                ReplicaState.DEAD),
+            COMMIT_TIMEOUT)
+        .thenApply(_ -> null);
+  }
+
+  @Override
+  public CompletionStage<Void> recoverTargetWrites(Transfer transfer) {
+    return ask(
+            transfer.to(), transfer, new ReplicationRequest.AwaitCatalog(catalog.state().index()))
+        .thenCompose(
+            _ ->
+                CompletableFuture.allOf(
+                    activePeers(transfer).stream()
+                        .map(peer -> recoverTargetWrites(transfer, peer).toCompletableFuture())
+                        .toArray(CompletableFuture[]::new)));
+  }
+
+  private CompletionStage<Void> recoverTargetWrites(Transfer transfer, PeerId peer) {
+    return ask(peer, transfer, new ReplicationRequest.Pull(transfer.to().value()))
+        .thenCompose(
+            result ->
+                result == StepResult.DONE
+                    ? CompletableFuture.completedFuture(null)
+                    : joinPoints(transfer, peer));
+  }
+
+  /** Merges all points of the target into the replica on {@code peer}. */
+  private CompletionStage<Void> joinPoints(Transfer transfer, PeerId peer) {
+    var request = new ReplicationRequest.PointJoin(transfer.to().value(), transfer.number());
+    return peers.askUntilDone(peer, transfer.replica(), request, "Transfer", STEP_TIMEOUT);
+  }
+
+  private <R> CompletionStage<R> ask(PeerId peer, Transfer transfer, ShardRequest<R> request) {
+    return peers.ask(peer, transfer.replica(), request, "Transfer", STEP_TIMEOUT);
+  }
+
+  @Override
+  public CompletionStage<Void> enableWrites(Transfer transfer) {
+    return commit(
+        new CatalogCommand.OpenTransfer(transfer.replica().collection(), transfer.number()));
+  }
+
+  @Override
+  public CompletionStage<Void> finish(Transfer transfer) {
+    return commit(
+        new CatalogCommand.FinishTransfer(transfer.replica().collection(), transfer.number()));
+  }
+
+  @Override
+  public CompletionStage<Void> replace(Transfer transfer, TransferMethod method) {
+    return commit(
+        new CatalogCommand.ReplaceTransfer(
+            transfer.replica().collection(), transfer.number(), method));
+  }
+
+  @Override
+  public CompletionStage<Void> abort(Transfer transfer, String reason) {
+    return commit(
+        new CatalogCommand.AbortTransfer(
+            transfer.replica().collection(), transfer.number(), reason));
+  }
+
+  private CompletionStage<Void> commit(CatalogCommand command) {
+    return gateway.get().execute(command, COMMIT_TIMEOUT).thenApply(_ -> null);
+  }
+}

@@ -1,0 +1,54 @@
+package io.sampo.cluster.data.remote.server;
+
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.port.Scheduler;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/** Looks up this peer's replicas for requests of other peers, and waits for them to open. */
+record LocalReplicaLookup(ReplicaRegistry registry, Scheduler scheduler, Executor executor) {
+  /** How long a request waits for its replica to open; long enough for a large replica. */
+  private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(20);
+
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  /** Returns the replica, or rejects the request if this peer has none. */
+  ReplicaHandle get(ReplicaId id) {
+    return registry
+        .find(id)
+        .orElseThrow(
+            () ->
+                new RejectedException(
+                    new Rejection.Precondition("no local replica of shard " + id.shard())));
+  }
+
+  /**
+   * Completes when the replica is open, or after a timeout; the next operation on it then fails. A
+   * transfer to a restarted peer may begin before that peer has loaded its data.
+   */
+  CompletionStage<Void> opened(ReplicaId id) {
+    return opened(id, OPEN_TIMEOUT.dividedBy(POLL));
+  }
+
+  /** Waits until the replica is open or a timeout passes; returns at once if it is damaged. */
+  CompletionStage<Void> openedOrDamaged(ReplicaId id) {
+    return registry.find(id).flatMap(ReplicaHandle::damage).isPresent()
+        ? CompletableFuture.completedFuture(null)
+        : opened(id);
+  }
+
+  private CompletionStage<Void> opened(ReplicaId id, long pollsLeft) {
+    if (registry.find(id).filter(ReplicaHandle::isOpen).isPresent() || pollsLeft == 0) {
+      return CompletableFuture.completedFuture(null);
+    }
+    var paused = new CompletableFuture<Void>();
+    scheduler.later(POLL, executor, () -> paused.complete(null));
+    return paused.thenCompose(_ -> opened(id, pollsLeft - 1));
+  }
+}

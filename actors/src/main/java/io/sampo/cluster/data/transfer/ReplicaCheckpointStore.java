@@ -1,0 +1,166 @@
+package io.sampo.cluster.data.transfer;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.replication.PerKeyTaskQueue;
+import io.sampo.storage.engine.ShardDownload.Chunk;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.WriteOnceFiles;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.shard.ShardSnapshotFiles;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+/**
+ * Point-in-time copies of local replicas, which other peers download. The copies are hard links, so
+ * they use no extra space until the replica changes its files. A transfer's copy is deleted when
+ * the transfer ends, any other when it is released. Thread-safe.
+ */
+public final class ReplicaCheckpointStore {
+  /** The lowest id of a copy without a transfer. Transfer ids (catalog indexes) are lower. */
+  public static final long FIRST_HOLD = 1L << 62;
+
+  /** Age at which an unreleased copy is deleted, because its requester must have failed. */
+  private static final long HOLD_TIMEOUT_NANOS = Duration.ofDays(1).toNanos();
+
+  private static final Disk DISK = LocalDisk.INSTANCE;
+
+  private final ReplicaRegistry replicas;
+  private final Catalog catalog;
+  private final Path folder;
+  private final Executor executor;
+  private final LongSupplier nanoTime;
+  private final Map<Long, Frozen> frozen = new ConcurrentHashMap<>();
+  private final PerKeyTaskQueue<Long> turns = new PerKeyTaskQueue<>();
+
+  /** A point-in-time copy of a replica's files. Each is memory-mapped on its first read. */
+  private record Frozen(
+      ShardSnapshotFiles files, long sinceNanos, Map<String, MemorySegment> mapped) {}
+
+  /**
+   * Creates the registry of point-in-time replica copies.
+   *
+   * @param folder the directory for the copies
+   * @param executor runs tasks that block on the disk
+   */
+  public ReplicaCheckpointStore(
+      ReplicaRegistry replicas,
+      Catalog catalog,
+      Path folder,
+      LongSupplier nanoTime,
+      Executor executor) {
+    this.replicas = replicas;
+    this.catalog = catalog;
+    this.folder = folder;
+    this.nanoTime = nanoTime;
+    this.executor = executor;
+    catalog.listen(state -> releaseAll(over(state)));
+  }
+
+  /** Freezes a replica's files, replacing any copy with this id, and returns their manifest. */
+  public CompletionStage<byte[]> freeze(ReplicaId id, long transfer) {
+    return turns.take(
+        transfer,
+        () ->
+            CompletableFuture.runAsync(() -> remove(transfer), executor)
+                .thenCompose(_ -> freezeNow(id, transfer))
+                .thenApplyAsync(files -> keep(transfer, files), executor));
+  }
+
+  private CompletionStage<ShardSnapshotFiles> freezeNow(ReplicaId id, long transfer) {
+    return replicas
+        .find(id)
+        .filter(replica -> replica.state().mayBeSource())
+        .map(replica -> replica.freeze(place(transfer)))
+        .orElseThrow(
+            () ->
+                new RejectedException(
+                    new Rejection.ShardUnavailable(
+                        "no complete replica of shard " + id.shard() + " is here")));
+  }
+
+  private byte[] keep(long transfer, ShardSnapshotFiles files) {
+    frozen.put(transfer, new Frozen(files, nanoTime.getAsLong(), new ConcurrentHashMap<>()));
+    if (over(catalog.state()).contains(transfer)) {
+      remove(transfer);
+      throw new RejectedException(new Rejection.Precondition("transfer " + transfer + " is over"));
+    }
+    return DISK.read(files.manifest());
+  }
+
+  /** Returns a mapped chunk of a transfer's file, or an empty buffer after release. Blocks. */
+  public ByteBuffer read(long transfer, Chunk chunk) {
+    var kept = frozen.get(transfer);
+    if (kept == null) {
+      return ByteBuffer.allocate(0);
+    }
+    var files = kept.files();
+    long length = files.lengths().getOrDefault(chunk.file(), 0L);
+    if (chunk.offsetBytes() < 0 || chunk.offsetBytes() + chunk.lengthBytes() > length) {
+      throw new IllegalArgumentException("there is no " + chunk);
+    }
+    var content =
+        kept.mapped()
+            .computeIfAbsent(
+                chunk.file(), name -> WriteOnceFiles.map(files.folder().resolve(name), length))
+            .asSlice(chunk.offsetBytes(), chunk.lengthBytes());
+    if (!content.isLoaded()) {
+      content.load(); // otherwise a network thread would block on the disk
+    }
+    return content.asByteBuffer();
+  }
+
+  /** Deletes the point-in-time copy of replica files that has the id {@code transfer}. */
+  public CompletionStage<Void> release(long transfer) {
+    return turns.take(transfer, () -> CompletableFuture.runAsync(() -> remove(transfer), executor));
+  }
+
+  /**
+   * Returns the ids of obsolete copies. A transfer id above the catalog's index is not applied here
+   * yet, so its copy stays.
+   */
+  private Set<Long> over(CatalogState state) {
+    long now = nanoTime.getAsLong();
+    var over = new HashSet<Long>();
+    frozen.forEach(
+        (transfer, kept) -> {
+          if (transfer < FIRST_HOLD
+              ? transfer <= state.index()
+              : now - kept.sinceNanos() > HOLD_TIMEOUT_NANOS) {
+            over.add(transfer);
+          }
+        });
+    state
+        .collections()
+        .values()
+        .forEach(entry -> entry.transfers().forEach(going -> over.remove(going.number())));
+    return over;
+  }
+
+  private void releaseAll(Set<Long> transfers) {
+    transfers.forEach(this::release);
+  }
+
+  private void remove(long transfer) {
+    frozen.remove(transfer);
+    DISK.delete(place(transfer));
+  }
+
+  private Path place(long transfer) {
+    return folder.resolve("transfer-" + transfer);
+  }
+}

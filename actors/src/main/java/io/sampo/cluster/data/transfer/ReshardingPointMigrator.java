@@ -1,0 +1,184 @@
+package io.sampo.cluster.data.transfer;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ReshardingRules;
+import io.sampo.cluster.control.placement.HashRing;
+import io.sampo.cluster.operations.resharding.MigratedPointStamps;
+import io.sampo.cluster.operations.resharding.ReshardingHashRings;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointStamps;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ReplicatedPoint;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.shard.ShardRead;
+import io.sampo.transfer.points.ReplicaPointStreamer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Migrates points from local replicas to their new shards during resharding, and deletes the points
+ * that a shard does not own. Thread-safe.
+ */
+public final class ReshardingPointMigrator {
+  private static final int PAGE = 1000;
+  private static final Duration STEP_DURATION = Duration.ofSeconds(10);
+
+  private final Catalog catalog;
+  private final ReplicaPointStreamer feed;
+  private final ShardMergeClient line;
+  private final LongSupplier nanoTime;
+
+  /** Writes to all replicas of a shard. */
+  @FunctionalInterface
+  public interface ShardMergeClient {
+    /**
+     * Merges point states into a shard, and completes when its replicas have accepted them.
+     *
+     * @param resharding id of the resharding that must still be running; ignored for deletions
+     */
+    CompletionStage<Void> merge(ReplicaId shard, long resharding, List<ReplicatedPoint> points);
+  }
+
+  public ReshardingPointMigrator(
+      Catalog catalog, ReplicaPointStreamer feed, ShardMergeClient line, LongSupplier nanoTime) {
+    this.catalog = catalog;
+    this.feed = feed;
+    this.line = line;
+    this.nanoTime = nanoTime;
+  }
+
+  /**
+   * Sends the next points that resharding moves out of {@code source} to their new shards. Each
+   * call is time-limited and resumes where the previous one ended.
+   *
+   * @return true if the new shards have every write that preceded the call
+   */
+  public CompletionStage<Boolean> migrate(ReplicaId source, long resharding) {
+    var division =
+        ReshardingHashRings.of(entry(source))
+            .filter(found -> found.change().number() == resharding)
+            .orElseThrow(
+                () ->
+                    new RejectedException(
+                        new Rejection.Precondition("the resharding is not running")));
+    return feed.send(
+        source,
+        resharding,
+        division.leaving(source.shard()),
+        division.targetShards().size(),
+        states -> migrate(source, division, states));
+  }
+
+  private CompletionStage<Void> migrate(
+      ReplicaId source, ReshardingHashRings division, List<ReplicatedPoint> states) {
+    long number = division.change().number();
+    var byShard = new LinkedHashMap<ShardId, List<ReplicatedPoint>>();
+    for (var state : states) {
+      var given = MigratedPointStamps.given(state, number);
+      if (given.stamps().alive() || !given.stamps().equals(PointStamps.UNKNOWN)) {
+        byShard.computeIfAbsent(division.next(state.id()), _ -> new ArrayList<>()).add(given);
+      }
+    }
+    return CompletableFuture.allOf(
+        byShard.entrySet().stream()
+            .map(
+                part ->
+                    line.merge(
+                            new ReplicaId(source.collection(), part.getKey()),
+                            number,
+                            part.getValue())
+                        .toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
+  }
+
+  /**
+   * Deletes points that the hash ring assigns to other shards, stopping after about ten seconds.
+   *
+   * @return true if none remain; otherwise the caller must call again
+   */
+  public CompletionStage<Boolean> clean(ReplicaId shard) {
+    long untilNanos = nanoTime.getAsLong() + STEP_DURATION.toNanos();
+    return feed.settled(shard).thenCompose(_ -> new Cleanup(shard, untilNanos).forget(null));
+  }
+
+  /** Returns true if the resharding's migration is over; throws if points are still migrating. */
+  private static boolean isHandedOver(ReshardingHashRings division) {
+    if (!division.change().stage().mayEnd()) {
+      throw new RejectedException(
+          new Rejection.Precondition("the shard's points are still migrating"));
+    }
+    return true;
+  }
+
+  private static Filter foreign(CollectionEntry entry, ShardId shard) {
+    var all = ReshardingRules.shards(entry, entry.keyOf(shard).orElse(null));
+    return ReshardingHashRings.of(entry)
+        .filter(division -> division.concerns(shard))
+        .filter(ReshardingPointMigrator::isHandedOver)
+        .map(division -> division.foreign(shard))
+        .orElseGet(() -> Filter.mustNot(new HashRing(all).owns(shard)));
+  }
+
+  /** One time-limited pass that deletes other shards' points. It ends early if the ring changes. */
+  private final class Cleanup {
+    private final ReplicaId shard;
+    private final long untilNanos;
+    private final CollectionEntry begun;
+    private final Filter foreign;
+
+    Cleanup(ReplicaId shard, long untilNanos) {
+      this.shard = shard;
+      this.untilNanos = untilNanos;
+      begun = entry(shard);
+      foreign = foreign(begun, shard.shard());
+    }
+
+    CompletionStage<Boolean> forget(@Nullable PointId after) {
+      return feed.read(shard, new ShardRead.ReadPointStates(after, PAGE, foreign))
+          .thenCompose(this::mark);
+    }
+
+    private CompletionStage<Boolean> mark(List<ReplicatedPoint> page) {
+      if (!begun.isDividedLike(entry(shard))) {
+        return CompletableFuture.completedFuture(false); // the shard may own these points now
+      }
+      if (page.isEmpty()) {
+        return CompletableFuture.completedFuture(true);
+      }
+      var last = page.getLast().id();
+      var marks =
+          page.stream()
+              .filter(state -> state.stamps().alive())
+              .map(MigratedPointStamps::forgotten)
+              .toList();
+      if (marks.isEmpty()) {
+        return forget(last); // ending the step here would make no progress
+      }
+      return line.merge(shard, 0, marks)
+          .thenCompose(
+              _ ->
+                  nanoTime.getAsLong() - untilNanos < 0
+                      ? forget(last)
+                      : CompletableFuture.completedFuture(false));
+    }
+  }
+
+  private CollectionEntry entry(ReplicaId shard) {
+    return catalog
+        .state()
+        .collection(shard.collection())
+        .orElseThrow(
+            () ->
+                new RejectedException(new Rejection.Precondition("the collection does not exist")));
+  }
+}

@@ -1,0 +1,138 @@
+package io.sampo.cluster.node;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.control.membership.CollectionClusterReporter;
+import io.sampo.cluster.control.membership.ConsensusHealth;
+import io.sampo.cluster.control.membership.StandaloneClusterApi;
+import io.sampo.cluster.data.collection.NodeDataApis;
+import io.sampo.cluster.data.hosting.TemporaryEngineFactory;
+import io.sampo.cluster.operations.snapshot.LostShardRecreator;
+import io.sampo.cluster.operations.snapshot.SnapshotService;
+import io.sampo.cluster.operations.snapshot.SnapshotsApi;
+import io.sampo.cluster.operations.telemetry.CollectionLoadTimes;
+import io.sampo.cluster.operations.telemetry.CollectionTelemetryCollector;
+import io.sampo.cluster.operations.telemetry.SnapshotCounts;
+import io.sampo.cluster.operations.upkeep.CatalogQuotaStore;
+import io.sampo.cluster.operations.upkeep.IssueRegistry;
+import io.sampo.cluster.operations.upkeep.NewShardHeapCheck;
+import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
+import io.sampo.cluster.operations.upkeep.PeerQuotaChecker;
+import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
+import io.sampo.storage.model.PeerId;
+import java.util.concurrent.CompletableFuture;
+
+/** Builds the APIs that REST and gRPC call, on top of a node's metadata and replicas. */
+final class NodeApiFactory {
+  private final LocalNode.Settings settings;
+  private final PeerId self;
+  private final NodeExecutors executors;
+  private final MetadataPlane plane;
+  private final Catalog catalog;
+  private final DataPlane data;
+
+  NodeApiFactory(NodeContext node, DataPlane data) {
+    settings = node.settings();
+    self = node.self();
+    executors = node.executors();
+    plane = node.plane();
+    catalog = node.catalog();
+    this.data = data;
+  }
+
+  /** Creates the services that enforce resource quotas and collect reports for the issues API. */
+  QuotasAndIssues upkeep() {
+    var care = settings.mode().upkeep();
+    var quotas =
+        new NodeQuotaEnforcer(
+            care.quotas(),
+            new CatalogQuotaStore(catalog, plane.gateway()),
+            care.usage(),
+            settings.nanoTime());
+    var upkeep =
+        new QuotasAndIssues(
+            quotas,
+            new PeerQuotaChecker(
+                quotas, plane.share(quotas, executors.gathers()), settings.nanoTime()),
+            new IssueRegistry(
+                catalog::state, data.registry()::find, settings.clock(), care.slowRead()));
+    upkeep.issues().watchClocks(plane.peers()::clockSkews);
+    return upkeep;
+  }
+
+  NodeDataApis collectionsAndPoints(QuotasAndIssues upkeep) {
+    return NodeDataApis.of(
+        new NodeDataApis.Dependencies(
+            catalog,
+            data.registry(),
+            plane.gateway(),
+            plane.peers(),
+            plane.replicas(),
+            data.replication(),
+            data.host(),
+            settings.defaults(),
+            settings.mode().transfers(),
+            self,
+            settings.uuids(),
+            executors.reads(),
+            executors.management(),
+            executors.gathers(),
+            settings.searchTimeout(),
+            settings.mode().updatesAtOnce(),
+            settings.mode().resharding(),
+            settings.nanoTime(),
+            upkeep,
+            new NewShardHeapCheck(settings.memory()),
+            settings.clock()));
+  }
+
+  ClusterApi cluster(CompletableFuture<Void> loaded) {
+    var report =
+        new CollectionClusterReporter(
+            catalog, data.registry(), self, executors.management(), executors.reads());
+    return plane
+        .operations(report, data.registry(), loaded, executors.management())
+        .orElseGet(
+            () ->
+                new StandaloneClusterApi(
+                    report, loaded, ConsensusHealth.of(plane.group())::isHealthy));
+  }
+
+  CollectionTelemetryCollector telemetry(CollectionLoadTimes openings, SnapshotCounts counts) {
+    return new CollectionTelemetryCollector(
+        new CollectionTelemetryCollector.Dependencies(
+            self,
+            catalog,
+            data.registry(),
+            plane.calls(),
+            openings,
+            counts,
+            executors.management()));
+  }
+
+  SnapshotsApi snapshots(NodeDataApis apis, SnapshotCounts counts) {
+    return SnapshotService.open(
+        new SnapshotService.Dependencies(
+            settings.snapshots(),
+            self,
+            catalog,
+            data.registry(),
+            apis.collections(),
+            apis.restoration(),
+            new LostShardRecreator(
+                self,
+                catalog,
+                plane.gateway(),
+                data.registry(),
+                plane.peers(),
+                settings.mode().recoveryMode().isEmpty()),
+            data.files(),
+            plane.files(),
+            new TemporaryEngineFactory(executors.reads(), settings.clock(), settings.memory()),
+            counts,
+            settings.clock(),
+            settings.uuids(),
+            executors.gathers(),
+            executors.copies()));
+  }
+}

@@ -1,0 +1,95 @@
+package io.sampo.cluster.node;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.data.collection.write.InternalWriteService;
+import io.sampo.cluster.data.remote.client.PeerFileClient;
+import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
+import io.sampo.cluster.data.remote.server.FileServer;
+import io.sampo.cluster.data.remote.server.ReplicationServer;
+import io.sampo.cluster.data.remote.server.ShardServer;
+import io.sampo.cluster.data.transfer.ReplicaCheckpointStore;
+import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
+import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.replication.DigestAntiEntropy;
+import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.shard.replication.ReplicationComponents;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.shard.ShardRead;
+import io.sampo.transfer.files.LocalReplicaFiles;
+import io.sampo.transfer.files.ReplicaFileCopier;
+import io.sampo.transfer.files.TransferRateLimiter;
+import io.sampo.transfer.points.FilteredPointSender;
+import io.sampo.transfer.points.ReplicaPointStreamer;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+/**
+ * Starts the services that other peers call: replica reads and writes, file and point transfers,
+ * and anti-entropy.
+ */
+record PeerRequestHandlers(
+    PeerNetwork network,
+    Catalog catalog,
+    PeerShardRequestClient others,
+    ReplicaClient client,
+    TransferRateLimiter throttle,
+    DigestAntiEntropy.Listener differences,
+    LongSupplier nanoTime,
+    MemoryBudget memory) {
+  /**
+   * The executors for peer requests.
+   *
+   * @param reads runs reads of points
+   * @param management starts peer commands and collects statistics
+   * @param gathers runs tasks that block on other peers or the disk
+   * @param moves reads and writes the points that resharding moves
+   */
+  record Threads(Executor reads, Executor management, Executor gathers, Executor moves) {}
+
+  /** Registers all request handlers and starts anti-entropy. */
+  void start(
+      ReplicaRegistry replicas,
+      ReplicationComponents replication,
+      LocalReplicaFiles files,
+      InternalWriteService updates,
+      Threads executors) {
+    var gathers = executors.gathers();
+    var frozen = new ReplicaCheckpointStore(replicas, catalog, files.frozen(), nanoTime, gathers);
+    FileServer.start(network, frozen, gathers);
+    var fileCopy =
+        new ReplicaFileCopier(new PeerFileClient(others), files, throttle, nanoTime, gathers);
+    catalog.listen(_ -> fileCopy.deleteObsoleteDownloads());
+    replicas.onOpened(fileCopy::deleteObsoleteDownloads);
+    var feed = new ReplicaPointStreamer(replicas, nanoTime, executors.moves());
+    ShardServer.start(
+        network,
+        replicas,
+        catalog,
+        replication,
+        new ShardServer.TransferServices(
+            frozen,
+            fileCopy,
+            new FilteredPointSender(feed, others::merge),
+            new ReshardingPointMigrator(catalog, feed, updates::merge, nanoTime),
+            executors.moves()),
+        updates,
+        executors.reads(),
+        executors.management(),
+        memory);
+    ReplicationServer.start(network, replicas, replication.sets(), catalog, gathers);
+    new DigestAntiEntropy(
+            new DigestAntiEntropy.Dependencies(
+                replicas,
+                replication.sets(),
+                client,
+                (peer, id, deadline) ->
+                    others.view(peer, id).read(new ShardRead.ComputeDigest(), deadline),
+                differences,
+                nanoTime,
+                SystemScheduler.INSTANCE,
+                gathers))
+        .start();
+  }
+}

@@ -1,0 +1,118 @@
+package io.sampo.cluster.node;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.formation.PeerLivenessTracker;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.operations.balance.BalanceSettings;
+import io.sampo.cluster.operations.balance.Balancer;
+import io.sampo.cluster.operations.balance.ReplicaLoadReport;
+import io.sampo.cluster.operations.recovery.RecoveryScheduler;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Connects recovery and the balancer to the failure detector and coordinator. Thread-safe. */
+final class RecoveryAndBalancerWiring {
+  private final PeerId self;
+  private final LocalNode.Settings settings;
+  private final ClusterStateHolder metadata;
+  private final PeerLivenessTracker liveness;
+  private final ClusterMembershipView peers;
+  private final Function<CatalogCommand, CompletionStage<Boolean>> propose;
+  private volatile @Nullable Balancer balancer;
+
+  RecoveryAndBalancerWiring(
+      PeerId self,
+      LocalNode.Settings settings,
+      ClusterStateHolder metadata,
+      PeerLivenessTracker liveness,
+      ClusterMembershipView peers,
+      Function<CatalogCommand, CompletionStage<Boolean>> propose) {
+    this.self = self;
+    this.settings = settings;
+    this.metadata = metadata;
+    this.liveness = liveness;
+    this.peers = peers;
+    this.propose = propose;
+  }
+
+  /**
+   * Creates and starts the replica balancer, which begins tracking which peers are down.
+   *
+   * @param uses fetches replica sizes and search load from all peers
+   */
+  Balancer start(
+      BalanceSettings balance,
+      Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
+      Executor executor) {
+    var started =
+        new Balancer(
+            new Balancer.Dependencies(
+                self,
+                balance,
+                settings.mode().listener(),
+                metadata,
+                peer -> silence(peer).isPresent(),
+                peers::isRemoved,
+                propose,
+                uses,
+                settings.nanoTime(),
+                executor));
+    started.start();
+    balancer = started;
+    return started;
+  }
+
+  RecoveryScheduler.Dependencies recoveries() {
+    var policy = settings.mode().transfers();
+    return new RecoveryScheduler.Dependencies(
+        () -> policy, this::silence, propose::apply, settings.nanoTime());
+  }
+
+  /** Requests replacements for the replicas of a peer that is about to be removed. */
+  CompletionStage<Boolean> replace(PeerId gone) {
+    var present = balancer;
+    return present == null
+        ? CompletableFuture.failedStage(new IllegalStateException("this peer is only starting"))
+        : present
+            .replacement(gone)
+            .map(propose)
+            .orElseGet(() -> CompletableFuture.completedStage(true));
+  }
+
+  /** Runs one balancing round, or nothing if the balancer has not started yet. */
+  CompletionStage<Void> balance() {
+    var present = balancer;
+    return present == null ? CompletableFuture.completedStage(null) : present.act();
+  }
+
+  boolean opensNothing() {
+    return settings.mode().recoveryMode().isPresent();
+  }
+
+  /**
+   * Returns the time since a peer's last heartbeat. Empty if it is down or in recovery mode, which
+   * excludes it from transfers.
+   */
+  private Optional<Duration> silence(PeerId peer) {
+    long now = settings.nanoTime().getAsLong();
+    return peer.equals(self)
+        ? Optional.of(Duration.ZERO).filter(_ -> !opensNothing())
+        : metadata
+            .state()
+            .peers()
+            .of(peer)
+            .map(PeerRegistry.Peer::memberId)
+            .filter(member -> liveness.opensShards(member, now))
+            .flatMap(member -> liveness.age(member, now));
+  }
+}

@@ -1,0 +1,83 @@
+package io.sampo.cluster.node;
+
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FileNames;
+import io.sampo.storage.io.WriteOnceFiles;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Archives the local shards of a joining peer to which the cluster assigns no replica.
+ *
+ * <p>They must not be reopened, because they may hold points that were deleted since. They must not
+ * be deleted either, because after a forced removal they may be the only copy. They move to {@code
+ * former/<n>} with the WAL and metadata, which makes that a complete storage folder.
+ */
+final class StaleShardArchiver {
+  private static final Logger LOG = LoggerFactory.getLogger(StaleShardArchiver.class);
+
+  /**
+   * The folders to move. The metadata moves last, so that a restart after a crash joins again and
+   * finishes the move.
+   */
+  private static final List<String> MOVED = List.of("collections", "journal", "raft");
+
+  private static final String PEER_ID = "peer_id";
+
+  private final Disk disk;
+  private final Path storage;
+  private final Path former;
+  private final Path unfinished;
+
+  StaleShardArchiver(Disk disk, Path storage) {
+    this.disk = disk;
+    this.storage = storage;
+    this.former = storage.resolve("former");
+    this.unfinished = former.resolve("unfinished");
+  }
+
+  /** Moves the shards and WAL out of the storage folder. Idempotent; the WAL must not be open. */
+  void setAside() {
+    if (!hasShards() && !disk.exists(unfinished)) {
+      disk.delete(storage.resolve("journal"));
+      return;
+    }
+    disk.createFolder(unfinished);
+    disk.replace(unfinished.resolve(PEER_ID), disk.read(storage.resolve(PEER_ID)));
+    for (var name : MOVED) {
+      if (disk.exists(storage.resolve(name)) && !disk.exists(unfinished.resolve(name))) {
+        WriteOnceFiles.publish(storage.resolve(name), unfinished.resolve(name));
+        disk.forceFolder(storage);
+      }
+    }
+    int number = 1;
+    while (disk.exists(former.resolve(Integer.toString(number)))) {
+      number++;
+    }
+    WriteOnceFiles.publish(unfinished, former.resolve(Integer.toString(number)));
+  }
+
+  /** Logs a warning for each archived folder that still exists. */
+  void warn() {
+    for (var folder : folders(former)) {
+      LOG.warn(
+          "{} holds the shards that this peer had before it joined the cluster again. They are not"
+              + " in use. To read them, start a node without cluster.enabled on that folder;"
+              + " otherwise delete it",
+          folder);
+    }
+  }
+
+  private boolean hasShards() {
+    return folders(storage.resolve("collections")).stream()
+        .anyMatch(collection -> !folders(collection).isEmpty());
+  }
+
+  private List<Path> folders(Path parent) {
+    return WriteOnceFiles.isFolder(parent)
+        ? FileNames.children(parent).stream().filter(WriteOnceFiles::isFolder).toList()
+        : List.of();
+  }
+}

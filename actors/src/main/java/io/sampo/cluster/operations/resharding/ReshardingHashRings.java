@@ -1,0 +1,100 @@
+package io.sampo.cluster.operations.resharding;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ReshardingEntry;
+import io.sampo.cluster.control.catalog.ReshardingRules;
+import io.sampo.cluster.control.placement.HashRing;
+import io.sampo.storage.filter.RingHash;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ShardId;
+import java.util.List;
+import java.util.Optional;
+
+/** The immutable old and new hash rings of a collection or shard key during resharding. */
+public final class ReshardingHashRings {
+  private final ReshardingEntry change;
+  private final List<ShardId> before;
+  private final List<ShardId> after;
+  private final HashRing old;
+  private final HashRing newRing;
+
+  private ReshardingHashRings(ReshardingEntry change, List<ShardId> all) {
+    this.change = change;
+    var others = all.stream().filter(shard -> shard.value() != change.shard()).toList();
+    before = change.up() ? others : all;
+    after = change.up() ? all : others;
+    old = new HashRing(before);
+    newRing = new HashRing(after);
+  }
+
+  /** Returns the rings of the collection's running resharding, if any. */
+  public static Optional<ReshardingHashRings> of(CollectionEntry entry) {
+    return Optional.ofNullable(entry.resharding())
+        .map(
+            change -> new ReshardingHashRings(change, ReshardingRules.shards(entry, change.key())));
+  }
+
+  public ReshardingEntry change() {
+    return change;
+  }
+
+  /** Returns the shards that lose points. They store those points until resharding ends. */
+  public List<ShardId> sourceShards() {
+    return change.up() ? before : List.of(new ShardId(change.shard()));
+  }
+
+  /** Returns the shards that receive migrated points. */
+  public List<ShardId> targetShards() {
+    return change.up() ? List.of(new ShardId(change.shard())) : after;
+  }
+
+  /** Returns true if the shard is in the old or the new ring. */
+  public boolean concerns(ShardId shard) {
+    return before.contains(shard) || after.contains(shard);
+  }
+
+  /** Returns the shards of the current read ring. */
+  public List<ShardId> readers() {
+    return change.stage().readsUseNewRing() ? after : before;
+  }
+
+  /** Returns the shards of the current write ring. */
+  public List<ShardId> writers() {
+    return writesAnew() ? after : before;
+  }
+
+  private boolean writesAnew() {
+    return change.stage().readsUseNewRing() && !change.stage().holdsWrites();
+  }
+
+  /**
+   * Returns true if shards of the read ring store points that they do not own, which reads must
+   * filter out: sources after the switch, or targets before it.
+   */
+  public boolean hidesPoints() {
+    return change.up() == change.stage().readsUseNewRing();
+  }
+
+  /** Returns true if the point's owner differs between the rings. */
+  public boolean moves(PointId id) {
+    return !old.owner(id).equals(newRing.owner(id));
+  }
+
+  /** Returns the point's owner in the new ring. */
+  public ShardId next(PointId id) {
+    return newRing.owner(id);
+  }
+
+  /** Returns a filter for the points that migrate out of a source shard. */
+  public Filter leaving(ShardId giver) {
+    return change.up()
+        ? Filter.must(RingHash.both(old.owns(giver), newRing.owns(new ShardId(change.shard()))))
+        : Filter.must(old.owns(giver));
+  }
+
+  /** Returns a filter for the points that the shard does not own in the current read ring. */
+  public Filter foreign(ShardId shard) {
+    return Filter.mustNot((change.stage().readsUseNewRing() ? newRing : old).owns(shard));
+  }
+}

@@ -1,0 +1,297 @@
+package io.sampo.cluster.operations.resharding;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ReshardingStage;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import io.sampo.transfer.actor.ReshardingStreamRecordsActor;
+import io.sampo.transfer.actor.TransferActor;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The work of each resharding stage, up to committing the next stage. Every step is idempotent. */
+final class ReshardingStageRunner {
+  private static final Logger LOG = LoggerFactory.getLogger(ReshardingStageRunner.class);
+
+  /** The handover blocks writes, so its timeout is shorter than that of a blocked write. */
+  private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(4);
+
+  private final CollectionEntry entry;
+  private final ReshardingHashRings division;
+  private final ReshardingPort port;
+  private final Consumer<TransferActor> spawner;
+  private final Map<ShardId, PeerId> sources = new ConcurrentHashMap<>();
+
+  ReshardingStageRunner(
+      CollectionEntry entry,
+      ReshardingHashRings division,
+      ReshardingPort port,
+      Consumer<TransferActor> spawner) {
+    this.entry = entry;
+    this.division = division;
+    this.port = port;
+    this.spawner = spawner;
+  }
+
+  /** Runs the current resharding stage and commits the next one. Idempotent. */
+  CompletionStage<Void> run() {
+    return switch (division.change().stage()) {
+      case MIGRATING_POINTS -> migrate();
+      case HANDING_OVER -> handOver();
+      case READ_HASH_RING_COMMITTED ->
+          allKnow().thenCompose(_ -> advance(ReshardingStage.WRITE_HASH_RING_COMMITTED));
+      case WRITE_HASH_RING_COMMITTED -> finish();
+      case ABORTING ->
+          allKnow()
+              .thenCompose(_ -> each(division.targetShards(), this::gatherAll))
+              .thenCompose(_ -> each(division.targetShards(), this::clean))
+              .thenCompose(_ -> end());
+    };
+  }
+
+  private CompletionStage<Void> migrate() {
+    var opened =
+        division.change().up()
+            ? open(division.targetShards().getFirst())
+            : CompletableFuture.<Void>completedFuture(null);
+    return opened
+        // From then on tombstones are retained, so a repeated step misses no deletion.
+        .thenCompose(_ -> allKnow())
+        .thenCompose(_ -> byPeer(division.sourceShards(), this::give))
+        .thenCompose(_ -> indexed())
+        .thenCompose(_ -> byPeer(division.sourceShards(), this::give))
+        .thenCompose(_ -> advance(ReshardingStage.HANDING_OVER));
+  }
+
+  /** Waits until the target shards have HNSW graphs, so that searches do not scan them. */
+  private CompletionStage<Void> indexed() {
+    LOG.info("resharding of {}: Indexing", entry.name());
+    return each(
+        division.targetShards(),
+        shard ->
+            each(
+                holders(shard, ReplicaState::getsWrites),
+                peer -> port.awaitGraphs(peer, entry.replica(shard))));
+  }
+
+  /** Activates all replicas of the new shard together, while it is still empty. */
+  private CompletionStage<Void> open(ShardId shard) {
+    var fresh = holders(shard, ReplicaState.PARTIAL::equals);
+    if (fresh.isEmpty() && !entry.hasActive(shard)) {
+      return port.commit(
+          new CatalogCommand.AbortResharding(
+              entry.uuid(), division.change().number(), "no peer has the new shard"));
+    }
+    return together(
+            fresh.stream().filter(peer -> !entry.isFilled(shard, peer)).toList(),
+            peer -> open(shard, peer))
+        .thenCompose(_ -> port.index(entry, shard));
+  }
+
+  /** Activates one new replica. An unreachable one is marked Dead and is recovered later. */
+  private CompletionStage<Void> open(ShardId shard, PeerId peer) {
+    return port.awaitCatalogOn(peer, entry.replica(shard), since())
+        .thenCompose(_ -> become(shard, peer, ReplicaState.PARTIAL, ReplicaState.ACTIVE))
+        .exceptionallyCompose(_ -> become(shard, peer, ReplicaState.PARTIAL, ReplicaState.DEAD));
+  }
+
+  private CompletionStage<Void> give(ShardId giver) {
+    var source = source(giver);
+    var transfer =
+        new ReshardingStreamRecordsActor(
+            entry.name(),
+            giver,
+            source,
+            () -> port.migratePoints(source, entry.replica(giver), division.change().number()));
+    spawner.accept(transfer);
+    return transfer.result();
+  }
+
+  /** Deletes other shards' points on one replica, then has the rest pull those deletions. */
+  private CompletionStage<Void> clean(ShardId shard) {
+    var id = entry.replica(shard);
+    var source = source(shard);
+    return port.clean(source, id)
+        .thenCompose(_ -> each(others(shard), peer -> port.pull(peer, id, source)));
+  }
+
+  /** Returns the peers with an in-sync replica, except the one that migrates its points. */
+  private List<PeerId> others(ShardId shard) {
+    return holders(shard, ReplicaState::isUpdateTruth).stream()
+        .filter(peer -> !peer.equals(source(shard)))
+        .toList();
+  }
+
+  /**
+   * Migrates the last writes. Once all live peers block writes, each source replica collects what
+   * only its sibling replicas have and forwards it. All shards do so concurrently, because little
+   * is left and writes are waiting.
+   */
+  private CompletionStage<Void> handOver() {
+    var given =
+        allKnow()
+            .thenCompose(
+                _ ->
+                    together(
+                        division.sourceShards(),
+                        giver -> gather(giver).thenCompose(_ -> give(giver))));
+    return port.within(HAND_OVER_TIMEOUT, given)
+        .thenCompose(_ -> advance(ReshardingStage.READ_HASH_RING_COMMITTED));
+  }
+
+  /**
+   * Makes the replica that migrates a shard's points pull the other replicas' writes. An
+   * unreachable replica is marked Dead, because it might still accept writes.
+   */
+  private CompletionStage<Void> gather(ShardId giver) {
+    return gather(giver, peer -> become(giver, peer, ReplicaState.ACTIVE, ReplicaState.DEAD));
+  }
+
+  /** Makes the source pull all writes that other in-sync replicas accepted before this stage. */
+  private CompletionStage<Void> gather(
+      ShardId shard, Function<PeerId, CompletionStage<Void>> silent) {
+    var id = entry.replica(shard);
+    var source = source(shard);
+
+    return port.awaitCatalogOn(source, id, since())
+        .thenCompose(
+            _ ->
+                each(
+                    others(shard),
+                    peer ->
+                        port.awaitCatalogOn(peer, id, since())
+                            .handle(
+                                (_, failure) ->
+                                    failure == null
+                                        ? port.pull(source, id, peer)
+                                        : silent.apply(peer))
+                            .thenCompose(done -> done)));
+  }
+
+  /**
+   * Pulls all of a shard's writes to one replica. Fails unless every replica is in sync and
+   * reachable, so that no write can surface later.
+   */
+  private CompletionStage<Void> gatherAll(ShardId shard) {
+    Function<PeerId, CompletionStage<Void>> lacking =
+        peer -> reject("the replica of shard %s on peer %s is not complete".formatted(shard, peer));
+    return each(
+            holders(shard, state -> !state.isActive() && state != ReplicaState.LISTENER), lacking)
+        .thenCompose(_ -> gather(shard, lacking));
+  }
+
+  /**
+   * Finishes after the ring switch. A partitioned replica may hold writes that must still be
+   * forwarded to their new shard, so this waits for all replicas. Each attempt forwards what has
+   * arrived, since reads miss it until then.
+   */
+  private CompletionStage<Void> finish() {
+    return allKnow()
+        .thenCompose(_ -> byPeer(division.sourceShards(), this::give))
+        .thenCompose(_ -> each(division.sourceShards(), this::gatherAll))
+        .thenCompose(_ -> byPeer(division.sourceShards(), this::give))
+        .thenCompose(
+            _ ->
+                division.change().up()
+                    ? each(division.sourceShards(), this::clean)
+                    : CompletableFuture.<Void>completedFuture(null))
+        .thenCompose(_ -> end());
+  }
+
+  private long since() {
+    return division.change().since();
+  }
+
+  /** Waits until all live peers know the current stage. */
+  private CompletionStage<Void> allKnow() {
+    return port.awaitCatalogOnAll(since());
+  }
+
+  private CompletionStage<Void> advance(ReshardingStage next) {
+    var change = division.change();
+    return port.commit(
+        new CatalogCommand.AdvanceResharding(entry.uuid(), change.number(), change.since(), next));
+  }
+
+  private CompletionStage<Void> end() {
+    return port.commit(new CatalogCommand.EndResharding(entry.uuid(), division.change().number()));
+  }
+
+  private CompletionStage<Void> become(
+      ShardId shard, PeerId peer, ReplicaState from, ReplicaState to) {
+    return port.commit(
+        new CatalogCommand.SetReplicaStates(entry.uuid(), List.of(shard), peer, from, to));
+  }
+
+  /** Returns the peer that collects and migrates the shard's points; fixed per attempt. */
+  private PeerId source(ShardId shard) {
+    return sources.computeIfAbsent(shard, this::chooseSource);
+  }
+
+  /** Selects a peer with an active replica, preferring a live one. */
+  private PeerId chooseSource(ShardId shard) {
+    return holders(shard, ReplicaState::isActive).stream()
+        .min(Comparator.comparing((PeerId peer) -> !port.isAlive(peer)))
+        .orElseThrow(() -> rejected("shard " + shard + " has no active replica"));
+  }
+
+  private List<PeerId> holders(ShardId shard, Predicate<ReplicaState> states) {
+    return entry.shards().getOrDefault(shard.value(), Map.of()).entrySet().stream()
+        .filter(replica -> states.test(replica.getValue()))
+        .map(replica -> new PeerId(replica.getKey()))
+        .sorted(Comparator.comparingLong(PeerId::value))
+        .toList();
+  }
+
+  /**
+   * Runs work concurrently across peers but one shard at a time on each, to leave disk bandwidth
+   * for clients.
+   */
+  private CompletionStage<Void> byPeer(
+      List<ShardId> shards, Function<ShardId, CompletionStage<Void>> work) {
+    return together(
+        shards.stream().collect(Collectors.groupingBy(this::source)).values(),
+        own -> each(own, work));
+  }
+
+  private static <T> CompletionStage<Void> together(
+      Collection<T> all, Function<T, CompletionStage<Void>> work) {
+    return CompletableFuture.allOf(
+        all.stream()
+            .map(one -> work.apply(one).toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
+  }
+
+  private static <T> CompletionStage<Void> each(
+      List<T> all, Function<T, CompletionStage<Void>> work) {
+    CompletionStage<Void> done = CompletableFuture.completedFuture(null);
+    for (var one : all) {
+      done = done.thenCompose(_ -> work.apply(one));
+    }
+    return done;
+  }
+
+  private static RejectedException rejected(String why) {
+    return new RejectedException(new Rejection.ShardUnavailable(why));
+  }
+
+  private static CompletionStage<Void> reject(String why) {
+    return CompletableFuture.failedFuture(rejected(why));
+  }
+}

@@ -1,0 +1,42 @@
+package io.sampo.cluster.operations.snapshot;
+
+import java.net.URI;
+import java.util.Optional;
+
+/**
+ * The location and credentials of a bucket in Amazon S3 or a compatible service.
+ *
+ * @param prefix key prefix of all objects; empty or ending in a slash
+ * @param sessionToken the token of temporary credentials
+ * @param endpoint the service URL; empty means Amazon's endpoint for the region
+ */
+public record S3BucketSettings(
+    String bucket,
+    String prefix,
+    String region,
+    String accessKey,
+    String secretKey,
+    Optional<String> sessionToken,
+    Optional<URI> endpoint) {
+  public S3BucketSettings {
+    var folder = prefix.replaceAll("^/+|/+$", "");
+    prefix = folder.isEmpty() ? "" : folder + "/";
+  }
+
+  /** Creates settings with long-term credentials. */
+  public S3BucketSettings(
+      String bucket,
+      String prefix,
+      String region,
+      String accessKey,
+      String secretKey,
+      Optional<URI> endpoint) {
+    this(bucket, prefix, region, accessKey, secretKey, Optional.empty(), endpoint);
+  }
+
+  /** Returns the S3 URL without credentials, so that it is safe to log. */
+  @Override
+  public String toString() {
+    return "s3://" + bucket + (prefix.isEmpty() ? "" : "/" + prefix);
+  }
+}

@@ -1,0 +1,101 @@
+package io.sampo.cluster.operations.snapshot;
+
+import java.net.URI;
+import java.time.Duration;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.http.SdkHttpRequest;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.retries.api.BackoffStrategy;
+import software.amazon.awssdk.retries.api.RetryStrategy;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+
+/** Configures the S3 client: credentials, endpoint, timeouts and retries. */
+final class S3ClientFactory {
+  static final Duration FIRST_BACKOFF = Duration.ofMillis(250);
+
+  /** With {@link #FIRST_BACKOFF} and jitter, a request's retries span 1.5 to 3 minutes. */
+  static final int MAX_ATTEMPTS = 13;
+
+  private static final int MAX_BACKOFF_FACTOR = 120;
+  private static final Duration READ_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
+  private S3ClientFactory() {}
+
+  /** Builds an S3 client that connects lazily and contacts only the bucket's endpoint. */
+  static S3Client of(S3BucketSettings settings, Duration firstBackoff) {
+    var client =
+        S3Client.builder()
+            .region(Region.of(settings.region()))
+            .credentialsProvider(StaticCredentialsProvider.create(credentials(settings)))
+            .defaultsMode(DefaultsMode.STANDARD)
+            // Not every S3-compatible service supports the optional checksums.
+            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+            .overrideConfiguration(config -> config.retryStrategy(retries(firstBackoff)))
+            .httpClientBuilder(
+                UrlConnectionHttpClient.builder()
+                    .connectionTimeout(CONNECT_TIMEOUT)
+                    .socketTimeout(READ_TIMEOUT));
+    settings.endpoint().ifPresent(endpoint -> sendTo(endpoint, client));
+    return client.build();
+  }
+
+  private static AwsCredentials credentials(S3BucketSettings settings) {
+    return settings
+        .sessionToken()
+        .<AwsCredentials>map(
+            token ->
+                AwsSessionCredentials.create(settings.accessKey(), settings.secretKey(), token))
+        .orElseGet(() -> AwsBasicCredentials.create(settings.accessKey(), settings.secretKey()));
+  }
+
+  private static RetryStrategy retries(Duration firstBackoff) {
+    var backoff =
+        BackoffStrategy.exponentialDelayHalfJitter(
+            firstBackoff, firstBackoff.multipliedBy(MAX_BACKOFF_FACTOR));
+    return AwsRetryStrategy.standardRetryStrategy().toBuilder()
+        .maxAttempts(MAX_ATTEMPTS)
+        .backoffStrategy(backoff)
+        .throttlingBackoffStrategy(backoff)
+        .circuitBreakerEnabled(false)
+        .build();
+  }
+
+  private static void sendTo(URI endpoint, S3ClientBuilder client) {
+    client.forcePathStyle(true);
+    if (endpoint.getHost() != null) {
+      client.endpointOverride(endpoint);
+      return;
+    }
+    // The SDK finds no host in a name with an underscore, but accepts one in a request.
+    int port = SnapshotUrls.port(endpoint);
+    var placeholder = "://localhost" + (port < 0 ? "" : ":" + port) + endpoint.getRawPath();
+    var host = new HostOverride(SnapshotUrls.host(endpoint));
+    client
+        .endpointOverride(URI.create(endpoint.getScheme() + placeholder))
+        .overrideConfiguration(
+            client.overrideConfiguration().toBuilder().addExecutionInterceptor(host).build());
+  }
+
+  /** Replaces the request's host name before the request is signed. */
+  private record HostOverride(String host) implements ExecutionInterceptor {
+    @Override
+    public SdkHttpRequest modifyHttpRequest(
+        Context.ModifyHttpRequest context, ExecutionAttributes attributes) {
+      return context.httpRequest().copy(request -> request.host(host));
+    }
+  }
+}

@@ -1,0 +1,445 @@
+package io.sampo.cluster.operations.snapshot;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.data.collection.ShardRestoreWriter;
+import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.operations.telemetry.SnapshotCounts;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.port.EngineFactory;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.WriteOnceFiles;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.snapshot.SnapshotWriter;
+import io.sampo.storage.snapshot.UnpackedSnapshot;
+import io.sampo.transfer.files.LocalReplicaFiles;
+import io.sampo.transfer.files.RemoteFileDownloader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Implements the snapshot API for this peer, on a local folder or an S3 bucket. */
+public final class SnapshotService implements SnapshotsApi {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotService.class);
+  private static final RestoreOptions SNAPSHOT_PRIORITY =
+      new RestoreOptions(RestoreOptions.Priority.SNAPSHOT, null, null);
+  private static final Duration DOWNLOAD_TIMEOUT = Duration.ofMinutes(1);
+  private static final Disk DISK = LocalDisk.INSTANCE;
+
+  /**
+   * The collaborators of the snapshot service.
+   *
+   * @param files access to the files of local replicas
+   * @param others access to the files of other peers; empty on a single node
+   * @param shards opens an extracted shard for reading
+   * @param counts metrics for running and finished snapshots
+   * @param shortTasks the executor for short tasks such as listing
+   * @param longTasks the executor for long tasks that copy whole snapshots
+   */
+  public record Dependencies(
+      SnapshotSettings settings,
+      PeerId self,
+      Catalog catalog,
+      ReplicaRegistry replicas,
+      CollectionsApi collections,
+      ShardRestoreWriter restoration,
+      LostShardRecreator lost,
+      LocalReplicaFiles files,
+      Optional<RemoteFileDownloader> others,
+      EngineFactory shards,
+      SnapshotCounts counts,
+      InstantSource clock,
+      Supplier<UUID> ids,
+      Executor shortTasks,
+      Executor longTasks) {}
+
+  private final Dependencies dependencies;
+  private final SnapshotStore store;
+  private final SnapshotNames names;
+  private final SnapshotCreator maker;
+  private final SnapshotRestorer restorer;
+  private final SnapshotDownload download;
+  private final PartialSnapshotSync partial;
+  private final BackupService backups;
+
+  /** Names reserved for snapshots that are being added to the store. */
+  private final Set<String> claimed = new HashSet<>();
+
+  /** Serializes restores. Two concurrent restores of one collection would mix their points. */
+  private final ReentrantLock restoring = new ReentrantLock(true);
+
+  private SnapshotService(Dependencies dependencies, Path frozen) {
+    this.dependencies = dependencies;
+    var bucket = dependencies.settings().bucket().map(S3SnapshotStore::open);
+    this.store =
+        bucket
+            .<SnapshotStore>map(here -> here)
+            .orElseGet(() -> FolderSnapshotStore.open(dependencies.settings().folder()));
+    this.names = new SnapshotNames(dependencies.self(), bucket.isPresent());
+    this.download = new SnapshotDownload(DOWNLOAD_TIMEOUT);
+    this.maker = new SnapshotCreator(dependencies.replicas(), frozen);
+    this.restorer =
+        new SnapshotRestorer(
+            dependencies.self(),
+            dependencies.catalog(),
+            dependencies.collections(),
+            dependencies.restoration(),
+            dependencies.lost(),
+            dependencies.files(),
+            dependencies.shards());
+    var holds =
+        new ReplicaFilePinner(
+            dependencies.self(),
+            dependencies.replicas(),
+            dependencies.others(),
+            frozen,
+            dependencies.ids());
+    this.partial =
+        new PartialSnapshotSync(
+            dependencies.catalog(),
+            holds,
+            download,
+            this::tempFolder,
+            (shard, archive, own) -> restore(shard, archive, SNAPSHOT_PRIORITY, own));
+    this.backups =
+        new BackupService(
+            new BackupService.Dependencies(
+                dependencies.self(),
+                dependencies.catalog(),
+                store,
+                holds,
+                restorer,
+                restoring,
+                MemoryBudget.unlimited(),
+                this::temporary,
+                this::now,
+                dependencies.shortTasks(),
+                dependencies.longTasks()));
+  }
+
+  /** Opens the service and deletes temporary files left by a previous run. */
+  public static SnapshotService open(Dependencies dependencies) {
+    var snapshots = new SnapshotService(dependencies, dependencies.files().frozen());
+    DISK.delete(snapshots.unfinished());
+    return snapshots;
+  }
+
+  @Override
+  public CompletionStage<List<SnapshotEntry>> list(SnapshotScope scope) {
+    return look(() -> shelf(scope).list());
+  }
+
+  @Override
+  public CompletionStage<Download> file(SnapshotScope scope, String name) {
+    return look(
+        () -> {
+          var file = shelf(scope).file(name);
+          return new Download(
+              name,
+              file.sizeBytes(),
+              () -> store.read(file.name()),
+              new Stored(
+                  file.written(), (offset, length) -> store.read(file.name(), offset, length)));
+        });
+  }
+
+  @Override
+  public CompletionStage<Boolean> delete(SnapshotScope scope, String name) {
+    return look(
+        () -> {
+          shelf(scope).remove(name);
+          return true;
+        });
+  }
+
+  private <T> CompletionStage<T> look(Supplier<T> work) {
+    return CompletableFuture.supplyAsync(work, dependencies.shortTasks());
+  }
+
+  private SnapshotDirectory shelf(SnapshotScope scope) {
+    return new SnapshotDirectory(
+        store,
+        SnapshotNames.folder(SnapshotCatalogLookup.known(dependencies.catalog().state(), scope)));
+  }
+
+  @Override
+  public CompletionStage<SnapshotEntry> create(SnapshotScope scope) {
+    return CompletableFuture.supplyAsync(() -> createNow(scope), dependencies.longTasks());
+  }
+
+  @Override
+  public CompletionStage<Download> createTemporary(SnapshotScope wanted) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          var state = dependencies.catalog().state();
+          var scope = SnapshotCatalogLookup.known(state, wanted);
+          return temporaryDownload(scope, file -> Optional.of(written(scope, state, file)))
+              .orElseThrow();
+        },
+        dependencies.longTasks());
+  }
+
+  /** Writes a snapshot to a temporary file that is deleted once it has been downloaded. */
+  private Optional<Download> temporaryDownload(
+      SnapshotScope scope, Function<Path, Optional<SnapshotWriter.WrittenSnapshot>> write) {
+    var file = temporary();
+    try {
+      return write
+          .apply(file)
+          .map(
+              written ->
+                  new Download(
+                      names.name(scope, now()),
+                      written.sizeBytes(),
+                      () -> WriteOnceFiles.readAndDelete(file),
+                      null));
+    } catch (RuntimeException e) {
+      DISK.delete(file);
+      throw e;
+    }
+  }
+
+  @Override
+  public BackupsApi backups() {
+    return backups;
+  }
+
+  @Override
+  public CompletionStage<ShardManifest> manifest(SnapshotScope.OfShard shard) {
+    return CompletableFuture.supplyAsync(() -> partial.manifest(shard), dependencies.longTasks());
+  }
+
+  @Override
+  public CompletionStage<Optional<Download>> createTemporary(
+      SnapshotScope.OfShard shard, ShardManifest known) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          var state = dependencies.catalog().state();
+          return temporaryDownload(
+              SnapshotCatalogLookup.known(state, shard),
+              file -> maker.writePartial(shard, state, known, file));
+        },
+        dependencies.longTasks());
+  }
+
+  @Override
+  public CompletionStage<Boolean> follow(
+      SnapshotScope.OfShard shard, URI server, @Nullable String apiKey) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          requireFetching();
+          return partial.follow(shard, server, apiKey);
+        },
+        dependencies.longTasks());
+  }
+
+  private SnapshotWriter.WrittenSnapshot written(
+      SnapshotScope scope, CatalogState state, Path file) {
+    return counted(scope, () -> maker.write(scope, state, file));
+  }
+
+  private <T> T counted(SnapshotScope scope, Supplier<T> make) {
+    return scope.named().map(name -> dependencies.counts().creating(name, make)).orElseGet(make);
+  }
+
+  private SnapshotEntry make(SnapshotScope scope, CatalogState state, Path file) {
+    var shelf = new SnapshotDirectory(store, SnapshotNames.folder(scope));
+    if (dependencies.settings().linked()) {
+      var unpacked = counted(scope, () -> maker.link(scope, state, file));
+      return named(shelf, scope, name -> shelf.add(unpacked, name));
+    }
+    var written = written(scope, state, file);
+    return named(shelf, scope, name -> shelf.add(file, name, written.sha256()));
+  }
+
+  private SnapshotEntry createNow(SnapshotScope wanted) {
+    var state = dependencies.catalog().state();
+    var scope = SnapshotCatalogLookup.known(state, wanted);
+    var file = temporary();
+    try {
+      var entry = make(scope, state, file);
+      LOG.info("Created snapshot {} of {} bytes", entry.name(), entry.sizeBytes());
+      return entry;
+    } finally {
+      DISK.delete(file);
+    }
+  }
+
+  @Override
+  public CompletionStage<Boolean> recover(
+      SnapshotScope scope, SnapshotSource source, RestoreOptions recovery) {
+    return switch (source) {
+      case SnapshotSource.Upload(var write) ->
+          look(this::temporary)
+              .thenCompose(
+                  file ->
+                      write
+                          .apply(file)
+                          .thenComposeAsync(
+                              _ -> restored(scope, file, recovery), dependencies.shortTasks())
+                          .whenComplete((_, _) -> DISK.delete(file)));
+      case SnapshotSource.StartupFile(var file) -> restored(scope, file, recovery);
+      case SnapshotSource.Location(var uri) ->
+          restoreInto(scope, () -> restore(scope, content(uri, recovery), recovery));
+    };
+  }
+
+  private CompletionStage<Boolean> restored(
+      SnapshotScope scope, Path file, RestoreOptions recovery) {
+    return restoreInto(scope, () -> restore(scope, UnpackedSnapshot.open(file), recovery));
+  }
+
+  private CompletionStage<Boolean> restoreInto(SnapshotScope scope, Runnable work) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          RestorePlan.checkTarget(scope, dependencies.catalog().state());
+          work.run();
+          return true;
+        },
+        dependencies.longTasks());
+  }
+
+  /** Opens the snapshot at an HTTP, S3 or file URL as a stream. */
+  private InputStream content(URI from, RestoreOptions recovery) {
+    if (SnapshotLocation.isRemote(from)) {
+      requireFetching();
+      return download.fetch(from, recovery.apiKey(), tempFolder());
+    }
+    return SnapshotLocation.isInBucket(from, dependencies.settings().bucket())
+        ? openInBucket(from)
+        : UnpackedSnapshot.open(SnapshotLocation.file(from, dependencies.settings().folder()));
+  }
+
+  private void requireFetching() {
+    if (!dependencies.settings().urlRecoveryEnabled()) {
+      throw new RejectedException(
+          new Rejection.Forbidden(
+              "Snapshots are not fetched by URL: service.enable_snapshot_url_recovery is off"));
+    }
+  }
+
+  /** Opens a snapshot in the configured bucket; this server has credentials for no other. */
+  private InputStream openInBucket(URI from) {
+    var name = SnapshotLocation.inBucket(from, dependencies.settings().bucket().orElseThrow());
+    if (store.find(name).isEmpty()) {
+      throw new RejectedException(
+          new Rejection.BadRequest(
+              "Snapshot file \"" + SnapshotUrls.redacted(from) + "\" does not exist"));
+    }
+    return download.guarded(from, store.read(name), tempFolder(), () -> {});
+  }
+
+  private void restore(SnapshotScope scope, InputStream archive, RestoreOptions recovery) {
+    restore(scope, archive, recovery, () -> partial.own((SnapshotScope.OfShard) scope));
+  }
+
+  private void restore(
+      SnapshotScope scope,
+      InputStream archive,
+      RestoreOptions recovery,
+      Supplier<PinnedReplicaFiles> own) {
+    var extracted = temporary();
+    Runnable work = () -> restore(scope, archive, extracted, recovery, own);
+    try (archive) {
+      scope
+          .named()
+          .ifPresentOrElse(name -> dependencies.counts().restoring(knownName(name), work), work);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      DISK.delete(extracted);
+    }
+  }
+
+  private void restore(
+      SnapshotScope scope,
+      InputStream archive,
+      Path extracted,
+      RestoreOptions recovery,
+      Supplier<PinnedReplicaFiles> own) {
+    try (var memory = MemoryBudget.unlimited().open(MemoryBudget.Use.REQUEST)) {
+      var header = restorer.extract(scope, archive, extracted, recovery, own, memory);
+      restoring.lock();
+      try {
+        restorer.restore(scope, header, extracted, recovery);
+      } finally {
+        restoring.unlock();
+      }
+    }
+  }
+
+  private String knownName(String nameOrAlias) {
+    return dependencies
+        .catalog()
+        .state()
+        .resolve(nameOrAlias)
+        .map(CollectionEntry::name)
+        .orElse(nameOrAlias);
+  }
+
+  private Path unfinished() {
+    return dependencies.settings().folder().resolve("tmp").resolve("unfinished");
+  }
+
+  /** Creates and returns the folder for unfinished or unverified snapshots. */
+  private Path tempFolder() {
+    DISK.createFolder(unfinished());
+    return unfinished();
+  }
+
+  private Path temporary() {
+    return tempFolder().resolve(dependencies.ids().get().toString());
+  }
+
+  private SnapshotEntry named(
+      SnapshotDirectory shelf, SnapshotScope scope, Function<String, SnapshotEntry> add) {
+    var name = claim(shelf, scope);
+    try {
+      return add.apply(name);
+    } finally {
+      release(name);
+    }
+  }
+
+  /** Reserves a snapshot name, advancing its timestamp by seconds until the name is unique. */
+  private synchronized String claim(SnapshotDirectory shelf, SnapshotScope scope) {
+    var time = now();
+    while (shelf.isTaken(names.name(scope, time)) || !claimed.add(names.name(scope, time))) {
+      time = time.plusSeconds(1);
+    }
+    return names.name(scope, time);
+  }
+
+  private synchronized void release(String name) {
+    claimed.remove(name);
+  }
+
+  private LocalDateTime now() {
+    return LocalDateTime.ofInstant(dependencies.clock().instant(), ZoneId.systemDefault());
+  }
+}

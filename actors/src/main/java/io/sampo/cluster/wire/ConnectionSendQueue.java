@@ -1,0 +1,207 @@
+package io.sampo.cluster.wire;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The bounded FIFO send queue of one connection.
+ *
+ * <p>Any thread may {@link #send}. One sender at a time drains the queue into the socket, including
+ * frames that others add meanwhile. When the socket is full, the event loop takes over. A failed
+ * write closes the connection, because nothing can follow a partial frame. The {@link
+ * ConnectionHandler} opens and shuts the queue on the event loop.
+ */
+final class ConnectionSendQueue {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionSendQueue.class);
+
+  /**
+   * The bytes after which a sending thread hands draining over to the event loop. Without this
+   * limit, other senders could keep it busy indefinitely.
+   */
+  static final long MAX_DRAIN_BYTES = 1 << 20;
+
+  /** A socket that any thread can write to, one thread at a time. */
+  interface Socket {
+    /**
+     * Writes as much as the socket accepts, without blocking.
+     *
+     * @return whether all bytes were written; the buffer positions show what remains
+     * @throws IOException if the connection is closed
+     */
+    boolean writeNow(ByteBuffer[] bytes) throws IOException;
+  }
+
+  /** The result of one attempt to drain the queue. */
+  private enum DrainResult {
+    /** The queue is empty. */
+    DONE,
+    /** The event loop must continue. */
+    STOPPED,
+    /** A write failed, and the connection is being closed. */
+    FAILED
+  }
+
+  private final Channel channel;
+
+  /** The socket for direct writes; {@code null} if only the event loop may write, as with TLS. */
+  private final @Nullable Socket socket;
+
+  private final long maxBytes;
+  private final AtomicLong pendingBytes = new AtomicLong();
+  private final Queue<Frame> queue = new ConcurrentLinkedQueue<>();
+
+  /** Set while a thread drains the queue. It also publishes that thread's state to the next one. */
+  private final AtomicBoolean pumps = new AtomicBoolean();
+
+  /** The unwritten part of a frame when the socket was full. Owned by the draining thread. */
+  private @Nullable ByteBuf rest;
+
+  private volatile boolean open;
+
+  /**
+   * Creates a queue that buffers frames until it is opened.
+   *
+   * @param maxBytes the queue's size limit; a single message may exceed it
+   */
+  ConnectionSendQueue(Channel channel, @Nullable Socket socket, long maxBytes) {
+    this.channel = channel;
+    this.socket = socket;
+    this.maxBytes = maxBytes;
+  }
+
+  /**
+   * Sends frames in order, once the queue is open. Thread-safe and non-blocking.
+   *
+   * @return false if the queue is full; nothing is sent then
+   */
+  boolean send(List<Frame> frames) {
+    long bytes = frames.stream().mapToLong(Frame::bytes).sum();
+    long before = pendingBytes.getAndAdd(bytes);
+    if (before > 0 && before + bytes > maxBytes) {
+      pendingBytes.addAndGet(-bytes);
+      return false;
+    }
+    queue.addAll(frames);
+    try {
+      pump();
+      return true;
+    } catch (RejectedExecutionException _) {
+      return false; // the event loop has shut down
+    }
+  }
+
+  /** Starts sending the queued frames. */
+  void open() {
+    open = true;
+    pump();
+  }
+
+  /** Stops sending. */
+  void shut() {
+    open = false;
+  }
+
+  /** Drains the queue, unless another thread is doing so or the queue is not open. */
+  private void pump() {
+    while (open && !queue.isEmpty() && pumps.compareAndSet(false, true)) {
+      switch (socket == null ? DrainResult.STOPPED : writeTo(socket)) {
+        case DONE -> pumps.set(false); // the loop then picks up frames added meanwhile
+        case STOPPED -> {
+          channel.eventLoop().execute(this::pumpHere);
+          return;
+        }
+        case FAILED -> {
+          return;
+        }
+      }
+    }
+  }
+
+  private DrainResult writeTo(Socket to) {
+    boolean well = false;
+    try {
+      var progress = writeSome(to);
+      well = true;
+      return progress;
+    } catch (IOException e) {
+      LOG.debug("Closing the connection with {}: {}", channel.remoteAddress(), e.toString());
+      return DrainResult.FAILED;
+    } finally {
+      if (!well) {
+        fail();
+      }
+    }
+  }
+
+  private DrainResult writeSome(Socket to) throws IOException {
+    long writtenBytes = 0;
+    while (writtenBytes < MAX_DRAIN_BYTES) {
+      var frame = next();
+      if (frame == null) {
+        return DrainResult.DONE;
+      }
+      writtenBytes += frame.bytes();
+      var bytes = frame.toBuffers();
+      if (!to.writeNow(bytes)) {
+        rest = Unpooled.wrappedBuffer(bytes);
+        return DrainResult.STOPPED;
+      }
+    }
+    return DrainResult.STOPPED;
+  }
+
+  private @Nullable Frame next() {
+    var frame = queue.poll();
+    if (frame != null) {
+      pendingBytes.addAndGet(-frame.bytes());
+    }
+    return frame;
+  }
+
+  private void fail() {
+    shut();
+    channel.close();
+  }
+
+  /** Drains the queue on the event loop, the only writer until the socket has accepted it all. */
+  private void pumpHere() {
+    var last = channel.newSucceededFuture();
+    if (rest != null) {
+      last = write(rest);
+      rest = null;
+    }
+    while (channel.isWritable()) {
+      var frame = next();
+      if (frame == null) {
+        break;
+      }
+      last = write(Unpooled.wrappedBuffer(frame.toBuffers()));
+    }
+    channel.flush();
+    last.addListener(
+        done -> {
+          if (done.isSuccess()) {
+            pumps.set(false);
+            pump();
+          }
+        });
+  }
+
+  private ChannelFuture write(ByteBuf bytes) {
+    return channel.write(bytes).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+  }
+}

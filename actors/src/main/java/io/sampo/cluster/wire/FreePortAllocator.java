@@ -1,0 +1,48 @@
+package io.sampo.cluster.wire;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Allocates ports for servers whose address must be known before they listen, in AOT training runs
+ * and tests.
+ *
+ * <p>Ephemeral ports do not work for this: until the server listens, and between its restarts, the
+ * operating system may assign the port to another socket.
+ */
+public final class FreePortAllocator {
+  private static final int FIRST = 10_000;
+
+  /** The first ephemeral port on Linux; other systems start higher. */
+  private static final int FIRST_EPHEMERAL = 32_768;
+
+  private static final int COUNT = FIRST_EPHEMERAL - FIRST;
+
+  /** A prime that spreads the first ports of processes with adjacent process ids. */
+  private static final int SPREAD = 7_919;
+
+  /** The counter that selects the next port, so that none is reused before all have been used. */
+  private static final AtomicLong TURN = new AtomicLong(ProcessHandle.current().pid() * SPREAD);
+
+  private FreePortAllocator() {}
+
+  /** Returns a free loopback port below the ephemeral range. */
+  public static int next() {
+    for (int tried = 0; tried < COUNT; tried++) {
+      int port = FIRST + Math.floorMod(TURN.getAndIncrement(), COUNT);
+      try (var socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+        return socket.getLocalPort();
+      } catch (BindException _) {
+        // The port is in use; try the next one.
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    throw new IllegalStateException(
+        "no port from %d to %d is free".formatted(FIRST, FIRST_EPHEMERAL - 1));
+  }
+}

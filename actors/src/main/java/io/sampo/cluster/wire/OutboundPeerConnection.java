@@ -1,0 +1,156 @@
+package io.sampo.cluster.wire;
+
+import io.netty.channel.Channel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The outgoing connection to one peer for one class of traffic. It connects on demand and
+ * reconnects after a failure. Pending requests fail as soon as the connection closes. Thread-safe.
+ */
+final class OutboundPeerConnection {
+  /** The backoff after a refused connection. */
+  private static final Duration RECONNECT_BACKOFF = Duration.ofMillis(100);
+
+  /** A connection that closes sooner counts as refused, for example by TLS or by a proxy. */
+  private static final Duration MIN_CONNECTION_LIFETIME = Duration.ofSeconds(1);
+
+  /**
+   * The dependencies that all outgoing peer connections share.
+   *
+   * @param maxBytes the size limit of the send queue
+   * @param connects runs connection attempts, which may block on DNS
+   */
+  record Dependencies(
+      PeerSocketManager sockets,
+      long maxBytes,
+      Function<Channel, ConnectionHandler> begin,
+      Executor connects,
+      LongSupplier nanoTime) {}
+
+  private final PeerAddress to;
+  private final Dependencies dependencies;
+  private final BiConsumer<Long, String> lost;
+  private @Nullable Connection current;
+  private long rejectedNanos;
+  private boolean rejected;
+  private boolean closed;
+
+  /**
+   * Creates a link without connecting.
+   *
+   * @param lost receives the correlation id of a response that cannot arrive, and the reason
+   */
+  OutboundPeerConnection(PeerAddress to, Dependencies dependencies, BiConsumer<Long, String> lost) {
+    this.to = to;
+    this.dependencies = dependencies;
+    this.lost = lost;
+  }
+
+  /** One connection, from the attempt to connect until it closes. */
+  private static final class Connection {
+    private final Set<Long> awaited = ConcurrentHashMap.newKeySet();
+    private final List<Frame> early = new ArrayList<>();
+    private final long begunNanos;
+    private long earlyBytes;
+    private @Nullable ConnectionHandler conversation;
+
+    Connection(long begunNanos) {
+      this.begunNanos = begunNanos;
+    }
+
+    /** Buffers frames until the peer's name is resolved; returns false if the buffer is full. */
+    boolean keep(List<Frame> frames, long maxBytes) {
+      earlyBytes += frames.stream().mapToLong(Frame::bytes).sum();
+      return earlyBytes <= maxBytes && early.addAll(frames);
+    }
+  }
+
+  /** Sends frames in order; {@code responses} are the correlation ids of expected responses. */
+  void send(List<Frame> frames, List<Long> responses) {
+    if (!accept(frames, responses)) {
+      responses.forEach(number -> lost.accept(number, to + " cannot be reached"));
+    }
+  }
+
+  private boolean accept(List<Frame> frames, List<Long> responses) {
+    ConnectionHandler conversation;
+    synchronized (this) {
+      var connection = current == null ? connect() : current;
+      if (connection == null) {
+        return false;
+      }
+      connection.awaited.addAll(responses);
+      conversation = connection.conversation;
+      if (conversation == null) {
+        return connection.keep(frames, dependencies.maxBytes());
+      }
+    }
+    return conversation.send(frames); // outside the lock, because it may copy them into the socket
+  }
+
+  /** Stops tracking the response with this correlation id, which has arrived or timed out. */
+  void forget(long number) {
+    var now = connection();
+    if (now != null) {
+      now.awaited.remove(number);
+    }
+  }
+
+  private synchronized @Nullable Connection connection() {
+    return current;
+  }
+
+  private @Nullable Connection connect() {
+    long now = dependencies.nanoTime().getAsLong();
+    if (closed || (rejected && now - rejectedNanos < RECONNECT_BACKOFF.toNanos())) {
+      return null;
+    }
+    var connection = new Connection(now);
+    current = connection;
+    dependencies
+        .connects()
+        .execute(
+            () ->
+                dependencies
+                    .sockets()
+                    .connect(
+                        to,
+                        channel -> started(connection, channel),
+                        why -> ended(connection, why)));
+    return connection;
+  }
+
+  private synchronized ConnectionHandler started(Connection connection, Channel channel) {
+    var conversation = dependencies.begin().apply(channel);
+    connection.conversation = conversation;
+    if (!connection.early.isEmpty()) {
+      conversation.send(List.copyOf(connection.early));
+      connection.early.clear();
+    }
+    return conversation;
+  }
+
+  private void ended(Connection connection, String why) {
+    synchronized (this) {
+      if (current == connection) {
+        current = null;
+      }
+      rejectedNanos = dependencies.nanoTime().getAsLong();
+      rejected = rejectedNanos - connection.begunNanos < MIN_CONNECTION_LIFETIME.toNanos();
+    }
+    connection.awaited.forEach(number -> lost.accept(number, to + ": " + why));
+  }
+
+  synchronized void close() {
+    closed = true;
+  }
+}

@@ -1,0 +1,85 @@
+package io.sampo.cluster.wire;
+
+import java.util.Optional;
+
+/** The service that a peer message is addressed to. The codes are part of the wire format. */
+public enum PeerRpcService {
+  /** A Raft message. */
+  RAFT(1, Lane.RAFT),
+  HEARTBEAT(2, Lane.SMALL),
+  /** An operation forwarded to the Raft leader. */
+  PROPOSE(3, Lane.SMALL),
+  /** A request to join the cluster, or to change a peer's address. */
+  JOIN(4, Lane.SMALL),
+  /** A request for a peer's status. */
+  STATUS(5, Lane.SMALL),
+  /** A read, write or transfer request for a replica. */
+  SHARD(6, Lane.BULK),
+  /** Operations that a leader replicates to another replica. */
+  COPY(7, Lane.BULK),
+  /** A metadata command for the coordinator. */
+  COORDINATE(8, Lane.SMALL),
+  /** A request for a chunk of a replica's file. */
+  FILE(9, Lane.FILES),
+  /** A request for a peer's quota usage. */
+  QUOTA(10, Lane.SMALL);
+
+  /** A class of traffic with its own connection, so that large messages never delay small ones. */
+  enum Lane {
+    SMALL(512 << 10),
+    /** Raft messages, which always fit in one frame. */
+    RAFT(4 << 20),
+    BULK(512 << 10),
+    /** File chunks, which always fit in one frame. */
+    FILES(1 << 20);
+
+    private final int partBytes;
+
+    Lane(int partBytes) {
+      this.partBytes = partBytes;
+    }
+
+    /** Returns the frame size at which longer bodies are split. */
+    int partBytes() {
+      return partBytes;
+    }
+  }
+
+  private final byte code;
+  private final Lane lane;
+
+  PeerRpcService(int code, Lane lane) {
+    this.code = (byte) code;
+    this.lane = lane;
+  }
+
+  /** Returns true if pending requests to this service fail early when their peer is found dead. */
+  boolean isWatched() {
+    return switch (this) {
+      case SHARD, COPY, FILE -> true;
+      case RAFT, HEARTBEAT, PROPOSE, JOIN, STATUS, COORDINATE, QUOTA -> false;
+    };
+  }
+
+  /** Returns whether each request to this service has two responses. */
+  boolean isInSteps() {
+    return this == COPY;
+  }
+
+  byte code() {
+    return code;
+  }
+
+  Lane lane() {
+    return lane;
+  }
+
+  static Optional<PeerRpcService> of(byte code) {
+    for (var service : values()) {
+      if (service.code == code) {
+        return Optional.of(service);
+      }
+    }
+    return Optional.empty();
+  }
+}

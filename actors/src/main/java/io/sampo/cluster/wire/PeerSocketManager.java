@@ -1,0 +1,179 @@
+package io.sampo.cluster.wire;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import javax.net.ssl.SSLEngine;
+
+/** This peer's listening socket, its connections and their Netty event loops. */
+final class PeerSocketManager implements AutoCloseable {
+  /** Two event loops on any machine, so that small messages need not wait for bulk traffic. */
+  private static final int THREADS = 2;
+
+  /** The read idle time after which a keep-alive request is sent. */
+  private static final int SILENCE_SECONDS = 4;
+
+  /** The bounds on the bytes that Netty buffers for a full socket. */
+  private static final WriteBufferWaterMark WRITABLE = new WriteBufferWaterMark(256 << 10, 1 << 20);
+
+  private static final int MIN_READ_BYTES = 1 << 10;
+  private static final int FIRST_READ_BYTES = 16 << 10;
+
+  /**
+   * The largest read buffer. With a heap of 512 MiB or less, Netty pools buffers only up to 16.5
+   * KiB and allocates and clears larger ones for each read: 1.5 µs at this size, 9 µs at 512 KiB.
+   * Reads of 16 KiB would always be pooled, but cost more for large messages.
+   */
+  private static final int MAX_READ_BYTES = 64 << 10;
+
+  private static final long CLOSE_TIMEOUT_MILLIS = 2_000;
+
+  private final NetworkSettings settings;
+  private final LongFunction<Optional<ByteBuffer>> places;
+  private final EventLoopGroup threads =
+      new MultiThreadIoEventLoopGroup(
+          THREADS, new DefaultThreadFactory("sampo-wire", true), NioIoHandler.newFactory());
+  private final ChannelGroup open =
+      new DefaultChannelGroup("sampo-wire", GlobalEventExecutor.INSTANCE);
+  private final Channel server;
+
+  /**
+   * Binds the listening socket.
+   *
+   * @param taken creates the handler of an incoming connection
+   * @param places returns the caller's buffer for a response by correlation id, if it has one
+   * @throws PeerBindException if the port cannot be bound
+   */
+  PeerSocketManager(
+      NetworkSettings settings,
+      Function<Channel, ConnectionHandler> taken,
+      LongFunction<Optional<ByteBuffer>> places) {
+    this.places = places;
+    this.settings = settings;
+    var listening =
+        new ServerBootstrap()
+            .group(threads)
+            .channelFactory(DirectWriteChannel.Server::new)
+            .option(ChannelOption.SO_REUSEADDR, true)
+            .childOption(ChannelOption.TCP_NODELAY, true)
+            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITABLE)
+            .childOption(ChannelOption.RECVBUF_ALLOCATOR, readBuffers())
+            .childHandler(
+                pipeline(channel -> settings.security().map(tls -> accepting(tls, channel)), taken))
+            .bind(settings.bindHost(), settings.bindPort())
+            .awaitUninterruptibly();
+    if (!listening.isSuccess()) {
+      threads.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
+      throw new PeerBindException(
+          "cannot listen on %s:%d".formatted(settings.bindHost(), settings.bindPort()),
+          listening.cause());
+    }
+    server = listening.channel();
+  }
+
+  /** Returns the bound port. */
+  int port() {
+    return ((InetSocketAddress) server.localAddress()).getPort();
+  }
+
+  /**
+   * Opens a connection. Blocks during the DNS lookup; the callbacks then run on the event loop.
+   *
+   * @param begun creates the connection's handler
+   * @param ended receives the reason when the connection closes or cannot be opened
+   */
+  void connect(PeerAddress to, Function<Channel, ConnectionHandler> begun, Consumer<String> ended) {
+    var address = new InetSocketAddress(to.host(), to.port());
+    if (address.isUnresolved()) {
+      ended.accept("cannot resolve host " + to.host());
+      return;
+    }
+    ChannelFuture connecting =
+        new Bootstrap()
+            .group(threads)
+            .channelFactory(DirectWriteChannel::new)
+            .option(ChannelOption.TCP_NODELAY, true)
+            .option(
+                ChannelOption.CONNECT_TIMEOUT_MILLIS,
+                Math.toIntExact(settings.connectTimeout().toMillis()))
+            .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITABLE)
+            .option(ChannelOption.RECVBUF_ALLOCATOR, readBuffers())
+            .handler(
+                pipeline(
+                    _ -> settings.security().map(tls -> tls.connecting(to.host(), to.port())),
+                    begun))
+            .connect(address);
+    connecting.addListener(
+        (ChannelFuture done) -> {
+          if (done.isSuccess()) {
+            done.channel()
+                .closeFuture()
+                .addListener(_ -> ended.accept("the connection was closed"));
+          } else {
+            ended.accept(String.valueOf(done.cause().getMessage()));
+          }
+        });
+  }
+
+  /** Returns an allocator that sizes each read buffer by the previous reads. */
+  private static RecvByteBufAllocator readBuffers() {
+    return new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, FIRST_READ_BYTES, MAX_READ_BYTES);
+  }
+
+  private static SSLEngine accepting(PeerTlsEngines security, Channel channel) {
+    var from = (InetSocketAddress) channel.remoteAddress();
+    return security.accepting(from.getAddress().getHostAddress(), from.getPort());
+  }
+
+  private ChannelInitializer<SocketChannel> pipeline(
+      Function<SocketChannel, Optional<SSLEngine>> engine,
+      Function<Channel, ConnectionHandler> conversation) {
+    return new ChannelInitializer<>() {
+      @Override
+      protected void initChannel(SocketChannel channel) {
+        open.add(channel);
+        engine.apply(channel).map(SslHandler::new).ifPresent(channel.pipeline()::addLast);
+        var handler = conversation.apply(channel);
+        channel
+            .pipeline()
+            .addLast(
+                new IdleStateHandler(SILENCE_SECONDS, 0, 0),
+                new FrameDecoder(handler::maxFrameBytes, places),
+                handler);
+      }
+    };
+  }
+
+  /** Closes all connections and waits for that. */
+  @Override
+  public void close() {
+    server.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
+    open.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
+    threads
+        .shutdownGracefully(0, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+        .awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
+  }
+}

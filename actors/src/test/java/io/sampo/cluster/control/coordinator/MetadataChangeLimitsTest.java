@@ -1,0 +1,102 @@
+package io.sampo.cluster.control.coordinator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CatalogStateMachine;
+import io.sampo.cluster.control.metadata.MetadataFixtures;
+import io.sampo.cluster.wire.Protocol;
+import io.sampo.storage.model.AliasAction;
+import io.sampo.storage.model.Rejection;
+import java.math.BigInteger;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class MetadataChangeLimitsTest {
+  private static final PeerProtocolCheck WITH_OLD_PEER =
+      protocol ->
+          Optional.of("7 at http://old:6335").filter(_ -> protocol > Protocol.MIN_SUPPORTED);
+
+  private CatalogState state = CatalogState.EMPTY;
+
+  private static CatalogCommand create(String key, Object value) {
+    var metadata = new HashMap<String, @Nullable Object>();
+    metadata.put(key, value);
+    return MetadataFixtures.collection("c", metadata);
+  }
+
+  /** Applies the command unless the coordinator's check rejects it. */
+  private Optional<Rejection> run(CatalogCommand command, PeerProtocolCheck readers) {
+    var change =
+        CatalogStateMachine.decide(state, command, Long.MAX_VALUE)
+            .change(new UUID(0, state.index()));
+    var error = MetadataChangeLimits.rejection(state, command, change, readers);
+    if (error.isEmpty()) {
+      state = CatalogStateMachine.evolve(state, change);
+    }
+    return error;
+  }
+
+  @Test
+  void valuesThatAnOldPeerCannotReadWaitForItsUpgrade() {
+    for (var command :
+        List.of(create("k", List.of(BigInteger.TWO.pow(63))), create("k".repeat(55_000), 1L))) {
+      assertThat(MetadataChangeLimits.rejection(command, WITH_OLD_PEER))
+          .containsInstanceOf(Rejection.Precondition.class);
+      assertThat(run(command, WITH_OLD_PEER).orElseThrow().text()).contains("peer 7");
+      assertThat(MetadataChangeLimits.rejection(command, PeerProtocolCheck.alone())).isEmpty();
+    }
+    assertThat(run(create("k", Long.MAX_VALUE), WITH_OLD_PEER)).isEmpty();
+  }
+
+  @Test
+  void valuesThatJsonCannotCarryAreRejected() {
+    Object deep = 1L;
+    for (int level = 0; level < 200; level++) {
+      deep = List.of(deep);
+    }
+    for (var command :
+        List.of(create("k", deep), create("k", "half \uD83D"), create("\uDC4D", 1L))) {
+      assertThat(run(command, PeerProtocolCheck.alone()))
+          .containsInstanceOf(Rejection.BadRequest.class);
+    }
+  }
+
+  @Test
+  void aChangeThatCannotBeDecodedIsRejected() {
+    assertThat(
+            run(create("k", BigInteger.TEN.pow(400)), PeerProtocolCheck.alone())
+                .orElseThrow()
+                .text())
+        .contains("number out of range");
+  }
+
+  @Test
+  void aStoredErrorDoesNotQuoteAWholeRequest() {
+    var delete =
+        new CatalogCommand.ChangeAliases(List.of(new AliasAction.Rename("a".repeat(500_000), "b")));
+
+    assertThat(run(delete, PeerProtocolCheck.alone()).orElseThrow().text()).hasSizeLessThan(5_000);
+  }
+
+  @Test
+  void keysCannotFillTheHeapAndCanStillBeDeleted() {
+    var value = '"' + "x".repeat(100_000) + '"';
+    for (int key = 0; key < 335; key++) {
+      var set = new CatalogCommand.SetKey("k" + key, value);
+      state =
+          CatalogStateMachine.evolve(
+              state,
+              CatalogStateMachine.decide(state, set, Long.MAX_VALUE).change(new UUID(1, key)));
+    }
+
+    assertThat(run(new CatalogCommand.SetKey("more", value), PeerProtocolCheck.alone()))
+        .containsInstanceOf(Rejection.BadRequest.class);
+    assertThat(run(new CatalogCommand.SetKey("k0", null), PeerProtocolCheck.alone())).isEmpty();
+  }
+}

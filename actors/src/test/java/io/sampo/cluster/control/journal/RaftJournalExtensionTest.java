@@ -1,0 +1,108 @@
+package io.sampo.cluster.control.journal;
+
+import static io.sampo.cluster.control.consensus.FakeGroup.failure;
+import static io.sampo.cluster.control.consensus.FakeGroup.leading;
+import static io.sampo.cluster.control.consensus.FakeGroup.member;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sampo.cluster.control.consensus.ConsensusException.Kind;
+import io.sampo.cluster.control.consensus.FakeGroup;
+import io.sampo.cluster.control.consensus.RaftGroup.Applied;
+import io.sampo.cluster.control.consensus.RaftListener;
+import io.sampo.cluster.control.metadata.ClusterState;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.LogCodec;
+import io.sampo.cluster.control.metadata.LogOperation.Acquire;
+import io.sampo.cluster.control.metadata.LogResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class RaftJournalExtensionTest {
+  private static final UUID SELF = new UUID(1, 1);
+
+  private final RaftJournalExtension access = new RaftJournalExtension();
+  private final FakeGroup group = new FakeGroup(leading(member(1)));
+  private final List<Acquire> asked = new ArrayList<>();
+  private long epoch;
+
+  RaftJournalExtensionTest() {
+    group.onPropose(
+        operation -> {
+          var acquire = (Acquire) LogCodec.readOperation(operation);
+          asked.add(acquire);
+          var held = acquire.held();
+          return CompletableFuture.completedFuture(
+              new Applied(
+                  1,
+                  held != null && held != epoch
+                      ? new LogResult.Fenced(epoch)
+                      : new LogResult.Acquired(++epoch, 0)));
+        });
+    access.connect(
+        new RaftProposalClient(
+            group, (_, _, _) -> failure(Kind.UNKNOWN), System::nanoTime, RaftListener.NONE),
+        new ClusterStateHolder(ClusterState.EMPTY),
+        SELF);
+  }
+
+  private LogResult.Acquired acquire() {
+    return access.acquire().toCompletableFuture().join();
+  }
+
+  @Test
+  void aStartAcquiresTheJournalAndARestartKeepsItsEpoch() {
+    assertThatThrownBy(access::epoch).isInstanceOf(IllegalStateException.class);
+
+    assertThat(acquire().epoch()).isEqualTo(1);
+    assertThat(acquire().epoch()).isEqualTo(2);
+
+    assertThat(access.epoch()).isEqualTo(2);
+    assertThat(asked).containsExactly(new Acquire(null, SELF), new Acquire(1L, SELF));
+  }
+
+  @Test
+  void aFreshStartForgetsItsEpoch() {
+    acquire();
+    epoch = 7;
+
+    access.forget();
+
+    assertThat(acquire().epoch()).isEqualTo(8);
+  }
+
+  @Test
+  void aFencedWriterIsRejectedAndMayReacquireTheJournal() {
+    acquire();
+    epoch = 7;
+    for (int i = 0; i < 8; i++) {
+      assertThatThrownBy(this::acquire).hasMessageContaining("taken over");
+    }
+    assertThat(acquire().epoch()).isEqualTo(8);
+  }
+
+  @Test
+  void rejectionsCountFromTheLastTimeItHadTheJournal() {
+    acquire();
+    for (int round = 0; round < 3; round++) {
+      long own = epoch;
+      epoch += 5;
+      for (int i = 0; i < 7; i++) {
+        assertThatThrownBy(this::acquire).hasMessageContaining("taken over");
+      }
+      epoch = own;
+      acquire();
+    }
+    assertThat(asked).filteredOn(acquire -> acquire.held() == null).hasSize(1);
+  }
+
+  @Test
+  void withoutALogThereIsNoJournal() {
+    assertThatThrownBy(() -> new RaftJournalExtension().acquire())
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("not connected");
+  }
+}

@@ -1,0 +1,150 @@
+package io.sampo.cluster.control.journal;
+
+import static io.sampo.cluster.control.consensus.FakeGroup.failure;
+import static io.sampo.cluster.control.consensus.FakeGroup.following;
+import static io.sampo.cluster.control.consensus.FakeGroup.leading;
+import static io.sampo.cluster.control.consensus.FakeGroup.member;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sampo.cluster.control.consensus.ConsensusException;
+import io.sampo.cluster.control.consensus.ConsensusException.Kind;
+import io.sampo.cluster.control.consensus.FakeGroup;
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.control.consensus.RaftGroup.Applied;
+import io.sampo.cluster.control.consensus.RaftMetrics;
+import io.sampo.cluster.control.journal.RaftProposalClient.Logged;
+import io.sampo.cluster.control.metadata.LogCodec;
+import io.sampo.cluster.control.metadata.LogOperation;
+import io.sampo.cluster.control.metadata.LogResult;
+import io.sampo.cluster.operations.telemetry.TestInstruments;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+
+class RaftProposalClientTest {
+  private static final MemberId SELF = member(1);
+  private static final MemberId OTHER = member(2);
+  private static final Duration LIMIT = Duration.ofSeconds(20);
+  private static final LogOperation OPERATION = new LogOperation.Lost(7);
+  private static final Applied DONE = new Applied(9, new LogResult.Done());
+
+  private final FakeGroup group = new FakeGroup(leading(SELF, OTHER));
+  private final List<MemberId> linked = new CopyOnWriteArrayList<>();
+  private CompletionStage<Applied> linkResponse = failure(Kind.UNKNOWN);
+
+  private final TestInstruments instruments = new TestInstruments();
+
+  private final RaftProposalClient client =
+      new RaftProposalClient(
+          group,
+          (leader, operation, limit) -> {
+            assertThat(LogCodec.readOperation(operation)).isEqualTo(OPERATION);
+            assertThat(limit).isLessThanOrEqualTo(Duration.ofSeconds(1));
+            linked.add(leader);
+            return linkResponse;
+          },
+          System::nanoTime,
+          new RaftMetrics(instruments));
+
+  private Logged submit(Duration limit) {
+    return client.submit(OPERATION, limit).toCompletableFuture().join();
+  }
+
+  private void assertKind(Duration limit, Kind kind) {
+    assertThatThrownBy(() -> submit(limit))
+        .isInstanceOf(CompletionException.class)
+        .cause()
+        .isInstanceOfSatisfying(
+            ConsensusException.class, e -> assertThat(e.kind()).isEqualTo(kind));
+  }
+
+  @Test
+  void theLeaderProposesItself() {
+    group.onPropose(_ -> CompletableFuture.completedFuture(DONE));
+    assertThat(submit(LIMIT)).isEqualTo(new Logged(9, new LogResult.Done()));
+    assertThat(linked).isEmpty();
+  }
+
+  @Test
+  void othersHaveTheLeaderPropose() {
+    group.see(() -> following(SELF, Optional.of(OTHER), OTHER));
+    linkResponse = CompletableFuture.completedFuture(DONE);
+    assertThat(submit(LIMIT).index()).isEqualTo(9);
+    assertThat(linked).containsExactly(OTHER);
+  }
+
+  @Test
+  void whatDidNotHappenOrMayHaveHappenedIsTriedAgain() {
+    var kinds = new CopyOnWriteArrayList<>(List.of(Kind.NOT_LEADER, Kind.NOT_NOW, Kind.UNKNOWN));
+    group.onPropose(
+        _ ->
+            kinds.isEmpty()
+                ? CompletableFuture.completedFuture(DONE)
+                : failure(kinds.removeFirst()));
+    assertThat(submit(LIMIT).index()).isEqualTo(9);
+  }
+
+  @Test
+  void onlyWhatIsCommittedIsRecordedAndOnceHoweverOftenItIsTried() {
+    var kinds = new CopyOnWriteArrayList<>(List.of(Kind.NOT_NOW, Kind.REFUSED, Kind.NOT_NOW));
+    group.onPropose(
+        _ ->
+            kinds.isEmpty()
+                ? CompletableFuture.completedFuture(DONE)
+                : failure(kinds.removeFirst()));
+    assertKind(LIMIT, Kind.REFUSED);
+    assertThat(instruments.times("sampo_raft_commit_seconds")).isZero();
+    submit(LIMIT);
+    assertThat(instruments.times("sampo_raft_commit_seconds")).isEqualTo(1);
+    assertThat(instruments.longest("sampo_raft_commit_seconds"))
+        .as("the pause between the attempts belongs to it")
+        .isGreaterThan(Duration.ofMillis(45));
+  }
+
+  @Test
+  void whatIsRejectedIsNotTriedAgain() {
+    var calls = new CopyOnWriteArrayList<String>();
+    group.onPropose(
+        _ -> {
+          calls.add("once");
+          return failure(Kind.REFUSED);
+        });
+    assertKind(LIMIT, Kind.REFUSED);
+    assertThat(calls).hasSize(1);
+  }
+
+  @Test
+  void withoutALeaderItFailsInTime() {
+    group.see(() -> following(SELF, Optional.empty(), OTHER));
+    assertKind(Duration.ofMillis(120), Kind.NOT_LEADER);
+  }
+
+  @Test
+  void aStaleLeaderDoesNotCallItselfOverTheNetwork() {
+    group.see(() -> following(SELF, Optional.of(SELF), OTHER));
+    assertKind(Duration.ofMillis(120), Kind.NOT_LEADER);
+    assertThat(linked).isEmpty();
+  }
+
+  @Test
+  void aLeaderThatIsFoundMeanwhileIsAsked() {
+    var looks = new CopyOnWriteArrayList<>(List.of(1, 2, 3));
+    group
+        .see(
+            () -> {
+              if (looks.isEmpty()) {
+                return leading(SELF, OTHER);
+              }
+              looks.removeFirst();
+              return following(SELF, Optional.empty(), OTHER);
+            })
+        .onPropose(_ -> CompletableFuture.completedFuture(DONE));
+    assertThat(submit(LIMIT).index()).isEqualTo(9);
+  }
+}

@@ -1,0 +1,356 @@
+package io.sampo.cluster.control.membership;
+
+import static io.sampo.cluster.control.consensus.FakeGroup.failure;
+import static io.sampo.cluster.control.consensus.FakeGroup.following;
+import static io.sampo.cluster.control.consensus.FakeGroup.leading;
+import static io.sampo.cluster.control.consensus.FakeGroup.member;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogStateMachine;
+import io.sampo.cluster.control.consensus.ConsensusException.Kind;
+import io.sampo.cluster.control.consensus.FakeGroup;
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.control.consensus.MembershipChange;
+import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.control.consensus.RaftGroup.Applied;
+import io.sampo.cluster.control.consensus.RaftListener;
+import io.sampo.cluster.control.coordinator.Coordinator.Response;
+import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.control.coordinator.PeerProtocolCheck;
+import io.sampo.cluster.control.journal.RaftProposalClient;
+import io.sampo.cluster.control.membership.JoinClient.Admitted;
+import io.sampo.cluster.control.membership.JoinClient.JoinFailedException;
+import io.sampo.cluster.control.metadata.ClusterState;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.LogCodec;
+import io.sampo.cluster.control.metadata.LogOperation;
+import io.sampo.cluster.control.metadata.MemoryStore;
+import io.sampo.cluster.control.metadata.MetadataFixtures;
+import io.sampo.cluster.control.metadata.MetadataStateMachine;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.wire.TestPeer;
+import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests a joining peer and an admitting peer over the network, with a single-member Raft log. */
+class MembershipServiceTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final UUID CLUSTER = new UUID(1, 2);
+  private static final PeerId COMER = new PeerId(5);
+
+  private final TestPeer here = TestPeer.start();
+  private final TestPeer there = TestPeer.start();
+  private final ExecutorService joins = Executors.newSingleThreadExecutor();
+  private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
+  private final MetadataStateMachine state = new MetadataStateMachine(new MemoryStore(), metadata);
+  private final FakeGroup group =
+      new FakeGroup(leading(member(1)))
+          .onPropose(operation -> CompletableFuture.completedFuture(apply(operation)));
+  private final List<MembershipService> started = new ArrayList<>();
+  private final Set<PeerId> alive = ConcurrentHashMap.newKeySet();
+  private final List<PeerId> replaced = new CopyOnWriteArrayList<>();
+  private long index;
+  private long tokens;
+
+  @AfterEach
+  void stop() {
+    started.forEach(MembershipService::close);
+    here.close();
+    there.close();
+    joins.shutdownNow();
+  }
+
+  private synchronized Applied apply(byte[] operation) {
+    return new Applied(index + 1, state.apply(++index, operation));
+  }
+
+  private void log(LogOperation operation) {
+    apply(LogCodec.write(operation));
+  }
+
+  /** Starts the first peer and announces it, so that it can admit others. */
+  private void letIn() {
+    begin();
+    announceFirst();
+  }
+
+  private void announceFirst() {
+    log(
+        new LogOperation.Announce(
+            new PeerRegistry.Peer(member(1).value(), here.uri(), "1", new UUID(0, 0))));
+  }
+
+  private void begin() {
+    log(new LogOperation.Acquire(null, CLUSTER));
+    var log =
+        new RaftProposalClient(
+            group, (_, _, _) -> failure(Kind.UNKNOWN), System::nanoTime, RaftListener.NONE);
+    started.add(MembershipService.start(dependencies(group, log, here), joins));
+  }
+
+  private MembershipService.Dependencies dependencies(
+      RaftGroup group, RaftProposalClient log, TestPeer network) {
+    return new MembershipService.Dependencies(
+        group,
+        log,
+        gateway(),
+        metadata,
+        network.network(),
+        CLUSTER,
+        alive::contains,
+        gone -> {
+          replaced.add(gone);
+          return CompletableFuture.completedStage(true);
+        });
+  }
+
+  private MetadataGateway gateway() {
+    return new MetadataGateway(
+        group,
+        (request, _) -> {
+          var catalog = metadata.catalog().state();
+          var head = metadata.state().journal();
+          var change =
+              CatalogStateMachine.decide(catalog, request.command(), Long.MAX_VALUE)
+                  .change(request.id());
+          log(new LogOperation.Append(head.epoch(), CLUSTER, head.sequence(), List.of(change)));
+          return CompletableFuture.completedFuture(
+              new Response(change.outcome(), metadata.catalog().state().index()));
+        },
+        PeerProtocolCheck.alone(),
+        metadata.catalog(),
+        new PeerId(1),
+        InstantSource.system(),
+        System::nanoTime,
+        () -> new UUID(8, ++tokens),
+        SystemScheduler.INSTANCE);
+  }
+
+  private void execute(CatalogCommand command) {
+    assertThat(gateway().execute(command, null).toCompletableFuture().join()).isTrue();
+  }
+
+  private Admitted join(PeerId peer, String uri, @Nullable MemberId member, long token)
+      throws JoinFailedException {
+    return join(peer, uri, member, token, List.of(here.address()), PATIENCE);
+  }
+
+  private Admitted join(
+      PeerId peer,
+      String uri,
+      @Nullable MemberId member,
+      long token,
+      List<PeerAddress> at,
+      Duration limit)
+      throws JoinFailedException {
+    return new JoinClient(there.network(), System::nanoTime)
+        .join(peer, uri, "1.19.0", member, new UUID(6, token), at, limit);
+  }
+
+  @Test
+  void aJoinerGetsItsFirstIncarnationAndThePeerList() throws Exception {
+    letIn();
+
+    var admitted = join(COMER, there.uri(), null, 1);
+
+    assertThat(admitted.member()).isEqualTo(member(5));
+    assertThat(admitted.leader()).isEqualTo(member(1));
+    assertThat(admitted.cluster()).isEqualTo(CLUSTER);
+    assertThat(admitted.peers().of(COMER).map(PeerRegistry.Peer::uri)).contains(there.uri());
+    assertThat(metadata.state().peers()).isEqualTo(admitted.peers());
+  }
+
+  @Test
+  void noJoinIsAcceptedBeforeTheLeaderIsAnnounced() throws Exception {
+    begin();
+    assertThatThrownBy(
+            () -> join(COMER, there.uri(), null, 1, List.of(here.address()), Duration.ofSeconds(1)))
+        .isInstanceOf(JoinFailedException.class)
+        .hasMessageEndingWith("this peer is only just entering the book of peers itself");
+    assertThat(metadata.state().peers().known()).isEmpty();
+
+    announceFirst();
+
+    assertThat(join(COMER, there.uri(), null, 1).peers().uriOf(member(1))).contains(here.uri());
+  }
+
+  @Test
+  void aRepeatedJoinIsIdempotentAndAnotherGetsANewIncarnation() throws Exception {
+    letIn();
+    join(COMER, there.uri(), null, 1);
+
+    assertThat(join(COMER, there.uri(), null, 1).member()).isEqualTo(MemberId.of(COMER, 0));
+    assertThat(join(COMER, there.uri(), null, 2).member()).isEqualTo(MemberId.of(COMER, 1));
+    assertThat(metadata.state().peers().known()).containsOnlyKeys(1L, 5L);
+  }
+
+  @Test
+  void aPeerKeepsItsIdWhenItsAddressChanges() throws Exception {
+    letIn();
+    var member = join(COMER, there.uri(), null, 1).member();
+
+    assertThat(join(COMER, "http://elsewhere:1", member, 2).member()).isEqualTo(member);
+
+    assertThat(metadata.state().peers().uriOf(member)).contains("http://elsewhere:1");
+  }
+
+  @Test
+  void aRemovedPeerCannotRejoinUnderItsOldIdentity() throws Exception {
+    letIn();
+    var member = join(COMER, there.uri(), null, 1).member();
+    execute(new CatalogCommand.RemovePeer(COMER, true));
+
+    assertThatThrownBy(() -> join(COMER, there.uri(), member, 2))
+        .isInstanceOf(JoinFailedException.class)
+        .hasMessage("peer 5 was removed from this cluster");
+    assertThat(join(COMER, there.uri(), null, 3).member()).isEqualTo(MemberId.of(COMER, 1));
+  }
+
+  @Test
+  void anAddressOfAPeerThatHoldsNothingPassesOn() throws Exception {
+    letIn();
+    join(COMER, there.uri(), null, 1);
+
+    join(new PeerId(6), there.uri(), null, 2);
+
+    assertThat(metadata.state().peers().known()).containsOnlyKeys(1L, 6L);
+  }
+
+  @Test
+  void anAddressOfAPeerThatHoldsShardsIsTaken() throws Exception {
+    letIn();
+    join(COMER, there.uri(), null, 1);
+    execute(MetadataFixtures.collection("c", null));
+
+    assertThatThrownBy(() -> join(new PeerId(6), there.uri(), null, 2))
+        .isInstanceOf(JoinFailedException.class)
+        .hasMessage(
+            "peer URI %s/ already used by peer 5 which still has shards, remove its shards first or"
+                + " use a different URI",
+            there.uri());
+    assertThat(metadata.state().peers().known()).containsOnlyKeys(1L, 5L);
+  }
+
+  @Test
+  void aPeerThatLostItsDiskReplacesItsOldIdentityIfItsShardsAreReplicated() throws Exception {
+    letIn();
+    join(COMER, there.uri(), null, 1);
+    alive.addAll(List.of(new PeerId(1), COMER));
+    execute(
+        new CatalogCommand.CreateCollection(
+            "c",
+            new UUID(1, 1),
+            MetadataFixtures.collection("c", null).config(),
+            Map.of(new ShardId(0), List.of(new PeerId(1), COMER)),
+            ReplicaState.ACTIVE));
+
+    assertThatThrownBy(
+            () ->
+                join(
+                    new PeerId(6),
+                    there.uri(),
+                    null,
+                    2,
+                    List.of(here.address()),
+                    Duration.ofSeconds(1)))
+        .hasMessageContaining("peer 5 is still heard at " + there.uri());
+    alive.remove(COMER);
+    join(new PeerId(6), there.uri(), null, 2);
+
+    assertThat(replaced).containsExactly(COMER);
+    assertThat(metadata.state().peers().known()).containsOnlyKeys(1L, 6L);
+  }
+
+  @Test
+  void aFollowerForwardsTheJoinRequest() throws Exception {
+    letIn();
+    try (var between = TestPeer.start()) {
+      var follower = new FakeGroup(following(member(2), Optional.of(member(1)), member(1)));
+      var log =
+          new RaftProposalClient(
+              follower, (_, _, _) -> failure(Kind.UNKNOWN), System::nanoTime, RaftListener.NONE);
+      started.add(MembershipService.start(dependencies(follower, log, between), joins));
+
+      var admitted = join(COMER, there.uri(), null, 1, List.of(between.address()), PATIENCE);
+
+      assertThat(admitted.leader()).isEqualTo(member(1));
+      assertThat(metadata.state().peers().known()).containsOnlyKeys(1L, 5L);
+    }
+  }
+
+  @Test
+  void withoutALeaderNoJoinIsAccepted() {
+    group.see(() -> following(member(1), Optional.empty()));
+    letIn();
+
+    assertThatThrownBy(
+            () -> join(COMER, there.uri(), null, 1, List.of(here.address()), Duration.ofSeconds(1)))
+        .isInstanceOf(JoinFailedException.class)
+        .hasMessageStartingWith("no peer let this one in within 1 s: 127.0.0.1:")
+        .hasMessageEndingWith("no leader is known");
+  }
+
+  @Test
+  void aJoinWithoutAReachablePeerTimesOut() {
+    assertThatThrownBy(() -> join(COMER, there.uri(), null, 1, List.of(), Duration.ofMillis(100)))
+        .isInstanceOf(JoinFailedException.class)
+        .hasMessage("no peer let this one in within 0 s: nobody is known");
+  }
+
+  @Test
+  void raftMembersFollowThePeerList() throws Exception {
+    letIn();
+    join(COMER, there.uri(), null, 1);
+
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    while (group.changes().isEmpty()) {
+      assertThat(System.nanoTime()).isLessThan(deadline);
+      Thread.onSpinWait();
+    }
+    assertThat(group.changes()).startsWith(new MembershipChange.AddLearner(member(5)));
+  }
+
+  @Test
+  void aFailedMembershipChangeBacksOff() throws Exception {
+    var looks = new LinkedBlockingQueue<Long>();
+    group.see(
+        () -> {
+          looks.add(System.nanoTime());
+          throw new IllegalStateException("stumbles, as the test says");
+        });
+    letIn();
+
+    long first = looked(looks);
+    looked(looks);
+    assertThat(Duration.ofNanos(looked(looks) - first)).isGreaterThan(Duration.ofMillis(300));
+  }
+
+  private static long looked(LinkedBlockingQueue<Long> looks) throws InterruptedException {
+    var look = looks.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    assertThat(look).isNotNull();
+    return look == null ? 0 : look;
+  }
+}

@@ -1,0 +1,140 @@
+package io.sampo.cluster.control.membership;
+
+import static io.sampo.cluster.control.consensus.FakeGroup.following;
+import static io.sampo.cluster.control.consensus.FakeGroup.leading;
+import static io.sampo.cluster.control.consensus.FakeGroup.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.control.consensus.RaftView.Condition;
+import io.sampo.cluster.control.metadata.MetadataFixtures;
+import io.sampo.shard.model.ReplicaState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the readiness check of peer 5 as it starts in a cluster with peers 1 and 2. */
+class ReadinessCheckTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  /** Long enough for several readiness polls. */
+  private static final Duration WHILE = Duration.ofMillis(500);
+
+  private static final MemberId SELF = member(5);
+
+  private final StatusTestPeer leader =
+      new StatusTestPeer(member(1), leading(member(1), member(2), SELF));
+  private final StatusTestPeer follower =
+      new StatusTestPeer(member(2), following(member(2), Optional.of(member(1)), member(1), SELF));
+  private final StatusTestPeer self =
+      new StatusTestPeer(SELF, following(SELF, Optional.of(member(1)), member(1), member(2)));
+
+  @AfterEach
+  void close() {
+    leader.close();
+    follower.close();
+    self.close();
+  }
+
+  private static boolean within(ReadinessCheck readiness, Duration limit) {
+    return readiness.within(limit).toCompletableFuture().join();
+  }
+
+  private void knowsAll() {
+    self.knowsItself();
+    self.knows(member(1), leader.address());
+    self.knows(member(2), follower.address());
+  }
+
+  @Test
+  void aSolePeerIsReadyOnceItIsInItsOwnPeerList() {
+    var readiness = ReadinessCheck.start(self.readiness(false));
+    assertThat(within(readiness, WHILE)).isFalse();
+
+    self.knowsItself();
+
+    assertThat(within(readiness, PATIENCE)).isTrue();
+  }
+
+  @Test
+  void oneThatJoinedMustComeToKnowTheOthers() {
+    self.knowsItself();
+    var readiness = ReadinessCheck.start(self.readiness(true));
+    assertThat(within(readiness, WHILE)).isFalse();
+
+    self.knows(member(1), leader.address());
+
+    assertThat(within(readiness, PATIENCE)).isTrue();
+  }
+
+  @Test
+  void itHasToApplyWhatTheOthersHaveCommitted() {
+    knowsAll();
+    leader.see(StatusTestPeer.at(leader.view(), 40, 40));
+    follower.see(StatusTestPeer.at(follower.view(), 40, 40));
+    self.see(StatusTestPeer.at(self.view(), 40, 39));
+    var readiness = ReadinessCheck.start(self.readiness(false));
+    assertThat(within(readiness, WHILE)).isFalse();
+
+    self.see(StatusTestPeer.at(self.view(), 40, 40));
+
+    assertThat(within(readiness, PATIENCE)).isTrue();
+  }
+
+  @Test
+  void anUnreachablePeerDoesNotDelayReadiness() {
+    knowsAll();
+    leader.close();
+    follower.close();
+
+    assertThat(within(ReadinessCheck.start(self.readiness(false)), PATIENCE)).isTrue();
+  }
+
+  @Test
+  void aPeerIsUnreadyWhileItsConsensusDoesNotWork() {
+    self.knowsItself();
+    var readiness = ReadinessCheck.start(self.readiness(false));
+    assertThat(within(readiness, PATIENCE)).isTrue();
+
+    self.see(StatusTestPeer.at(self.view(), 1, 1, new Condition.Failed("cannot apply entry 2")));
+    assertThat(within(readiness, PATIENCE)).isFalse();
+
+    // consensus is retrying the entry
+    self.see(StatusTestPeer.at(self.view(), 2, 1, new Condition.Working()));
+    assertThat(within(readiness, PATIENCE)).isFalse();
+
+    self.see(StatusTestPeer.at(self.view(), 2, 2, new Condition.Working()));
+    assertThat(within(readiness, PATIENCE)).isTrue();
+
+    self.see(StatusTestPeer.at(self.view(), 2, 2, new Condition.Stopped()));
+    assertThat(within(readiness, PATIENCE)).isFalse();
+  }
+
+  @Test
+  void aReplicaThatIsToServeReadsMustBeOpen() {
+    self.knowsItself();
+    self.executes(MetadataFixtures.collection("c", null));
+
+    assertThat(within(ReadinessCheck.start(self.readiness(false)), WHILE)).isFalse();
+  }
+
+  @Test
+  void aReshardingReplicaMustBeOpen() {
+    self.knowsItself();
+    self.executes(MetadataFixtures.collection("c", null));
+    var catalog = self.readiness(false).metadata().catalog();
+    var entry = catalog.state().resolve("c").orElseThrow();
+    var shard = entry.shardIds().getFirst();
+    var from = entry.stateAt(SELF.peer(), shard).orElseThrow();
+    self.executes(
+        new CatalogCommand.SetReplicaStates(
+            entry.uuid(), List.of(shard), SELF.peer(), from, ReplicaState.RESHARDING));
+
+    assertThat(catalog.state().resolve("c").orElseThrow().stateAt(SELF.peer(), shard))
+        .contains(ReplicaState.RESHARDING);
+    assertThat(within(ReadinessCheck.start(self.readiness(false)), WHILE)).isFalse();
+  }
+}

@@ -1,0 +1,116 @@
+package io.sampo.cluster.control.metadata;
+
+import static io.sampo.cluster.control.consensus.FakeGroup.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.control.formation.Heartbeat;
+import io.sampo.cluster.control.formation.PeerLivenessTracker;
+import io.sampo.cluster.control.metadata.LogOperation.Announce;
+import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.cluster.wire.TestPeer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class PeerRaftTransportTest {
+  private static final Duration SILENCE = Duration.ofMillis(1500);
+  private static final Instant NOW = Instant.ofEpochSecond(1_000_000);
+  private static final MemberId OTHER = member(2);
+
+  private final TestPeer here = TestPeer.start();
+  private final TestPeer there = TestPeer.start();
+  private final AtomicLong nanos = new AtomicLong();
+  private final PeerLivenessTracker liveness = new PeerLivenessTracker(SILENCE);
+  private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
+  private final BlockingQueue<byte[]> arrived = new LinkedBlockingQueue<>();
+  private final PeerRaftTransport transport =
+      new PeerRaftTransport(
+          here.network(), metadata, liveness, InstantSource.fixed(NOW), nanos::get);
+
+  PeerRaftTransportTest() {
+    there.network().onMessage(PeerRpcService.RAFT, arrived::add);
+    new MetadataStateMachine(new MemoryStore(), metadata)
+        .apply(
+            1,
+            LogCodec.write(
+                new Announce(
+                    new PeerRegistry.Peer(OTHER.value(), there.uri(), "1.19.0", new UUID(1, 1)))));
+  }
+
+  @AfterEach
+  void close() {
+    here.close();
+    there.close();
+  }
+
+  private void hear() {
+    liveness.recordHeartbeat(new Heartbeat(OTHER, 0, 0, true, 0, Optional.empty()), nanos.get(), 0);
+  }
+
+  @Test
+  void aMessageGoesToTheAddressInThePeerList() throws InterruptedException {
+    transport.send(OTHER, new byte[] {1, 2, 3});
+
+    assertThat(arrived.poll(30, TimeUnit.SECONDS)).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void aMessageToAnUnlistedMemberIsDropped() throws InterruptedException {
+    transport.send(member(3), new byte[] {3});
+    transport.send(MemberId.of(OTHER.peer(), 1), new byte[] {1});
+    transport.send(OTHER, new byte[] {2});
+
+    assertThat(arrived.poll(30, TimeUnit.SECONDS)).containsExactly(2);
+    assertThat(transport.failures()).isEmpty();
+  }
+
+  @Test
+  void theAddressOfAHeartbeatOverridesThePeerList() throws InterruptedException {
+    try (var moved = TestPeer.start()) {
+      moved.network().onMessage(PeerRpcService.RAFT, arrived::add);
+      there.close();
+      hear();
+      transport.recordHeartbeat(OTHER, moved.address());
+      transport.send(OTHER, new byte[] {1});
+      assertThat(arrived.poll(30, TimeUnit.SECONDS)).containsExactly(1);
+
+      // A peer that is catching up may not have the leader in its peer list yet.
+      liveness.recordHeartbeat(
+          new Heartbeat(member(3), 0, 0, true, 0, Optional.empty()), nanos.get(), 0);
+      transport.recordHeartbeat(member(3), moved.address());
+      transport.send(member(3), new byte[] {3});
+      assertThat(arrived.poll(30, TimeUnit.SECONDS)).containsExactly(3);
+    }
+  }
+
+  @Test
+  void messagesToAMemberThatWasHeardAndIsSilentCountAsFailedUntilItIsHeardAgain() {
+    hear();
+    transport.send(OTHER, new byte[1]);
+    assertThat(transport.failures()).isEmpty();
+
+    nanos.addAndGet(SILENCE.toNanos());
+    transport.send(OTHER, new byte[1]);
+    transport.send(OTHER, new byte[1]);
+
+    assertThat(transport.isReachable(OTHER)).isFalse();
+    assertThat(transport.failures())
+        .containsExactly(
+            Map.entry(there.uri(), new RaftSendFailures(2, "no heartbeat for 1500 ms", NOW)));
+
+    hear();
+    transport.send(OTHER, new byte[1]);
+    assertThat(transport.isReachable(OTHER)).isTrue();
+    assertThat(transport.failures()).isEmpty();
+  }
+}

@@ -1,0 +1,29 @@
+package io.sampo.cluster.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class FreePortAllocatorTest {
+  @Test
+  void portsAreUniqueAndOutsideTheEphemeralRange() {
+    assertThat(next(1_000)).doesNotHaveDuplicates().allMatch(port -> port < 32_768);
+  }
+
+  @Test
+  void aPortInUseIsSkipped() throws IOException {
+    try (var taken =
+        new ServerSocket(FreePortAllocator.next(), 1, InetAddress.getLoopbackAddress())) {
+      assertThat(next(32_768)).doesNotContain(taken.getLocalPort());
+    }
+  }
+
+  private static List<Integer> next(int count) {
+    return Stream.generate(FreePortAllocator::next).limit(count).toList();
+  }
+}

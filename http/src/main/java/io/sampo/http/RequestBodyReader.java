@@ -1,0 +1,110 @@
+package io.sampo.http;
+
+import io.sampo.http.error.RequestError;
+import io.sampo.http.error.RequestErrorException;
+import io.sampo.storage.model.Reservation;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Sink;
+
+/** Reads request bodies into arrays, or drops them, within the size limit and the memory budget. */
+final class RequestBodyReader {
+  /** Largest unneeded body that is drained. For a larger one, the connection is closed instead. */
+  private static final long MAX_DISCARDED_BYTES = 256L << 20;
+
+  private final int maxBytes;
+  private final Duration idleTimeout;
+  private final Materializer materializer;
+
+  /** Memory to reserve for a chunked body, because Pekko buffers each HTTP chunk whole. */
+  private final long chunkAllowanceBytes;
+
+  RequestBodyReader(RestSettings settings, Materializer materializer) {
+    this.maxBytes = settings.maxBodyBytes();
+    this.idleTimeout = settings.keepAlive();
+    this.materializer = materializer;
+    this.chunkAllowanceBytes = Math.min(maxBytes, settings.memory().limitBytes() / 5);
+  }
+
+  /**
+   * Waits until there is memory to read the body. A body of known length reserves twice that, which
+   * usually covers parsing too. Fails if the body is too large or the budget has no room.
+   */
+  CompletableFuture<Void> admit(HttpRequest request, Reservation memory) {
+    long length = request.entity().getContentLengthOption().orElse(0);
+    if (length > maxBytes) {
+      return CompletableFuture.failedFuture(
+          new RequestErrorException(new RequestError.BodyTooLarge(length, maxBytes)));
+    }
+    return memory.growAsync(2 * length + chunkAllowance(request));
+  }
+
+  /** Returns the bytes to reserve for Pekko's chunk buffer; 0 unless the body is chunked. */
+  long chunkAllowance(HttpRequest request) {
+    return request.entity().isChunked() ? chunkAllowanceBytes : 0;
+  }
+
+  /** Reads and decompresses the whole body, once memory has been reserved for it. */
+  CompletionStage<byte[]> collect(HttpRequest request, Reservation memory) {
+    var raw =
+        request.entity() instanceof HttpEntity.Strict strict
+            ? CompletableFuture.completedFuture(strict.getData().toArrayUnsafe())
+            : stream(request, memory);
+    var encoding = request.getHeader("content-encoding").map(HttpHeader::value).orElse("");
+    return raw.thenApply(
+        bytes ->
+            ContentEncoding.ofRequest(encoding)
+                .map(codec -> codec.decode(bytes, new BodyBuffer(0, maxBytes, memory)))
+                .orElse(bytes));
+  }
+
+  private CompletionStage<byte[]> stream(HttpRequest request, Reservation memory) {
+    int announced = (int) request.entity().getContentLengthOption().orElse(0);
+    return request
+        .entity()
+        .withoutSizeLimit()
+        .getDataBytes()
+        .idleTimeout(idleTimeout)
+        .runFold(
+            new BodyBuffer(announced, maxBytes, memory),
+            (buffer, chunk) -> {
+              // a client's later chunks are usually as large as its first
+              if (buffer.isUntouched()) {
+                memory.shrink(Math.max(0, chunkAllowance(request) - chunk.length()));
+              }
+              return buffer.append(chunk);
+            },
+            materializer)
+        .thenApply(BodyBuffer::bytes);
+  }
+
+  /**
+   * Reads and drops a body that is not needed. An earlier response would close the connection, and
+   * a client that is still writing would not see it. That is accepted for a huge body, and for
+   * chunks that {@code memory} has no room for.
+   */
+  CompletionStage<?> discard(HttpRequest request, Reservation memory) {
+    var entity = request.entity();
+    long allowance = chunkAllowance(request);
+    if (entity.isStrict()
+        || entity.getContentLengthOption().orElse(0) > MAX_DISCARDED_BYTES
+        || (allowance > 0 && !memory.tryGrow(allowance))) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return entity
+        .withoutSizeLimit()
+        .getDataBytes()
+        .idleTimeout(idleTimeout)
+        .runWith(Sink.ignore(), materializer)
+        .handle(
+            (_, _) -> { // a client that stops sending may still read
+              memory.shrink(allowance);
+              return null;
+            });
+  }
+}

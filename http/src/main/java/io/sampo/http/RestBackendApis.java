@@ -1,0 +1,15 @@
+package io.sampo.http;
+
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.operations.snapshot.SnapshotsApi;
+import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
+
+/** The node APIs that the REST server exposes. */
+public record RestBackendApis(
+    CollectionsApi collections,
+    PointsApi points,
+    ClusterApi cluster,
+    SnapshotsApi snapshots,
+    QuotasAndIssues upkeep) {}

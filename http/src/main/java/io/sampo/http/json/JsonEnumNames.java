@@ -1,0 +1,32 @@
+package io.sampo.http.json;
+
+import io.sampo.storage.schema.Distance;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** Maps enum constants to their names in JSON. */
+public final class JsonEnumNames {
+  private JsonEnumNames() {}
+
+  /** Returns the JSON name of a constant: its name in lower case, except for distances. */
+  public static String of(Enum<?> constant) {
+    return switch (constant) {
+      case Distance distance ->
+          switch (distance) {
+            case COSINE -> "Cosine";
+            case EUCLID -> "Euclid";
+            case DOT -> "Dot";
+            case MANHATTAN -> "Manhattan";
+          };
+      default -> constant.name().toLowerCase(Locale.ROOT);
+    };
+  }
+
+  /** Lists all JSON names of an enum, for an error message. */
+  static String listOf(Class<? extends Enum<?>> type) {
+    return Arrays.stream(type.getEnumConstants())
+        .map(constant -> "`" + of(constant) + "`")
+        .collect(Collectors.joining(", ", "one of ", ""));
+  }
+}

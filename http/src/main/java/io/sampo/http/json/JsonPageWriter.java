@@ -1,0 +1,30 @@
+package io.sampo.http.json;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One page of a JSON value that is written in several steps, all to the same generator. */
+@FunctionalInterface
+public interface JsonPageWriter {
+  /** Writes this page. Returns a loader for the next page, or {@code null} after the last one. */
+  @Nullable Supplier<CompletionStage<JsonPageWriter>> write(JsonGenerator out) throws IOException;
+
+  /** Wraps a value that is written as a single page. */
+  static JsonPageWriter of(JsonValueWriter body) {
+    return out -> {
+      body.write(out);
+      return null;
+    };
+  }
+
+  /** Appends the pages of {@code rest}; its first page is written with the last of these. */
+  default JsonPageWriter then(JsonPageWriter rest) {
+    return out -> {
+      var next = write(out);
+      return next == null ? rest.write(out) : () -> next.get().thenApply(page -> page.then(rest));
+    };
+  }
+}

@@ -1,0 +1,21 @@
+package io.sampo.http.json.request;
+
+import io.sampo.cluster.data.collection.api.NewShardKey;
+import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
+import io.sampo.cluster.data.collection.api.ReshardingChange;
+import io.sampo.storage.model.ShardKey;
+
+/** A cluster operation that a client requests on the shards of a collection. */
+public sealed interface ClusterOperationRequest {
+  /** Creates a shard key. */
+  record CreateKey(NewShardKey key) implements ClusterOperationRequest {}
+
+  /** Deletes a shard key and its points. */
+  record DropKey(ShardKey key) implements ClusterOperationRequest {}
+
+  /** Moves, copies or drops replicas, or changes a transfer. */
+  record Change(ReplicaChangeRequest change) implements ClusterOperationRequest {}
+
+  /** Starts, advances or aborts a resharding. */
+  record Reshard(ReshardingChange change) implements ClusterOperationRequest {}
+}

@@ -1,0 +1,20 @@
+package io.sampo.http.json.request;
+
+import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonFormatException;
+import io.sampo.http.json.JsonValueConverters;
+import io.sampo.storage.model.JsonPath;
+
+/** Reads payload paths. */
+final class PayloadPathParser {
+  private PayloadPathParser() {}
+
+  static JsonPath path(Json json) {
+    return parse(JsonValueConverters.text(json));
+  }
+
+  static JsonPath parse(String text) {
+    return JsonPath.parse(text)
+        .orElseThrow(() -> new JsonFormatException("Invalid json path: '" + text + "'"));
+  }
+}

@@ -1,0 +1,44 @@
+package io.sampo.http.json.request;
+
+import io.sampo.cluster.data.collection.api.Rule;
+import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
+import io.sampo.http.json.ValidationPath;
+import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.ReadRequest;
+
+/** Reads retrieve, scroll and count requests. */
+public final class PointReadRequestReader {
+  private PointReadRequestReader() {}
+
+  public static ReadRequest.Retrieve retrieve(Json json, ValidationPath at) {
+    var fields = JsonObjectAccessor.of(json, "PointRequest");
+    return new ReadRequest.Retrieve(
+        fields.required("ids", IdReader::list),
+        PayloadVectorSelectorReader.payload(fields, PayloadSelector.NONE),
+        PayloadVectorSelectorReader.vectors(fields),
+        QueryReader.shardKey(fields));
+  }
+
+  public static ReadRequest.Scroll scroll(Json json, ValidationPath at) {
+    var fields = JsonObjectAccessor.of(json, "ScrollRequest");
+    var place = at.member("scroll_request");
+    return new ReadRequest.Scroll(
+        fields.optional("offset", IdReader::id),
+        fields.optional("limit", JsonValueConverters::smallCount, place, Rule.atLeast(1)),
+        QueryReader.filter(fields, place),
+        PayloadVectorSelectorReader.payload(fields, PayloadSelector.ALL),
+        PayloadVectorSelectorReader.vectors(fields),
+        fields.optional("order_by", QueryReader::orderBy),
+        QueryReader.shardKey(fields));
+  }
+
+  public static ReadRequest.Count count(Json json, ValidationPath at) {
+    var fields = JsonObjectAccessor.of(json, "CountRequest");
+    return new ReadRequest.Count(
+        QueryReader.filter(fields, at.member("count_request")),
+        fields.or("exact", JsonValueConverters::bool, true),
+        QueryReader.shardKey(fields));
+  }
+}

@@ -1,0 +1,213 @@
+package io.sampo.http.json.response;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
+import io.sampo.cluster.data.collection.api.ResultPage;
+import io.sampo.http.json.JsonPageWriter;
+import io.sampo.http.json.JsonValueWriter;
+import io.sampo.storage.model.DistanceMatrix;
+import io.sampo.storage.model.FacetHit;
+import io.sampo.storage.model.PointGroup;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.ScrollPage;
+import io.sampo.storage.shard.HeapSizes;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Writes the results of reads page by page. */
+public final class PagedResultWriter {
+  /** Maximum heap size of the facet values in one page. */
+  private static final long FACET_PAGE_BYTES = 1 << 20;
+
+  private PagedResultWriter() {}
+
+  @FunctionalInterface
+  private interface Part<T> {
+    void write(T value, JsonGenerator out) throws IOException;
+  }
+
+  /** Writes points as an array. */
+  public static JsonPageWriter records(ResultPage<List<PointRecord>> first) {
+    return array(pages(first, each(PointWriter::record)));
+  }
+
+  /** Writes a scroll result. {@code next_page_offset} is written even if it is {@code null}. */
+  public static JsonPageWriter scroll(ResultPage<ScrollPage> first) {
+    var points =
+        pages(
+            first,
+            (page, out) -> each(PointWriter::record).write(page.points(), out),
+            (last, out) -> {
+              out.writeEndArray();
+              out.writeFieldName("next_page_offset");
+              PointWriter.offset(last.next(), out);
+              out.writeEndObject();
+            });
+    return JsonPageWriter.of(out -> startList("points", out)).then(points);
+  }
+
+  /** Writes hits as a plain array, as the legacy endpoints return them. */
+  public static JsonPageWriter hits(ResultPage<List<ScoredPoint>> first) {
+    return array(pages(first, each(PointWriter::hit)));
+  }
+
+  public static JsonPageWriter query(ResultPage<List<ScoredPoint>> first) {
+    return list("points", pages(first, each(PointWriter::hit)));
+  }
+
+  /** Writes an array of hit arrays, as the legacy batch endpoints return them. */
+  public static JsonPageWriter hitLists(ResultPage<GroupOrBatchPage<List<ScoredPoint>>> first) {
+    return array(
+        pages(
+            first,
+            new Nested<>(
+                JsonGenerator::writeStartArray, hits -> hits, (_, out) -> out.writeEndArray())));
+  }
+
+  /** Writes the results of a query batch. */
+  public static JsonPageWriter queries(ResultPage<GroupOrBatchPage<List<ScoredPoint>>> first) {
+    return array(
+        pages(
+            first,
+            new Nested<>(out -> startList("points", out), hits -> hits, (_, out) -> endList(out))));
+  }
+
+  public static JsonPageWriter groups(ResultPage<GroupOrBatchPage<PointGroup>> first) {
+    return list(
+        "groups",
+        pages(
+            first,
+            new Nested<>(
+                out -> startList("hits", out), PointGroup::hits, AggregationWriter::endGroup)));
+  }
+
+  /** Writes facet values with their point counts. */
+  public static JsonPageWriter facet(List<FacetHit> hits) {
+    return list("hits", pages(facetPage(hits, 0), each(AggregationWriter::facetHit)));
+  }
+
+  private static ResultPage<List<FacetHit>> facetPage(List<FacetHit> hits, int from) {
+    int to = from;
+    for (long bytes = 0; to < hits.size() && bytes < FACET_PAGE_BYTES; to++) {
+      bytes += HeapSizes.of(hits.get(to).value());
+    }
+    int next = to;
+    return new ResultPage<>(
+        hits.subList(from, to),
+        to == hits.size() ? null : () -> CompletableFuture.completedFuture(facetPage(hits, next)));
+  }
+
+  /** Writes a distance matrix as a list of point pairs. */
+  public static JsonPageWriter pairs(ResultPage<DistanceMatrix> first) {
+    var ids = first.content().ids();
+    return list("pairs", cells(first, (cell, out) -> AggregationWriter.pair(cell, ids, out)));
+  }
+
+  /**
+   * Writes a distance matrix as parallel arrays of rows, columns and scores, with one pass over the
+   * pages per array.
+   */
+  public static JsonPageWriter offsets(ResultPage<DistanceMatrix> first) {
+    return JsonPageWriter.of(out -> startList("offsets_row", out))
+        .then(cells(first, (cell, out) -> out.writeNumber(cell.row())))
+        .then(nextList("offsets_col"))
+        .then(cells(first, (cell, out) -> out.writeNumber(cell.column())))
+        .then(nextList("scores"))
+        .then(cells(first, (cell, out) -> PointWriter.number(cell.score(), out)))
+        .then(nextList("ids"))
+        .then(JsonPageWriter.of(out -> each(PointWriter::id).write(first.content().ids(), out)))
+        .then(JsonPageWriter.of(PagedResultWriter::endList));
+  }
+
+  private static JsonPageWriter cells(
+      ResultPage<DistanceMatrix> first, Part<DistanceMatrix.Cell> cell) {
+    return pages(first.map(DistanceMatrix::cells), each(cell));
+  }
+
+  private static <T> JsonPageWriter pages(ResultPage<T> page, Part<T> content) {
+    return pages(page, content, (_, _) -> {});
+  }
+
+  private static <T> JsonPageWriter pages(ResultPage<T> page, Part<T> content, Part<T> afterLast) {
+    return out -> {
+      content.write(page.content(), out);
+      var next = page.next();
+      if (next == null) {
+        afterLast.write(page.content(), out);
+        return null;
+      }
+      return () -> next.get().thenApply(later -> pages(later, content, afterLast));
+    };
+  }
+
+  private static <T> Part<List<T>> each(Part<T> element) {
+    return (list, out) -> {
+      for (var value : list) {
+        element.write(value, out);
+      }
+    };
+  }
+
+  private static JsonPageWriter array(JsonPageWriter elements) {
+    return JsonPageWriter.of(JsonGenerator::writeStartArray)
+        .then(elements)
+        .then(JsonPageWriter.of(JsonGenerator::writeEndArray));
+  }
+
+  /** Wraps the elements in an object with a single array field. */
+  private static JsonPageWriter list(String name, JsonPageWriter elements) {
+    return JsonPageWriter.of(out -> startList(name, out))
+        .then(elements)
+        .then(JsonPageWriter.of(PagedResultWriter::endList));
+  }
+
+  private static JsonPageWriter nextList(String name) {
+    return JsonPageWriter.of(
+        out -> {
+          out.writeEndArray();
+          out.writeArrayFieldStart(name);
+        });
+  }
+
+  private static void startList(String name, JsonGenerator out) throws IOException {
+    out.writeStartObject();
+    out.writeArrayFieldStart(name);
+  }
+
+  private static void endList(JsonGenerator out) throws IOException {
+    out.writeEndArray();
+    out.writeEndObject();
+  }
+
+  /** Writes a paged list of groups or batch results, each of whose hits may span several pages. */
+  private static final class Nested<T> implements Part<GroupOrBatchPage<T>> {
+    private final JsonValueWriter beforeHits;
+    private final Function<T, List<ScoredPoint>> hits;
+    private final Part<T> afterHits;
+    private boolean isOpen;
+
+    Nested(JsonValueWriter beforeHits, Function<T, List<ScoredPoint>> hits, Part<T> afterHits) {
+      this.beforeHits = beforeHits;
+      this.hits = hits;
+      this.afterHits = afterHits;
+    }
+
+    @Override
+    public void write(GroupOrBatchPage<T> page, JsonGenerator out) throws IOException {
+      int left = page.items().size();
+      for (var item : page.items()) {
+        if (!isOpen) {
+          beforeHits.write(out);
+        }
+        each(PointWriter::hit).write(hits.apply(item), out);
+        isOpen = --left == 0 && page.continues();
+        if (!isOpen) {
+          afterHits.write(item, out);
+        }
+      }
+    }
+  }
+}

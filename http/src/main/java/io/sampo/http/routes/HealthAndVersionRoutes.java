@@ -1,0 +1,70 @@
+package io.sampo.http.routes;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.data.access.RequiredAccess;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+
+/** The endpoints for the server's version, health and API description. */
+public final class HealthAndVersionRoutes {
+  /** How long {@code /readyz} waits for the node to become ready. */
+  private static final Duration READINESS_WAIT = Duration.ofMillis(500);
+
+  /**
+   * The title and version that {@code GET /} reports. Clients check the version for compatibility.
+   *
+   * @param commit 40 hexadecimal digits
+   */
+  public record Identity(String title, String version, String commit) {}
+
+  private HealthAndVersionRoutes() {}
+
+  /** Returns the routes. The node is not ready until {@code serving} says all servers listen. */
+  public static List<Route> of(Identity identity, BooleanSupplier serving, ClusterApi cluster) {
+    Endpoint alive = _ -> text(200, "healthz check passed");
+    return List.of(
+        Route.withoutBody(RequiredAccess.OPEN, "GET", "/", _ -> identity(identity)),
+        Route.withoutBody(RequiredAccess.OPEN, "GET", "/healthz", alive),
+        Route.withoutBody(RequiredAccess.OPEN, "GET", "/livez", alive),
+        Route.withoutBody(RequiredAccess.OPEN, "GET", "/readyz", _ -> readiness(serving, cluster)),
+        Route.withoutBody(
+            RequiredAccess.ANY, "GET", "/openapi.json", _ -> description(identity.version())));
+  }
+
+  private static CompletionStage<RestResponse> description(String version) {
+    return completedFuture(new RestResponse.Bare(out -> OpenApiDocument.write(version, out)));
+  }
+
+  private static CompletionStage<RestResponse> readiness(
+      BooleanSupplier serving, ClusterApi cluster) {
+    return serving.getAsBoolean()
+        ? cluster.ready(READINESS_WAIT).thenApply(HealthAndVersionRoutes::readiness)
+        : completedFuture(readiness(false));
+  }
+
+  private static RestResponse readiness(boolean ready) {
+    return ready
+        ? new RestResponse.Text(200, "all shards are ready")
+        : new RestResponse.Text(503, "some shards are not ready");
+  }
+
+  private static CompletionStage<RestResponse> identity(Identity identity) {
+    return completedFuture(
+        new RestResponse.Bare(
+            out -> {
+              out.writeStartObject();
+              out.writeStringField("title", identity.title());
+              out.writeStringField("version", identity.version());
+              out.writeStringField("commit", identity.commit());
+              out.writeEndObject();
+            }));
+  }
+
+  private static CompletionStage<RestResponse> text(int status, String text) {
+    return completedFuture(new RestResponse.Text(status, text));
+  }
+}

@@ -1,0 +1,28 @@
+package io.sampo.http.routes;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.Objects;
+
+/** Serves the OpenAPI description from the resource {@code openapi.json}. */
+final class OpenApiDocument {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private OpenApiDocument() {}
+
+  /** Parses the description without caching it: it is rarely requested and takes a megabyte. */
+  static JsonNode read() throws IOException {
+    try (var in = OpenApiDocument.class.getResourceAsStream("openapi.json")) {
+      return JSON.readTree(Objects.requireNonNull(in));
+    }
+  }
+
+  static void write(String version, JsonGenerator out) throws IOException {
+    var description = read();
+    ((ObjectNode) description.path("info")).put("version", version);
+    JSON.writeTree(out, description);
+  }
+}

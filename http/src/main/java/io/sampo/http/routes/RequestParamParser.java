@@ -1,0 +1,221 @@
+package io.sampo.http.routes;
+
+import io.sampo.cluster.data.collection.api.Violations;
+import io.sampo.cluster.operations.snapshot.RestoreOptions;
+import io.sampo.http.error.RequestError;
+import io.sampo.http.error.RequestError.Part;
+import io.sampo.http.error.RequestErrorException;
+import io.sampo.http.json.JsonFormatException;
+import io.sampo.http.json.ValidationPath;
+import io.sampo.http.json.request.SnapshotRecoveryReader;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ReadOptions;
+import io.sampo.storage.model.ReadOptions.Consistency;
+import io.sampo.storage.model.WriteOptions;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Parses and validates path variables and query parameters. */
+final class RequestParamParser {
+  /**
+   * Upper bound of numeric parameters. It exceeds any useful timeout or detail level, and cannot
+   * overflow a duration.
+   */
+  private static final long MAX_NUMBER = 1L << 32;
+
+  private RequestParamParser() {}
+
+  /** Returns the validated collection name from the path. */
+  static String collection(RestCall call) {
+    var name = call.variable("collection_name");
+    var violations = new Violations();
+    violations.collectionName("collection_name", name);
+    reject(Part.PATH, violations);
+    return name;
+  }
+
+  /** Returns the collection name from the path, validated by the rules for new collections. */
+  static String newCollection(RestCall call) {
+    var name = call.variable("collection_name");
+    var violations = new Violations();
+    violations.newCollectionName("collection_name", name);
+    reject(Part.PATH, violations);
+    return name;
+  }
+
+  /** Returns the validated vector name from the path. */
+  static String vectorName(RestCall call) {
+    var name = call.variable("vector_name");
+    var violations = new Violations();
+    violations.vectorName("vector_name", name);
+    reject(Part.PATH, violations);
+    return name;
+  }
+
+  /** Returns the shard id from the path. */
+  static int shard(RestCall call) {
+    var text = call.variable("shard_id");
+    try {
+      return Integer.parseUnsignedInt(text);
+    } catch (NumberFormatException _) {
+      throw malformed(Part.PATH, "can not parse \"" + text + "\" to a u32");
+    }
+  }
+
+  static JsonPath field(RestCall call) {
+    var text = call.variable("field_name");
+    return JsonPath.parse(text)
+        .orElseThrow(() -> malformed(Part.PATH, "Invalid json path: '" + text + "'"));
+  }
+
+  /** Returns the peer id from the path, or empty if it is not a number. */
+  static Optional<PeerId> peer(RestCall call) {
+    try {
+      return Optional.of(new PeerId(Long.parseUnsignedLong(call.variable("peer_id"))));
+    } catch (NumberFormatException _) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the telemetry detail level, 0 by default. */
+  static int detailsLevel(RestCall call) {
+    return (int) Math.min(number(call, "details_level", 0), Integer.MAX_VALUE);
+  }
+
+  /** Returns a non-negative integer query parameter, or the default. */
+  static long number(RestCall call, String name, long otherwise) {
+    var text = call.query().get(name);
+    return text == null ? otherwise : whole(text);
+  }
+
+  /** Returns the timeout of a collection operation. Zero is a validation error. */
+  static @Nullable Duration timeout(RestCall call) {
+    var seconds = seconds(call);
+    var violations = new Violations();
+    violations.atLeast("timeout", seconds, 1);
+    reject(Part.QUERY, violations);
+    return seconds == null ? null : Duration.ofSeconds(seconds);
+  }
+
+  static WriteOptions writeOptions(RestCall call) {
+    boolean await = bool(call, "wait");
+    var ordering = ordering(call);
+    var seconds = seconds(call);
+    return new WriteOptions(await, ordering, seconds == null ? null : Duration.ofSeconds(seconds))
+        .chargedTo(call.usage());
+  }
+
+  /** Returns the read options. As in Qdrant, a timeout of zero is a format error here. */
+  static ReadOptions readOptions(RestCall call) {
+    var consistency = consistency(call);
+    var seconds = seconds(call);
+    if (seconds != null && seconds == 0) {
+      throw malformed(Part.QUERY, "invalid value: integer `0`, expected a nonzero u64");
+    }
+    return new ReadOptions(
+            consistency,
+            seconds == null ? null : Duration.ofSeconds(seconds),
+            call.affinity(),
+            call.rights().readable())
+        .chargedTo(call.usage())
+        .reserving(call.memory());
+  }
+
+  /** Returns a boolean query parameter, false by default. */
+  static boolean bool(RestCall call, String name) {
+    return bool(call, name, false);
+  }
+
+  static boolean bool(RestCall call, String name, boolean otherwise) {
+    return switch (call.query().getOrDefault(name, Boolean.toString(otherwise))) {
+      case "true" -> true;
+      case "false" -> false;
+      default -> throw malformed(Part.QUERY, "provided string was not `true` or `false`");
+    };
+  }
+
+  /** Returns the recovery options of a snapshot upload. */
+  static RestoreOptions recovery(RestCall call) {
+    var at = ValidationPath.root();
+    var checksum = call.query().get("checksum");
+    if (checksum != null) {
+      SnapshotRecoveryReader.checksum(checksum, at.member("checksum"));
+    }
+    reject(Part.QUERY, at.violations());
+    try {
+      var priority =
+          SnapshotRecoveryReader.priority(call.query().getOrDefault("priority", "snapshot"));
+      return new RestoreOptions(priority, checksum, null);
+    } catch (JsonFormatException e) {
+      throw malformed(Part.QUERY, e.text());
+    }
+  }
+
+  private static WriteOptions.Ordering ordering(RestCall call) {
+    var text = call.query().getOrDefault("ordering", "weak");
+    return Arrays.stream(WriteOptions.Ordering.values())
+        .filter(ordering -> ordering.name().toLowerCase(Locale.ROOT).equals(text))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                malformed(
+                    Part.QUERY,
+                    "unknown variant `" + text + "`, expected one of `weak`, `medium`, `strong`"));
+  }
+
+  private static @Nullable Consistency consistency(RestCall call) {
+    var text = call.query().getOrDefault("consistency", "");
+    if (text.isEmpty()) {
+      return null;
+    }
+    for (var name : Consistency.Name.values()) {
+      if (name.name().toLowerCase(Locale.ROOT).equals(text)) {
+        return new Consistency.Level(name);
+      }
+    }
+    try {
+      long factor = Long.parseLong(text);
+      if (factor > 0) {
+        return new Consistency.Factor(factor);
+      }
+    } catch (NumberFormatException _) {
+      // reported below, with the same error as zero
+    }
+    throw malformed(
+        Part.QUERY, "failed to deserialize read consistency query parameter value '" + text + "'");
+  }
+
+  private static @Nullable Long seconds(RestCall call) {
+    var text = call.query().get("timeout");
+    return text == null ? null : whole(text);
+  }
+
+  /** Parses an unsigned 64-bit integer, clamped to {@link #MAX_NUMBER}. */
+  private static long whole(String text) {
+    try {
+      long number = Long.parseUnsignedLong(text);
+      return Long.compareUnsigned(number, MAX_NUMBER) < 0 ? number : MAX_NUMBER;
+    } catch (NumberFormatException e) {
+      throw malformed(
+          Part.QUERY,
+          text.isEmpty()
+              ? "cannot parse integer from empty string"
+              : "invalid digit found in string");
+    }
+  }
+
+  /** Throws if there are validation errors. */
+  static void reject(Part part, Violations violations) {
+    if (!violations.isEmpty()) {
+      throw new RequestErrorException(new RequestError.Invalid(part, violations));
+    }
+  }
+
+  private static RequestErrorException malformed(Part part, String why) {
+    return new RequestErrorException(new RequestError.Malformed(part, why));
+  }
+}

@@ -1,0 +1,34 @@
+package io.sampo.http.routes;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.http.json.JsonValueWriter;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Factory methods for endpoint responses. */
+final class RestResponseFactory {
+  private RestResponseFactory() {}
+
+  static CompletionStage<RestResponse> now(JsonValueWriter result) {
+    return CompletableFuture.completedFuture(new RestResponse.Result(result));
+  }
+
+  static CompletionStage<RestResponse> accepted() {
+    return CompletableFuture.completedFuture(new RestResponse.Accepted());
+  }
+
+  static CompletionStage<RestResponse> bool(CompletionStage<Boolean> stage) {
+    return later(stage, (value, out) -> out.writeBoolean(value));
+  }
+
+  /** Writes a result of an endpoint as JSON. */
+  @FunctionalInterface
+  interface Writer<T> {
+    void write(T value, JsonGenerator out) throws IOException;
+  }
+
+  static <T> CompletionStage<RestResponse> later(CompletionStage<T> stage, Writer<T> writer) {
+    return stage.thenApply(value -> new RestResponse.Result(out -> writer.write(value, out)));
+  }
+}

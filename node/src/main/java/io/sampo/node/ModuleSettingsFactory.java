@@ -1,0 +1,294 @@
+package io.sampo.node;
+
+import io.sampo.cluster.data.access.AuditLog;
+import io.sampo.cluster.data.access.ClientSecuritySettings;
+import io.sampo.cluster.data.access.ValueExistsLookup;
+import io.sampo.cluster.node.DistributedModeSettings;
+import io.sampo.cluster.node.LocalNode;
+import io.sampo.cluster.node.NodeMetrics;
+import io.sampo.cluster.node.NodeMode;
+import io.sampo.cluster.operations.snapshot.SnapshotSettings;
+import io.sampo.cluster.operations.telemetry.NodeTelemetry;
+import io.sampo.cluster.operations.telemetry.ResponseRecorder;
+import io.sampo.cluster.operations.telemetry.StaticNodeInfo;
+import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
+import io.sampo.cluster.wire.NetworkSettings;
+import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.wire.PeerAuth;
+import io.sampo.cluster.wire.PeerTlsEngines;
+import io.sampo.grpc.GrpcSettings;
+import io.sampo.http.RestSettings;
+import io.sampo.http.json.response.CollectionConfigWriter;
+import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
+import io.sampo.node.config.ClusterSettings;
+import io.sampo.node.config.NodeSettings;
+import io.sampo.node.config.PeerUri;
+import io.sampo.node.config.PekkoConfig;
+import io.sampo.node.config.ServiceSettings;
+import io.sampo.node.config.StorageSettings;
+import io.sampo.node.telemetry.HostStatus;
+import io.sampo.node.telemetry.MemoryAndDiskUsageMeter;
+import io.sampo.node.telemetry.ProcessStatus;
+import io.sampo.node.tls.ApiTlsEngineFactory;
+import io.sampo.node.tls.PeerTls;
+import io.sampo.storage.memory.MemoryBudget;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/** Derives each module's settings from the node's, and supplies real clocks and randomness. */
+final class ModuleSettingsFactory {
+  private static final String TITLE = "qdrant - vector search engine";
+
+  /** Upper bound of random peer ids, because many JSON parsers are exact only up to 53 bits. */
+  private static final long PEER_ID_BOUND = 1L << 53;
+
+  private ModuleSettingsFactory() {}
+
+  static MemoryBudget memory(ServiceSettings service) {
+    return MemoryBudget.ofHeap(Runtime.getRuntime().maxMemory(), service.memoryBudgetPercent());
+  }
+
+  static LocalNode.Settings local(
+      NodeSettings settings,
+      Optional<DistributedModeSettings> cluster,
+      NodeMetrics metrics,
+      MemoryBudget memory) {
+    var storage = settings.storage();
+    var peerId = settings.cluster().peerId();
+    var processors = Runtime.getRuntime().availableProcessors();
+    int background = backgroundThreads(storage.optimizerCpuBudget(), processors);
+    return new LocalNode.Settings(
+        storage.storagePath(),
+        new SnapshotSettings(
+            storage.snapshotsPath(),
+            settings.service().fetchesSnapshots(),
+            storage.snapshotsBucket(),
+            storage.linksSnapshots()),
+        storage.defaults(),
+        storage.maxCollections(),
+        storage.searchTimeout(),
+        readThreads(storage),
+        background,
+        storage.optimizerCpuBudget() == 0 ? processors : background,
+        InstantSource.system(),
+        UUID::randomUUID,
+        () -> peerId.orElseGet(() -> new SecureRandom().nextLong(1, PEER_ID_BOUND)),
+        CollectionConfigWriter::bytes,
+        System::nanoTime,
+        new NodeMode(
+            storage.listener(),
+            storage.recoveryMode(),
+            storage.updatesAtOnce(),
+            settings.cluster().resharding(),
+            storage.transfers(),
+            storage.optimizersOverwrite(),
+            new QuotasAndIssues.Settings(
+                storage.quotas(),
+                new MemoryAndDiskUsageMeter(storage.storagePath()),
+                settings.service().slowRead())),
+        metrics,
+        memory,
+        cluster);
+  }
+
+  /** Returns the cluster setup of this peer. Its control plane is a separate actor system. */
+  static DistributedModeSettings cluster(NodeSettings settings, ClusterJoinSettings peering)
+      throws StartFailure {
+    var cluster = settings.cluster();
+    var network = network(settings, peering.self());
+    return new DistributedModeSettings(
+        text(peering.self()),
+        peering.bootstrap().map(ModuleSettingsFactory::text),
+        peering.reinit(),
+        cluster.silenceLimit(),
+        cluster.compactEntries(),
+        cluster.bootstrapTimeout(),
+        Version.WIRE,
+        network,
+        cluster.transferBytesPerSecond(),
+        cluster.balance(),
+        () ->
+            ActorSystem.create(
+                Behaviors.empty(),
+                "sampo-control",
+                PekkoConfig.setup(
+                    PekkoConfig.control(settings, peering.self().host(), cluster.controlPort()),
+                    network)));
+  }
+
+  static NetworkSettings network(NodeSettings settings, PeerUri self) throws StartFailure {
+    var cluster = settings.cluster();
+    return new NetworkSettings(
+        new PeerAddress(self.host(), self.port()),
+        cluster.host(),
+        cluster.port(),
+        cluster.connectTimeout(),
+        cluster.tls().isPresent() ? Optional.of(security(cluster.tls().get())) : Optional.empty(),
+        cluster.keys().isEmpty()
+            ? PeerAuth.NONE
+            : new PeerAuth(cluster.keys(), cluster.enforceKeys(), System::nanoTime));
+  }
+
+  private static PeerTlsEngines security(ClusterSettings.Tls tls) throws StartFailure {
+    try {
+      return new PeerTls(
+          new PeerTls.Files(tls.certificate(), tls.key(), tls.authority()),
+          tls.reload(),
+          System::nanoTime);
+    } catch (IOException | GeneralSecurityException e) {
+      throw new StartFailure("The certificates of peers cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns the URI as peers exchange it, without the trailing slash that the API shows. */
+  private static String text(PeerUri uri) {
+    var text = uri.toString();
+    return text.substring(0, text.length() - 1);
+  }
+
+  /** Returns the optimizer thread count: by default half the CPUs, leaving the rest to searches. */
+  private static int backgroundThreads(int budget, int processors) {
+    if (budget > 0) {
+      return budget;
+    }
+    return Math.max(1, budget == 0 ? processors / 2 : processors + budget);
+  }
+
+  /**
+   * Returns the TLS, authentication and audit settings for clients. As in Qdrant, only REST
+   * verifies client certificates.
+   */
+  static ClientSecuritySettings entrance(
+      ServiceSettings service, ValueExistsLookup existence, AuditLog audit, boolean rest)
+      throws StartFailure {
+    if (service.tls().isEmpty()) {
+      return new ClientSecuritySettings(
+          service.keys(), existence, Optional.empty(), audit, service.reportsUsage());
+    }
+    var tls = service.tls().get();
+    try {
+      return new ClientSecuritySettings(
+          service.keys(),
+          existence,
+          Optional.of(
+              new ApiTlsEngineFactory(
+                  tls.certificate(),
+                  tls.key(),
+                  rest ? tls.clients() : Optional.empty(),
+                  tls.reload(),
+                  System::nanoTime)),
+          audit,
+          service.reportsUsage());
+    } catch (IOException | GeneralSecurityException e) {
+      throw new StartFailure("The certificate of service.enable_tls cannot be used: " + e, e);
+    }
+  }
+
+  static RestSettings rest(
+      ServiceSettings service,
+      MemoryBudget memory,
+      ValueExistsLookup existence,
+      AuditLog audit,
+      BooleanSupplier serving)
+      throws StartFailure {
+    return RestSettings.of(
+        service.host(),
+        service.httpPort(),
+        service.maxRequestBytes(),
+        memory,
+        service.cors(),
+        new Identity(TITLE, Version.WIRE, Version.commit()),
+        serving,
+        System::nanoTime,
+        service.metricsPrefix(),
+        entrance(service, existence, audit, true));
+  }
+
+  /** Returns the settings of the metrics-only server. */
+  static RestSettings metrics(ServiceSettings service, MemoryBudget memory, int port) {
+    return RestSettings.of(
+        service.host(),
+        port,
+        service.maxRequestBytes(),
+        memory,
+        true,
+        new Identity(TITLE, Version.WIRE, Version.commit()),
+        () -> true,
+        System::nanoTime,
+        service.metricsPrefix(),
+        ClientSecuritySettings.OPEN);
+  }
+
+  /** Creates the node's telemetry. */
+  static NodeTelemetry telemetry(
+      NodeSettings settings, LocalNode node, KamonRegistry metrics, AuditLog audit) {
+    var clock = InstantSource.system();
+    var storage = settings.storage();
+    var cluster = settings.cluster();
+    return new NodeTelemetry(
+        new NodeTelemetry.Dependencies(
+            new StaticNodeInfo(
+                UUID.randomUUID(),
+                clock.instant(),
+                Version.WIRE,
+                "sampo " + Version.SAMPO,
+                storage.recoveryMode().isPresent(),
+                settings.service().keys().admitTokens(),
+                storage.maxCollections() == Long.MAX_VALUE
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(storage.maxCollections()),
+                readThreads(storage),
+                cluster.enabled()
+                    ? Optional.of(
+                        new StaticNodeInfo.ClusterFacts(
+                            cluster.requestTimeout(),
+                            cluster.maxMessageQueue(),
+                            cluster.tick(),
+                            cluster.bootstrapTimeout(),
+                            cluster.resharding()))
+                    : Optional.empty()),
+            node.telemetry(),
+            node.cluster(),
+            new ResponseRecorder(clock),
+            new ResponseRecorder(clock),
+            new ProcessStatus(),
+            new HostStatus(storage.storagePath()),
+            node.upkeep().quotas()::status,
+            audit::bytes,
+            metrics::text));
+  }
+
+  private static int readThreads(StorageSettings storage) {
+    return storage.searchThreads() > 0
+        ? storage.searchThreads()
+        : Runtime.getRuntime().availableProcessors();
+  }
+
+  static GrpcSettings grpc(
+      ServiceSettings service,
+      MemoryBudget memory,
+      ValueExistsLookup existence,
+      AuditLog audit,
+      int port)
+      throws StartFailure {
+    return GrpcSettings.of(
+        service.host(),
+        port,
+        TITLE,
+        Version.WIRE,
+        Version.commit(),
+        Math.max(
+            GrpcSettings.DEFAULT_MAX_MESSAGE_BYTES,
+            (int) Math.min(2 * service.maxRequestBytes(), Integer.MAX_VALUE)),
+        memory,
+        entrance(service, existence, audit, false));
+  }
+}

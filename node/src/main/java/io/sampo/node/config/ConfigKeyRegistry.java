@@ -1,0 +1,520 @@
+package io.sampo.node.config;
+
+import io.sampo.node.config.ConfigKey.Support;
+import io.sampo.storage.schema.Memory;
+import io.sampo.storage.schema.QuantizationConfig;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All configuration keys, with their types, defaults and whether they are implemented. The names
+ * are Qdrant's; Sampo's own keys are marked.
+ */
+final class ConfigKeyRegistry {
+  private static final long MAX = Long.MAX_VALUE;
+  private static final Support EFFECTIVE = new Support.Effective();
+  private static final Support LATER = new Support.NoEffectYet();
+
+  private static final Map<String, ConfigKey> KEYS = new LinkedHashMap<>();
+  private static final Map<String, String> OTHER_NAMES = new LinkedHashMap<>();
+  private static final Set<String> FORMATS = words("text", "json");
+
+  static {
+    add("log_level", new ConfigValueType.LogLevel(), "INFO", EFFECTIVE);
+    add("logger.format", new ConfigValueType.OneOf(FORMATS), "text", EFFECTIVE);
+    optional("logger.log_level", new ConfigValueType.LogLevel(), EFFECTIVE);
+    optional("logger.span_events", new ConfigValueType.Tree(), LATER);
+    optional("logger.color", new ConfigValueType.Text(), LATER);
+    add("logger.on_disk.enabled", new ConfigValueType.Flag(), false, EFFECTIVE);
+    optional("logger.on_disk.log_file", new ConfigValueType.Text(), EFFECTIVE);
+    optional("logger.on_disk.log_level", new ConfigValueType.LogLevel(), EFFECTIVE);
+    add("logger.on_disk.format", new ConfigValueType.OneOf(FORMATS), "text", EFFECTIVE);
+    optional("logger.on_disk.span_events", new ConfigValueType.Tree(), LATER);
+    optional("logger.on_disk.buffer_size_bytes", new ConfigValueType.IntegerRange(1, MAX), LATER);
+    add("telemetry_disabled", new ConfigValueType.Flag(), false, LATER);
+    optional("debugger", new ConfigValueType.Tree(), LATER);
+
+    add("storage.storage_path", new ConfigValueType.Text(), "./storage", EFFECTIVE);
+    add("storage.snapshots_path", new ConfigValueType.Text(), "./snapshots", EFFECTIVE);
+    optional("storage.temp_path", new ConfigValueType.Text(), EFFECTIVE);
+    add(
+        "storage.snapshots_config.snapshots_storage",
+        new ConfigValueType.OneOf(words("local", "links", "s3")),
+        "local",
+        EFFECTIVE);
+    optional("storage.snapshots_config.s3_config.bucket", new ConfigValueType.Text(), EFFECTIVE);
+    optional("storage.snapshots_config.s3_config.prefix", new ConfigValueType.Text(), EFFECTIVE);
+    optional("storage.snapshots_config.s3_config.region", new ConfigValueType.Text(), EFFECTIVE);
+    secret("storage.snapshots_config.s3_config.access_key", EFFECTIVE);
+    secret("storage.snapshots_config.s3_config.secret_key", EFFECTIVE);
+    optional(
+        "storage.snapshots_config.s3_config.endpoint_url", new ConfigValueType.Text(), EFFECTIVE);
+    add("storage.on_disk_payload", new ConfigValueType.Flag(), true, EFFECTIVE);
+    optional("storage.update_concurrency", new ConfigValueType.IntegerRange(1, MAX), LATER);
+    optional("storage.update_queue_size", new ConfigValueType.IntegerRange(1, MAX), LATER);
+    add("storage.wal.wal_capacity_mb", new ConfigValueType.IntegerRange(1, 4096), 32L, EFFECTIVE);
+    add("storage.wal.wal_segments_ahead", new ConfigValueType.IntegerRange(0, 1024), 0L, EFFECTIVE);
+    add("storage.wal.wal_retain_closed", new ConfigValueType.IntegerRange(1, 1024), 1L, EFFECTIVE);
+    // Sampo's own: when the WAL is fsynced.
+    add(
+        "storage.wal.fsync",
+        new ConfigValueType.OneOf(words("always", "interval", "never")),
+        "always",
+        EFFECTIVE);
+    // Sampo's own: WAL retained after flushes, from which lagging replicas catch up.
+    add("storage.wal.history_mb", new ConfigValueType.IntegerRange(0, 1 << 20), 256L, EFFECTIVE);
+    add(
+        "storage.node_type",
+        new ConfigValueType.OneOf(words("Normal", "Listener")),
+        "Normal",
+        EFFECTIVE);
+    optional("storage.recovery_mode", new ConfigValueType.Text(), EFFECTIVE);
+    add(
+        "storage.performance.max_search_threads",
+        new ConfigValueType.IntegerRange(0, 1024),
+        0L,
+        EFFECTIVE);
+    // Negative: that many processors are left free.
+    add(
+        "storage.performance.optimizer_cpu_budget",
+        new ConfigValueType.IntegerRange(-1024, 1024),
+        0L,
+        EFFECTIVE);
+    add(
+        "storage.performance.max_optimization_threads",
+        new ConfigValueType.IntegerRange(0, 1024),
+        0L,
+        LATER);
+    add(
+        "storage.performance.search_timeout_sec",
+        new ConfigValueType.IntegerRange(1, 86_400),
+        60L,
+        EFFECTIVE);
+    optional(
+        "storage.performance.update_rate_limit",
+        new ConfigValueType.IntegerRange(1, Integer.MAX_VALUE),
+        EFFECTIVE);
+    put(
+        "storage.performance.incoming_shard_transfers_limit",
+        new ConfigValueType.IntegerRange(0, 1024),
+        1L,
+        true,
+        false,
+        EFFECTIVE);
+    put(
+        "storage.performance.outgoing_shard_transfers_limit",
+        new ConfigValueType.IntegerRange(0, 1024),
+        1L,
+        true,
+        false,
+        EFFECTIVE);
+    add("storage.performance.async_scorer", new ConfigValueType.Flag(), false, LATER);
+    optional("storage.performance.load_concurrency", new ConfigValueType.Tree(), LATER);
+
+    add("storage.optimizers.deleted_threshold", new ConfigValueType.Decimal(0, 1), 0.2, EFFECTIVE);
+    add(
+        "storage.optimizers.vacuum_min_vector_number",
+        new ConfigValueType.IntegerRange(100, MAX),
+        1000L,
+        EFFECTIVE);
+    add(
+        "storage.optimizers.default_segment_number",
+        new ConfigValueType.IntegerRange(0, 1024),
+        0L,
+        EFFECTIVE);
+    optional(
+        "storage.optimizers.max_segment_size_kb",
+        new ConfigValueType.IntegerRange(1, MAX),
+        EFFECTIVE);
+    optional(
+        "storage.optimizers.memmap_threshold_kb",
+        new ConfigValueType.IntegerRange(0, MAX),
+        EFFECTIVE);
+    add(
+        "storage.optimizers.indexing_threshold_kb",
+        new ConfigValueType.IntegerRange(0, MAX),
+        10_000L,
+        EFFECTIVE);
+    add(
+        "storage.optimizers.flush_interval_sec",
+        new ConfigValueType.IntegerRange(1, 86_400),
+        5L,
+        EFFECTIVE);
+    optional(
+        "storage.optimizers.max_optimization_threads",
+        new ConfigValueType.IntegerRange(0, 1024),
+        EFFECTIVE);
+    optional("storage.optimizers.prevent_unoptimized", new ConfigValueType.Flag(), EFFECTIVE);
+    overwrite("storage.optimizers.", "storage.optimizers_overwrite.");
+    add("storage.hnsw_index.m", new ConfigValueType.IntegerRange(0, 10_000), 16L, EFFECTIVE);
+    add(
+        "storage.hnsw_index.ef_construct",
+        new ConfigValueType.IntegerRange(4, 1_000_000),
+        100L,
+        EFFECTIVE);
+    add(
+        "storage.hnsw_index.full_scan_threshold_kb",
+        new ConfigValueType.IntegerRange(10, MAX),
+        10_000L,
+        EFFECTIVE);
+    add(
+        "storage.hnsw_index.max_indexing_threads",
+        new ConfigValueType.IntegerRange(0, 1024),
+        0L,
+        EFFECTIVE);
+    add("storage.hnsw_index.on_disk", new ConfigValueType.Flag(), false, EFFECTIVE);
+    optional(
+        "storage.hnsw_index.payload_m", new ConfigValueType.IntegerRange(0, 10_000), EFFECTIVE);
+    optional("storage.hnsw_index.inline_storage", new ConfigValueType.Flag(), EFFECTIVE);
+    optional("storage.hnsw_index.memory", oneOf(Memory.values()), EFFECTIVE);
+    optional("storage.hnsw_global_config", new ConfigValueType.Tree(), LATER);
+    for (var section : List.of("storage.optimizers.", "storage.optimizers_overwrite.")) {
+      for (var size : List.of("max_segment_size", "memmap_threshold", "indexing_threshold")) {
+        sameAs(section + size, section + size + "_kb");
+      }
+    }
+    sameAs("storage.hnsw_index.full_scan_threshold", "storage.hnsw_index.full_scan_threshold_kb");
+
+    optional(
+        "storage.shard_transfer_method",
+        new ConfigValueType.OneOf(words("stream_records", "snapshot", "wal_delta")),
+        EFFECTIVE);
+    add(
+        "storage.collection.replication_factor",
+        new ConfigValueType.IntegerRange(1, 1024),
+        1L,
+        EFFECTIVE);
+    add(
+        "storage.collection.write_consistency_factor",
+        new ConfigValueType.IntegerRange(1, 1024),
+        1L,
+        EFFECTIVE);
+    optional(
+        "storage.collection.shard_number", new ConfigValueType.IntegerRange(1, 1024), EFFECTIVE);
+    optional(
+        "storage.collection.shard_number_per_node",
+        new ConfigValueType.IntegerRange(1, 1024),
+        EFFECTIVE);
+    optional("storage.collection.vectors.on_disk", new ConfigValueType.Flag(), EFFECTIVE);
+    optional("storage.collection.vectors.memory", oneOf(Memory.COLD, Memory.CACHED), EFFECTIVE);
+    quantization(CollectionDefaultsReader.QUANTIZATION);
+    strictMode("storage.collection.strict_mode.");
+    optional("storage.max_collections", new ConfigValueType.IntegerRange(1, MAX), EFFECTIVE);
+    add("storage.handle_collection_load_errors", new ConfigValueType.Flag(), true, LATER);
+    add("storage.quotas.enabled", new ConfigValueType.Flag(), false, EFFECTIVE);
+    optional(
+        "storage.quotas.max_resident_memory_percent",
+        new ConfigValueType.IntegerRange(1, 100),
+        EFFECTIVE);
+    optional(
+        "storage.quotas.max_disk_usage_percent",
+        new ConfigValueType.IntegerRange(1, 100),
+        EFFECTIVE);
+    optional(
+        "storage.quotas.release_margin_percent",
+        new ConfigValueType.IntegerRange(0, 100),
+        EFFECTIVE);
+    optional("storage.payload.memory", oneOf(Memory.COLD, Memory.CACHED), EFFECTIVE);
+    optional("storage.mmap_advice", new ConfigValueType.Text(), LATER);
+    optional("storage.low_memory_mode", new ConfigValueType.Text(), LATER);
+
+    add("service.max_request_size_mb", new ConfigValueType.IntegerRange(1, 2047), 32L, EFFECTIVE);
+    add("service.memory_budget_percent", new ConfigValueType.IntegerRange(10, 100), 80L, EFFECTIVE);
+    optional("service.max_workers", new ConfigValueType.IntegerRange(0, 1024), LATER);
+    add("service.host", new ConfigValueType.Text(), "0.0.0.0", EFFECTIVE);
+    add("service.http_port", new ConfigValueType.IntegerRange(0, 65_535), 6333L, EFFECTIVE);
+    put(
+        "service.grpc_port",
+        new ConfigValueType.IntegerRange(0, 65_535),
+        6334L,
+        true,
+        false,
+        EFFECTIVE);
+    optional("service.metrics_port", new ConfigValueType.IntegerRange(0, 65_535), EFFECTIVE);
+    optional("service.metrics_prefix", new ConfigValueType.MetricName(), EFFECTIVE);
+    add("service.enable_cors", new ConfigValueType.Flag(), true, EFFECTIVE);
+    add("service.enable_tls", new ConfigValueType.Flag(), false, EFFECTIVE);
+    add("service.verify_https_client_certificate", new ConfigValueType.Flag(), false, EFFECTIVE);
+    secret("service.api_key", EFFECTIVE);
+    secret("service.alt_api_key", EFFECTIVE);
+    secret("service.read_only_api_key", EFFECTIVE);
+    add("service.jwt_rbac", new ConfigValueType.Flag(), false, EFFECTIVE);
+    optional("service.hide_jwt_dashboard", new ConfigValueType.Flag(), LATER);
+    add("service.enforce_internal_auth", new ConfigValueType.Flag(), true, EFFECTIVE);
+    add("service.hardware_reporting", new ConfigValueType.Flag(), false, EFFECTIVE);
+    add("service.slow_query_secs", new ConfigValueType.Decimal(0, 86_400), 1.2, EFFECTIVE);
+    optional("service.enable_static_content", new ConfigValueType.Flag(), LATER);
+    optional("service.static_content_dir", new ConfigValueType.Text(), LATER);
+    add("service.enable_snapshot_url_recovery", new ConfigValueType.Flag(), true, EFFECTIVE);
+    optional(
+        "service.http_keep_alive_timeout_sec", new ConfigValueType.IntegerRange(0, 86_400), LATER);
+    optional(
+        "service.http_client_request_timeout_sec",
+        new ConfigValueType.IntegerRange(0, 86_400),
+        LATER);
+    optional(
+        "service.http_client_disconnect_timeout_sec",
+        new ConfigValueType.IntegerRange(0, 86_400),
+        LATER);
+
+    add("cluster.enabled", new ConfigValueType.Flag(), false, EFFECTIVE);
+    optional("cluster.peer_id", new ConfigValueType.IntegerRange(1, (1L << 53) - 1), EFFECTIVE);
+    optional("cluster.p2p.host", new ConfigValueType.Text(), EFFECTIVE);
+    add("cluster.p2p.port", new ConfigValueType.IntegerRange(1, 65_535), 6335L, EFFECTIVE);
+    add("cluster.p2p.enable_tls", new ConfigValueType.Flag(), false, EFFECTIVE);
+    optional("cluster.p2p.connection_pool_size", new ConfigValueType.IntegerRange(1, 1024), LATER);
+    // Sampo's own: the port of the control plane; 0 selects a free one.
+    add("cluster.p2p.control_port", new ConfigValueType.IntegerRange(0, 65_535), 0L, EFFECTIVE);
+    // Sampo's own: rate limit for incoming replica files; 0 for none.
+    add(
+        "cluster.p2p.max_transfer_mb_per_sec",
+        new ConfigValueType.IntegerRange(0, 1 << 20),
+        0L,
+        EFFECTIVE);
+    // Sampo's own: re-replication and rebalancing.
+    optional("cluster.zone", new ConfigValueType.Text(), EFFECTIVE);
+    add(
+        "cluster.balance.auto",
+        new ConfigValueType.OneOf(words("off", "plan", "on")),
+        "plan",
+        EFFECTIVE);
+    add("cluster.balance.max_transfers", new ConfigValueType.IntegerRange(1, 1024), 2L, EFFECTIVE);
+    add("cluster.recovery.grace_s", new ConfigValueType.IntegerRange(0, 1L << 32), 600L, EFFECTIVE);
+    add(
+        "cluster.consensus.tick_period_ms",
+        new ConfigValueType.IntegerRange(1, 60_000),
+        100L,
+        EFFECTIVE);
+    add(
+        "cluster.consensus.compact_wal_entries",
+        new ConfigValueType.IntegerRange(0, MAX),
+        128L,
+        EFFECTIVE);
+    add(
+        "cluster.consensus.bootstrap_timeout_sec",
+        new ConfigValueType.IntegerRange(1, 86_400),
+        15L,
+        EFFECTIVE);
+    optional(
+        "cluster.consensus.message_timeout_ticks", new ConfigValueType.IntegerRange(1, MAX), LATER);
+    add(
+        "cluster.consensus.max_message_queue_size",
+        new ConfigValueType.IntegerRange(1, 1 << 20),
+        100L,
+        EFFECTIVE);
+    // Sampo's own: time without a heartbeat after which a peer is considered lost.
+    add(
+        "cluster.consensus.silence_limit_ms",
+        new ConfigValueType.IntegerRange(500, 60_000),
+        1500L,
+        EFFECTIVE);
+    add(
+        "cluster.grpc_timeout_ms",
+        new ConfigValueType.IntegerRange(1, 86_400_000),
+        60_000L,
+        EFFECTIVE);
+    add(
+        "cluster.connection_timeout_ms",
+        new ConfigValueType.IntegerRange(1, 86_400_000),
+        2000L,
+        EFFECTIVE);
+    add("cluster.resharding_enabled", new ConfigValueType.Flag(), true, EFFECTIVE);
+    optional("cluster.peer", new ConfigValueType.Tree(), LATER);
+
+    // Used for peers with cluster.p2p.enable_tls, and for clients with service.enable_tls.
+    optional("tls.cert", new ConfigValueType.Text(), EFFECTIVE);
+    optional("tls.key", new ConfigValueType.Text(), EFFECTIVE);
+    optional("tls.ca_cert", new ConfigValueType.Text(), EFFECTIVE);
+    put(
+        "tls.cert_ttl",
+        new ConfigValueType.IntegerRange(1, 1L << 32),
+        3600L,
+        true,
+        false,
+        EFFECTIVE);
+    add("audit.enabled", new ConfigValueType.Flag(), false, EFFECTIVE);
+    add("audit.dir", new ConfigValueType.Text(), "./storage/audit", EFFECTIVE);
+    add("audit.rotation", new ConfigValueType.OneOf(words("daily", "hourly")), "daily", EFFECTIVE);
+    add("audit.max_log_files", new ConfigValueType.IntegerRange(0, 1 << 20), 7L, EFFECTIVE);
+    add("audit.trust_forwarded_headers", new ConfigValueType.Flag(), false, EFFECTIVE);
+    optional("inference", new ConfigValueType.Tree(), LATER);
+    optional("gpu", new ConfigValueType.Tree(), LATER);
+    optional("feature_flags", new ConfigValueType.Tree(), LATER);
+  }
+
+  private ConfigKeyRegistry() {}
+
+  /** Looks up a key by its name or an alias. */
+  static Optional<ConfigKey> find(String path) {
+    return Optional.ofNullable(KEYS.get(OTHER_NAMES.getOrDefault(path, path)));
+  }
+
+  /** Returns the enclosing config section that accepts arbitrary keys, if there is one. */
+  static Optional<ConfigKey> treeAbove(String path) {
+    for (var end = path.lastIndexOf('.'); end > 0; end = path.lastIndexOf('.', end - 1)) {
+      var key = KEYS.get(path.substring(0, end));
+      if (key != null && key.kind() instanceof ConfigValueType.Tree) {
+        return Optional.of(key);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns true if the path is a prefix of known keys. */
+  static boolean isSection(String path) {
+    return KEYS.keySet().stream().anyMatch(key -> key.startsWith(path + '.'));
+  }
+
+  static Iterable<ConfigKey> all() {
+    return KEYS.values();
+  }
+
+  /** Returns the most similar known key, if one is close enough to suggest. */
+  static Optional<String> nearest(String path) {
+    var limit = 1 + path.length() / 5; // up to one edit in five letters counts as a typo
+    @Nullable String nearest = null;
+    var least = limit + 1;
+    for (var name : KEYS.keySet()) {
+      var distance = distance(path, name);
+      if (distance < least) {
+        least = distance;
+        nearest = name;
+      }
+    }
+    return Optional.ofNullable(nearest);
+  }
+
+  /** Returns the Levenshtein distance between two strings. */
+  private static int distance(String one, String other) {
+    var row = new int[other.length() + 1];
+    for (var j = 0; j <= other.length(); j++) {
+      row[j] = j;
+    }
+    for (var i = 1; i <= one.length(); i++) {
+      var diagonal = row[0];
+      row[0] = i;
+      for (var j = 1; j <= other.length(); j++) {
+        var above = row[j];
+        var change = diagonal + (one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
+        row[j] = Math.min(change, 1 + Math.min(above, row[j - 1]));
+        diagonal = above;
+      }
+    }
+    return row[other.length()];
+  }
+
+  /** Copies the keys of one section to another, without their defaults. */
+  private static void overwrite(String section, String other) {
+    for (var key : List.copyOf(KEYS.values())) {
+      if (key.path().startsWith(section)) {
+        optional(other + key.path().substring(section.length()), key.kind(), key.use());
+      }
+    }
+  }
+
+  private static void quantization(String section) {
+    for (var kind : CollectionDefaultsReader.QUANTIZATIONS) {
+      optional(section + kind + ".always_ram", new ConfigValueType.Flag(), EFFECTIVE);
+      optional(section + kind + ".memory", oneOf(Memory.values()), EFFECTIVE);
+    }
+    optional(section + "scalar.type", new ConfigValueType.OneOf(words("int8")), EFFECTIVE);
+    optional(section + "scalar.quantile", new ConfigValueType.Decimal(0.5, 1), EFFECTIVE);
+    optional(
+        section + "product.compression", oneOf(QuantizationConfig.Compression.values()), EFFECTIVE);
+    optional(section + "binary.encoding", oneOf(QuantizationConfig.Encoding.values()), EFFECTIVE);
+    optional(
+        section + "binary.query_encoding",
+        oneOf(QuantizationConfig.QueryEncoding.values()),
+        EFFECTIVE);
+    optional(section + "turbo.bits", oneOf(QuantizationConfig.Bits.values()), EFFECTIVE);
+  }
+
+  /** Adds the keys for the default strict mode limits. */
+  private static void strictMode(String section) {
+    for (var flag :
+        List.of(
+            "enabled",
+            "unindexed_filtering_retrieve",
+            "unindexed_filtering_update",
+            "search_allow_exact")) {
+      optional(section + flag, new ConfigValueType.Flag(), EFFECTIVE);
+    }
+    for (var limit :
+        List.of(
+            "max_query_limit",
+            "max_timeout",
+            "max_points_count",
+            "read_rate_limit",
+            "write_rate_limit")) {
+      optional(section + limit, new ConfigValueType.IntegerRange(1, MAX), EFFECTIVE);
+    }
+    for (var limit :
+        List.of(
+            "search_max_hnsw_ef",
+            "upsert_max_batchsize",
+            "search_max_batchsize",
+            "max_collection_vector_size_bytes",
+            "max_collection_payload_size_bytes",
+            "filter_max_conditions",
+            "condition_max_size",
+            "max_payload_index_count")) {
+      optional(section + limit, new ConfigValueType.IntegerRange(0, MAX), EFFECTIVE);
+    }
+    optional(
+        section + "search_max_oversampling",
+        new ConfigValueType.Decimal(0, Double.MAX_VALUE),
+        EFFECTIVE);
+    optional(
+        section + "max_resident_memory_percent",
+        new ConfigValueType.IntegerRange(1, 100),
+        EFFECTIVE);
+    // These are keyed by vector name, which differs between collections.
+    optional(section + "multivector_config", new ConfigValueType.Tree(), LATER);
+    optional(section + "sparse_config", new ConfigValueType.Tree(), LATER);
+  }
+
+  private static void add(String path, ConfigValueType kind, Object builtIn, Support use) {
+    put(path, kind, builtIn, false, false, use);
+  }
+
+  private static void optional(String path, ConfigValueType kind, Support use) {
+    put(path, kind, null, true, false, use);
+  }
+
+  private static void secret(String path, Support use) {
+    put(path, new ConfigValueType.Text(), null, true, true, use);
+  }
+
+  private static void put(
+      String path,
+      ConfigValueType kind,
+      @Nullable Object builtIn,
+      boolean nullable,
+      boolean secret,
+      Support use) {
+    KEYS.put(path, new ConfigKey(path, kind, builtIn, nullable, secret, use));
+  }
+
+  private static void sameAs(String otherName, String path) {
+    OTHER_NAMES.put(otherName, path);
+  }
+
+  private static Set<String> words(String... words) {
+    return new LinkedHashSet<>(List.of(words));
+  }
+
+  private static ConfigValueType oneOf(Enum<?>... constants) {
+    return new ConfigValueType.OneOf(
+        words(
+            Arrays.stream(constants)
+                .map(one -> one.name().toLowerCase(Locale.ROOT))
+                .toArray(String[]::new)));
+  }
+}

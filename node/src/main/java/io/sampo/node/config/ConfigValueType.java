@@ -1,0 +1,105 @@
+package io.sampo.node.config;
+
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** The type and valid range of a configuration value. */
+sealed interface ConfigValueType {
+  /** A boolean. */
+  record Flag() implements ConfigValueType {}
+
+  /** An integer within inclusive bounds. */
+  record IntegerRange(long least, long most) implements ConfigValueType {}
+
+  /** A decimal number within inclusive bounds. */
+  record Decimal(double least, double most) implements ConfigValueType {}
+
+  /** Any text. */
+  record Text() implements ConfigValueType {}
+
+  /** A Prometheus metric name prefix, which may be empty. */
+  record MetricName() implements ConfigValueType {
+    private static final Pattern FORM = Pattern.compile("([a-zA-Z_:][a-zA-Z0-9_:]*)?");
+  }
+
+  /** One of a fixed set of words, ignoring case. */
+  record OneOf(Set<String> words) implements ConfigValueType {
+    public OneOf {
+      words = Collections.unmodifiableSet(new LinkedHashSet<>(words));
+    }
+  }
+
+  /**
+   * A log level. Qdrant accepts per-module filters such as {@code info,raft=warn}; only the entry
+   * without a module is used here.
+   */
+  record LogLevel() implements ConfigValueType {
+    private static final Set<String> WORDS =
+        Set.of("TRACE", "DEBUG", "INFO", "WARN", "ERROR", "OFF");
+  }
+
+  /** A section whose contents are not validated. */
+  record Tree() implements ConfigValueType {}
+
+  /** Parses the value as a Boolean, Long, Double or String. Returns empty if it is invalid. */
+  default Optional<Object> read(String text) {
+    return switch (this) {
+      case Flag() ->
+          switch (text.strip().toLowerCase(Locale.ROOT)) {
+            case "true", "1", "yes", "on" -> Optional.of(true);
+            case "false", "0", "no", "off" -> Optional.of(false);
+            default -> Optional.empty();
+          };
+      case IntegerRange(var least, var most) -> {
+        try {
+          var number = Long.parseLong(text.strip().replace("_", ""));
+          yield number < least || number > most ? Optional.empty() : Optional.of(number);
+        } catch (NumberFormatException _) {
+          yield Optional.empty();
+        }
+      }
+      case Decimal(var least, var most) -> {
+        try {
+          var number = Double.parseDouble(text);
+          yield number >= least && number <= most ? Optional.of(number) : Optional.empty();
+        } catch (NumberFormatException _) {
+          yield Optional.empty();
+        }
+      }
+      case Text(), Tree() -> Optional.of(text);
+      case MetricName() ->
+          MetricName.FORM.matcher(text).matches() ? Optional.of(text) : Optional.empty();
+      case LogLevel() -> {
+        for (var part : text.split(",", -1)) {
+          if (!part.contains("=")) {
+            var word = part.strip().toUpperCase(Locale.ROOT);
+            yield LogLevel.WORDS.contains(word) ? Optional.of(word) : Optional.empty();
+          }
+        }
+        yield Optional.of("INFO");
+      }
+      case OneOf(var words) ->
+          words.stream().filter(text.strip()::equalsIgnoreCase).map(Object.class::cast).findFirst();
+    };
+  }
+
+  /** Describes the valid values, as the end of an error message. */
+  default String rule() {
+    return switch (this) {
+      case Flag() -> "must be true or false";
+      case IntegerRange(var least, var most) when most == Long.MAX_VALUE ->
+          "must be an integer of at least " + least;
+      case IntegerRange(var least, var most) -> "must be an integer from " + least + " to " + most;
+      case Decimal(var least, var most) -> "must be a number from " + least + " to " + most;
+      case Text() -> "must be a text";
+      case MetricName() -> "must begin with a letter and go on with letters, digits and _";
+      case OneOf(var words) -> "must be one of " + String.join(", ", words);
+      case LogLevel() -> "must be one of TRACE, DEBUG, INFO, WARN, ERROR, OFF";
+      case Tree() -> "must be a section";
+    };
+  }
+}

@@ -1,0 +1,88 @@
+package io.sampo.node.telemetry;
+
+import io.sampo.cluster.operations.upkeep.ResourceUsage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+
+/**
+ * Measures memory and disk usage in percent, for quotas. Mapped files do not count, because the
+ * kernel can reclaim their pages. Thread-safe.
+ */
+public final class MemoryAndDiskUsageMeter implements Supplier<ResourceUsage> {
+  private static final long BYTES_PER_KIB = 1024;
+
+  private static final String V2_ROOT = "sys/fs/cgroup";
+  private static final String V2_LIMIT = "/memory.max";
+  private static final String V1_ROOT = "sys/fs/cgroup/memory";
+  private static final String V1_LIMIT = "/memory.limit_in_bytes";
+
+  private final LinuxSystemFileReader files;
+  private final Path storage;
+
+  /** Creates a meter for this process and the disk that holds {@code storage}. */
+  public MemoryAndDiskUsageMeter(Path storage) {
+    this(Path.of("/"), storage);
+  }
+
+  MemoryAndDiskUsageMeter(Path root, Path storage) {
+    this.files = new LinuxSystemFileReader(root);
+    this.storage = storage;
+  }
+
+  @Override
+  public ResourceUsage get() {
+    return new ResourceUsage(memory(), disk());
+  }
+
+  private OptionalInt memory() {
+    var own = files.number("proc/self/status", "RssAnon", ":");
+    return own.isEmpty()
+        ? OptionalInt.empty()
+        : ResourceUsage.percent(own.getAsLong() * BYTES_PER_KIB, memoryThere());
+  }
+
+  /** Returns the machine's memory or the container's limit, whichever is smaller; 0 if unknown. */
+  private long memoryThere() {
+    var machine =
+        files.number("proc/meminfo", "MemTotal", ":").stream().map(kib -> kib * BYTES_PER_KIB);
+    return LongStream.concat(machine, cgroupLimits()).min().orElse(0);
+  }
+
+  /**
+   * Returns the memory limits of this process's cgroup and its ancestors, for cgroup v1 and v2. A
+   * container may see the host's name for its group while its files are at the root.
+   */
+  private LongStream cgroupLimits() {
+    var limitFiles = new ArrayList<>(List.of(V2_ROOT + V2_LIMIT, V1_ROOT + V1_LIMIT));
+    for (var line : files.lines("proc/self/cgroup")) {
+      var fields = line.split(":", 3); // hierarchy id, controllers, group path
+      boolean isV2 = line.startsWith("0::");
+      if (isV2 || (fields.length == 3 && ("," + fields[1] + ",").contains(",memory,"))) {
+        var group = fields[2];
+        while (group.startsWith("/")) {
+          limitFiles.add(isV2 ? V2_ROOT + group + V2_LIMIT : V1_ROOT + group + V1_LIMIT);
+          group = group.substring(0, group.lastIndexOf('/'));
+        }
+      }
+    }
+    return limitFiles.stream()
+        .flatMap(file -> files.lines(file).stream())
+        .flatMapToLong(line -> LinuxSystemFileReader.number(line).stream());
+  }
+
+  private OptionalInt disk() {
+    try {
+      var disk = Files.getFileStore(storage);
+      return ResourceUsage.percent(
+          disk.getTotalSpace() - disk.getUnallocatedSpace(), disk.getTotalSpace());
+    } catch (IOException _) {
+      return OptionalInt.empty();
+    }
+  }
+}

@@ -1,0 +1,572 @@
+package io.sampo.node.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.control.catalog.TransferPolicy;
+import io.sampo.cluster.data.access.ApiKeyAuthenticator;
+import io.sampo.cluster.data.access.AuthResult;
+import io.sampo.cluster.data.access.ClientSecuritySettings;
+import io.sampo.cluster.data.access.Rights;
+import io.sampo.cluster.operations.balance.BalanceSettings;
+import io.sampo.cluster.operations.snapshot.S3BucketSettings;
+import io.sampo.cluster.wire.PeerApiKeys;
+import io.sampo.node.tls.TestCertificates;
+import io.sampo.storage.schema.QuantizationConfig;
+import io.sampo.transfer.model.TransferMethod;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.event.Level;
+
+class ConfigLoaderTest {
+  @TempDir Path folder;
+
+  @Test
+  void withoutFilesTheBuiltInValuesHoldAndMissingFilesAreNoted() {
+    var loaded = usable(Map.of());
+
+    assertThat(loaded.settings().service())
+        .isEqualTo(
+            new ServiceSettings(
+                "0.0.0.0",
+                6333,
+                OptionalInt.of(6334),
+                OptionalInt.empty(),
+                "",
+                32 << 20,
+                80,
+                true,
+                true,
+                Duration.ofMillis(1200),
+                ApiKeyAuthenticator.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                false));
+    assertThat(loaded.settings().storage().storagePath()).isEqualTo(folder.resolve("storage"));
+    assertThat(loaded.settings().log().level()).contains(Level.INFO);
+    assertThat(loaded.notes())
+        .containsExactly(
+            "Config file not found: config/config",
+            "Config file not found: config/development",
+            "Config file not found: config/local");
+    assertThat(loaded.warnings()).isEmpty();
+  }
+
+  @Test
+  void metricsMayHaveAPortAndNamesOfTheirOwn() {
+    write("config/config.yaml", "service: {metrics_port: 9090, metrics_prefix: my_}");
+    var service = usable(Map.of()).settings().service();
+    assertThat(service.metricsPort()).hasValue(9090);
+    assertThat(service.metricsPrefix()).isEqualTo("my_");
+
+    assertThat(faults(Map.of("QDRANT__SERVICE__METRICS_PREFIX", "1-")))
+        .singleElement()
+        .satisfies(text -> assertThat(text).containsIgnoringCase("service__metrics_prefix"));
+  }
+
+  @Test
+  void snapshotsMayLieInABucketOfWhichAllIsKnown() {
+    write(
+        "config/config.yaml",
+        """
+        storage:
+          snapshots_config:
+            snapshots_storage: s3
+            s3_config: {bucket: b, access_key: who, endpoint_url: 'minio:9000'}
+        """);
+    assertThat(faults(Map.of()))
+        .containsExactly(
+            "storage.snapshots_config.snapshots_storage is \"s3\", but"
+                + " storage.snapshots_config.s3_config.secret_key is not given",
+            "storage.snapshots_config.s3_config.endpoint_url is \"minio:9000\", but must be an http"
+                + " or https URL");
+
+    var s3 = "QDRANT__STORAGE__SNAPSHOTS_CONFIG__S3_CONFIG__";
+    var settings =
+        usable(Map.of(s3 + "SECRET_KEY", "4242424242", s3 + "ENDPOINT_URL", "http://minio:9000"))
+            .settings();
+
+    assertThat(settings.storage().snapshotsBucket())
+        .contains(
+            new S3BucketSettings(
+                "b",
+                "",
+                "us-east-1",
+                "who",
+                "4242424242",
+                Optional.of(URI.create("http://minio:9000"))));
+    assertThat(settings.toString()).contains("s3://b").doesNotContain("4242424242");
+  }
+
+  @Test
+  void laterSourcesWin() {
+    write("config/config.yaml", "service: {http_port: 1, host: a, max_request_size_mb: 1}");
+    write("config/testing.yaml", "service: {http_port: 2, host: b, max_request_size_mb: 2}");
+    write("config/local.yaml", "service: {http_port: 3, host: c}");
+    write("extra.yaml", "service: {http_port: 4, host: d}");
+    var environment =
+        Map.of(
+            "RUN_MODE", "testing",
+            "QDRANT__SERVICE__HTTP_PORT", "5",
+            "QDRANT__SERVICE__HOST", "e",
+            "SAMPO__SERVICE__HTTP_PORT", "6");
+
+    var service = usable(environment, Optional.of("extra")).settings().service();
+
+    assertThat(service.httpPort()).isEqualTo(6);
+    assertThat(service.host()).isEqualTo("e");
+    assertThat(service.maxRequestBytes()).isEqualTo(2 << 20);
+  }
+
+  @Test
+  void allFaultsAreToldAtOnceWithPlaceKeyValueAndRule() {
+    write(
+        "config/config.yaml",
+        """
+        service:
+          http_port: abc
+          grpc_port: 65536
+          enable_cors: [1]
+        storage:
+          optimizers:
+            deleted_threshold: 2
+          wal: 7
+        """);
+
+    assertThat(faults(Map.of("QDRANT__SERVICE__MAX_REQUEST_SIZE_MB", "0")))
+        .containsExactly(
+            "config/config.yaml:2: service.http_port is \"abc\", but must be an integer from 0 to"
+                + " 65535",
+            "config/config.yaml:3: service.grpc_port is \"65536\", but must be an integer from 0 to"
+                + " 65535",
+            "config/config.yaml:4: service.enable_cors is a list, but must be true or false",
+            "config/config.yaml:7: storage.optimizers.deleted_threshold is \"2\", but must be a"
+                + " number from 0.0 to 1.0",
+            "config/config.yaml:8: storage.wal must be a section of keys",
+            "environment QDRANT__SERVICE__MAX_REQUEST_SIZE_MB: service.max_request_size_mb is"
+                + " \"0\", but must be an integer from 1 to 2047");
+  }
+
+  @Test
+  void brokenYamlIsAFaultWithItsLine() {
+    write("config/config.yaml", "service:\n  http_port: 1\n bad: [\n");
+
+    assertThat(faults(Map.of())).singleElement().asString().startsWith("config/config.yaml:3: ");
+  }
+
+  @Test
+  void aKeyWrittenTwiceIsAFault() {
+    write("config/config.yaml", "log_level: INFO\nlog_level: WARN\n");
+
+    assertThat(faults(Map.of()))
+        .containsExactly("config/config.yaml:2: log_level is written twice");
+  }
+
+  @Test
+  void anUnknownKeyIsOneWarningWithTheNearestKnownOne() {
+    write("config/config.yaml", "service:\n  htp_port: 1\n  entirely_different_thing: {a: 2}\n");
+
+    assertThat(usable(Map.of("QDRANT__LOG_LEVL", "INFO")).warnings())
+        .containsExactly(
+            "config/config.yaml:2: unknown key service.htp_port is ignored; did you mean"
+                + " service.http_port?",
+            "config/config.yaml:3: unknown key service.entirely_different_thing.a is ignored",
+            "environment QDRANT__LOG_LEVL: unknown key log_levl is ignored; did you mean"
+                + " log_level?");
+  }
+
+  @Test
+  void variablesWithOneUnderscoreAreNoKeys() {
+    assertThat(usable(Map.of("QDRANT_SERVICE_HOST", "10.0.0.1")).warnings()).isEmpty();
+  }
+
+  @Test
+  void peersAuthenticateWithBothFullKeysAndOpenPortsGetAWarning() {
+    var key = "QDRANT__SERVICE__API_KEY";
+    var cluster = "QDRANT__CLUSTER__ENABLED";
+    var keyed = usable(Map.of(cluster, "true", key, "k", "QDRANT__SERVICE__ALT_API_KEY", "next"));
+    assertThat(keyed.settings().cluster().keys()).isEqualTo(new PeerApiKeys(List.of("k", "next")));
+    assertThat(keyed.settings().cluster().enforceKeys()).isTrue();
+    assertThat(keyed.warnings()).isEmpty();
+    for (var open :
+        List.of(
+            Map.of(cluster, "true", key, "k", "QDRANT__SERVICE__ENFORCE_INTERNAL_AUTH", "false"),
+            Map.of(cluster, "true", "QDRANT__SERVICE__READ_ONLY_API_KEY", "k"))) {
+      assertThat(usable(open).warnings())
+          .singleElement()
+          .asString()
+          .contains("accept any connection");
+    }
+  }
+
+  @Test
+  void transfersHaveLimitsAndAMethod() {
+    assertThat(usable(Map.of()).settings().storage().transfers()).isEqualTo(TransferPolicy.DEFAULT);
+    write(
+        "config/config.yaml",
+        """
+        storage:
+          shard_transfer_method: stream_records
+          performance: {incoming_shard_transfers_limit: 3, outgoing_shard_transfers_limit: null}
+        """);
+    assertThat(usable(Map.of()).settings().storage().transfers())
+        .isEqualTo(new TransferPolicy(3, null, TransferMethod.STREAM_RECORDS));
+  }
+
+  @Test
+  void collectionsAreQuantizedInOneWay() {
+    var product = "QDRANT__STORAGE__COLLECTION__QUANTIZATION__PRODUCT__";
+    assertThat(faults(Map.of(product + "ALWAYS_RAM", "true")))
+        .containsExactly("storage.collection.quantization.product.compression is not given");
+    write("config/config.yaml", "storage: {collection: {quantization: {binary: {}}}}");
+    assertThat(usable(Map.of()).settings().storage().defaults().quantization())
+        .isEqualTo(new QuantizationConfig.Binary(null, null, null, null));
+    assertThat(faults(Map.of(product + "COMPRESSION", "x8")))
+        .containsExactly(
+            "storage.collection.quantization must name one kind, but names product and binary");
+  }
+
+  @Test
+  void anAuditLogIsKeptWhereItIsWanted() {
+    write("config/config.yaml", "audit: {enabled: true, rotation: hourly, max_log_files: 3}");
+    assertThat(usable(Map.of()).settings().service().audit())
+        .contains(new ServiceSettings.Audit(folder.resolve("storage/audit"), true, 3, false));
+    assertThat(faults(Map.of("QDRANT__AUDIT__ROTATION", "weekly"))).hasSize(1);
+  }
+
+  @Test
+  void limitsForAllCollectionsAreNamedAsThoseOfOne() {
+    write(
+        "config/config.yaml",
+        "storage: {collection: {strict_mode: {enabled: true, search_max_oversampling: 1.5}}}");
+    var strict =
+        Objects.requireNonNull(
+            usable(Map.of("QDRANT__STORAGE__COLLECTION__STRICT_MODE__MAX_QUERY_LIMIT", "7"))
+                .settings()
+                .storage()
+                .defaults()
+                .strictMode());
+    assertThat(strict.enabled()).isTrue();
+    assertThat(strict.searchMaxOversampling()).isEqualTo(1.5);
+    assertThat(strict.maxQueryLimit()).isEqualTo(7);
+    assertThat(strict.readRateLimit()).isNull();
+  }
+
+  private static AuthResult judge(ApiKeyAuthenticator keys, String key) {
+    return ClientSecuritySettings.of(keys)
+        .authenticate(Optional.of(key), Optional.empty())
+        .toCompletableFuture()
+        .join();
+  }
+
+  @Test
+  void tokensNeedAKeyToBeSignedWith() {
+    assertThat(faults(Map.of("QDRANT__SERVICE__JWT_RBAC", "true")))
+        .containsExactly(
+            "service.jwt_rbac is true, but service.api_key, with which tokens are signed, is not"
+                + " given");
+    var signed =
+        Map.of("QDRANT__SERVICE__JWT_RBAC", "true", "QDRANT__SERVICE__ALT_API_KEY", "geheim");
+    assertThat(usable(signed).settings().service().keys().areRequired()).isTrue();
+  }
+
+  @Test
+  void keysAreTakenWithoutBlanksAroundThemAndNeverShown() {
+    write("config/config.yaml", "service: {api_key: old, read_only_api_key: ' reader '}");
+    var loaded = usable(Map.of("QDRANT__SERVICE__API_KEY", "geheim\n"));
+    var keys = loaded.settings().service().keys();
+
+    assertThat(judge(keys, "geheim")).isEqualTo(new AuthResult.Authenticated(Rights.ALL));
+    assertThat(judge(keys, "reader")).isEqualTo(new AuthResult.Authenticated(Rights.READ));
+    assertThat(judge(keys, "old")).isEqualTo(AuthResult.WRONG_KEY);
+    assertThat(loaded.toString()).doesNotContain("geheim", "reader");
+    assertThat(loaded.warnings()).isEmpty();
+    assertThat(loaded.settings().cluster().keys()).isEqualTo(new PeerApiKeys(List.of("geheim")));
+  }
+
+  @Test
+  void clientsThatAreToTalkOverTlsNeedACertificateAndItsKey() {
+    write("config/config.yaml", "service: {enable_tls: true}");
+    var authority = TestCertificates.authority("ca");
+    authority.issue("node", "EC").write(folder);
+
+    assertThat(faults(Map.of()))
+        .containsExactly(
+            "service.enable_tls needs a certificate and its key, but tls.cert is not given,"
+                + " tls.key is not given");
+    assertThat(usable(tls("node.crt", "node.key", null)).settings().service().tls())
+        .contains(
+            new ServiceSettings.Tls(
+                folder.resolve("node.crt"),
+                folder.resolve("node.key"),
+                Optional.empty(),
+                Optional.of(Duration.ofHours(1))));
+
+    var verifying = new HashMap<>(tls("node.crt", "node.key", null));
+    verifying.put("QDRANT__SERVICE__VERIFY_HTTPS_CLIENT_CERTIFICATE", "true");
+    assertThat(faults(verifying)).singleElement().asString().contains("tls.ca_cert is not given");
+    verifying.put("QDRANT__SERVICE__ENABLE_TLS", "false");
+    assertThat(faults(verifying)).singleElement().asString().contains("needs service.enable_tls");
+  }
+
+  @Test
+  void aVariableThatIsEmptyIsNotSet() {
+    write("config/config.yaml", "service: {http_port: 7000, api_key: '', host: ''}");
+    var variables = new HashMap<String, String>();
+    for (var key :
+        List.of(
+            "SERVICE__API_KEY",
+            "SERVICE__ALT_API_KEY",
+            "SERVICE__READ_ONLY_API_KEY",
+            "SERVICE__HTTP_PORT",
+            "SERVICE__ENABLE_TLS",
+            "STORAGE__STORAGE_PATH",
+            "STORAGE__NODE_TYPE",
+            "LOG_LEVEL",
+            "INFERENCE__ADDRESS")) {
+      variables.put("QDRANT__" + key, "");
+    }
+
+    var loaded = usable(variables);
+
+    assertThat(loaded.settings().service().httpPort()).isEqualTo(7000);
+    assertThat(loaded.settings().service().host()).isEqualTo("0.0.0.0");
+    assertThat(loaded.settings().storage()).isEqualTo(usable(Map.of()).settings().storage());
+    assertThat(loaded.notes()).noneMatch(note -> note.contains("no effect"));
+  }
+
+  @Test
+  void namesCountInWhateverCaseTheyAreWritten() {
+    write("config/config.yaml", "Service: {HTTP_Port: 1, Grpc_Port: 2}");
+
+    assertThat(usable(Map.of()).settings().service().grpcPort()).hasValue(2);
+    for (var variable :
+        List.of(
+            "qdrant__service__http_port",
+            "Qdrant__Service__Http_Port",
+            "QDRANT__service__HTTP_PORT",
+            "sampo__service__http_port")) {
+      assertThat(usable(Map.of(variable, "3")).settings().service().httpPort())
+          .as(variable)
+          .isEqualTo(3);
+    }
+    var both = Map.of("qdrant__service__http_port", "3", "QDRANT__SERVICE__HTTP_PORT", "4\r\n");
+    assertThat(usable(both).settings().service().httpPort()).isEqualTo(4);
+  }
+
+  @Test
+  void filesAreReadAsEditorsAndShellsSaveThem() throws IOException {
+    var text = "\uFEFF# Größe\r\nservice:\r\n  http_port: 7\r\n";
+    for (var charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
+      write("config/config.yaml", "");
+      Files.write(folder.resolve("config/config.yaml"), text.getBytes(Charset.forName(charset)));
+      assertThat(usable(Map.of()).settings().service().httpPort()).as(charset).isEqualTo(7);
+    }
+    Files.write(
+        folder.resolve("config/config.yaml"),
+        text.substring(1).replace("7", "7 # für alle").getBytes(Charset.forName("windows-1252")));
+    assertThat(faults(Map.of()))
+        .containsExactly("config/config.yaml:1: the file is not UTF-8; save it as UTF-8");
+  }
+
+  @Test
+  void clusterModeIsOffByDefault() {
+    assertThat(usable(Map.of()).settings().cluster())
+        .isEqualTo(
+            new ClusterSettings(
+                false,
+                OptionalLong.empty(),
+                "0.0.0.0",
+                6335,
+                0,
+                0,
+                BalanceSettings.DEFAULTS,
+                Optional.empty(),
+                PeerApiKeys.NONE,
+                true,
+                Duration.ofMillis(100),
+                128,
+                Duration.ofSeconds(15),
+                100,
+                Duration.ofMillis(1500),
+                Duration.ofMinutes(1),
+                Duration.ofSeconds(2),
+                true));
+  }
+
+  @Test
+  void aClusterIsSetUpByTheKeysOfQdrantAndTwoOfItsOwn() {
+    write(
+        "config/config.yaml",
+        """
+        cluster:
+          enabled: true
+          peer_id: 77
+          p2p: {port: 7335, control_port: 7336}
+          consensus: {tick_period_ms: 50, silence_limit_ms: 500, compact_wal_entries: 0}
+          grpc_timeout_ms: 1000
+        """);
+
+    var cluster = usable(Map.of()).settings().cluster();
+
+    assertThat(cluster.enabled()).isTrue();
+    assertThat(cluster.peerId()).hasValue(77);
+    assertThat(cluster.port()).isEqualTo(7335);
+    assertThat(cluster.controlPort()).isEqualTo(7336);
+    assertThat(cluster.tick()).isEqualTo(Duration.ofMillis(50));
+    assertThat(cluster.silenceLimit()).isEqualTo(Duration.ofMillis(500));
+    assertThat(cluster.compactEntries()).isZero();
+    assertThat(cluster.requestTimeout()).isEqualTo(Duration.ofSeconds(1));
+    assertThat(faults(Map.of("QDRANT__CLUSTER__CONSENSUS__SILENCE_LIMIT_MS", "499"))).hasSize(1);
+  }
+
+  @Test
+  void peersThatAreToTalkOverTlsNeedAllThreeFiles() {
+    write("config/config.yaml", "cluster: {enabled: true, p2p: {enable_tls: true}}");
+    var authority = TestCertificates.authority("ca");
+    authority.issue("peer", "EC").write(folder);
+    var needs = "cluster.p2p.enable_tls needs a certificate, its key and an authority, but ";
+
+    assertThat(faults(tls("peer.crt", "none.pem", null)))
+        .containsExactly(
+            needs + "tls.key \"none.pem\" is no readable file, tls.ca_cert is not given");
+    assertThat(faults(tls("peer.key", "peer.crt", "peer.key")))
+        .containsExactly(
+            needs
+                + "tls.cert \"peer.key\" holds no certificate in PEM, tls.key \"peer.crt\" is no"
+                + " RSA or EC key in PEM without a password, tls.ca_cert \"peer.key\" holds no"
+                + " certificate in PEM");
+
+    authority.issue("other", "EC").write(folder);
+    assertThat(faults(tls("peer.crt", "other.key", "ca.crt")))
+        .containsExactly(needs + "tls.key \"other.key\" is not the key of tls.cert \"peer.crt\"");
+
+    assertThat(usable(tls("peer.crt", "peer.key", "ca.crt")).settings().cluster().tls())
+        .contains(
+            new ClusterSettings.Tls(
+                folder.resolve("peer.crt"),
+                folder.resolve("peer.key"),
+                folder.resolve("ca.crt"),
+                Optional.of(Duration.ofHours(1))));
+  }
+
+  private static Map<String, String> tls(
+      String certificate, String key, @Nullable String authority) {
+    var variables = new HashMap<String, String>();
+    variables.put("QDRANT__TLS__CERT", certificate);
+    variables.put("QDRANT__TLS__KEY", key);
+    if (authority != null) {
+      variables.put("QDRANT__TLS__CA_CERT", authority);
+    }
+    return variables;
+  }
+
+  @Test
+  void withoutAClusterNobodyAsksForCertificates() {
+    assertThat(
+            usable(Map.of("QDRANT__CLUSTER__P2P__ENABLE_TLS", "true")).settings().cluster().tls())
+        .isEmpty();
+  }
+
+  @Test
+  void settingsWithoutEffectAreNamedInOneNote() {
+    assertThat(
+            usable(Map.of("QDRANT__SERVICE__MAX_WORKERS", "4", "QDRANT__GPU__INDEXING", "1"))
+                .notes())
+        .contains("These settings have no effect in this version yet: gpu, service.max_workers");
+  }
+
+  @Test
+  void nullTurnsGrpcOffAndLeavesOthersAtTheirBuiltInValue() {
+    write("config/config.yaml", "service: {grpc_port: null, http_port: null}");
+
+    var service = usable(Map.of()).settings().service();
+
+    assertThat(service.grpcPort()).isEmpty();
+    assertThat(service.httpPort()).isEqualTo(6333);
+  }
+
+  @Test
+  void aMissingFileOfTheCommandLineIsAnErrorAndNoStop() {
+    assertThat(usable(Map.of(), Optional.of("nowhere.yaml")).errors())
+        .containsExactly("Config file via --config-path is not found: nowhere.yaml");
+  }
+
+  @Test
+  void ofQdrantsLogFilterTheWordWithoutAModuleCounts() {
+    assertThat(usable(Map.of("QDRANT__LOG_LEVEL", "raft=warn,debug")).settings().log().level())
+        .contains(Level.DEBUG);
+    assertThat(usable(Map.of("QDRANT__LOG_LEVEL", "off")).settings().log().level()).isEmpty();
+    assertThat(faults(Map.of("QDRANT__LOG_LEVEL", "loud"))).hasSize(1);
+  }
+
+  @Test
+  void bothNamesOfAThresholdAreKnown() {
+    write("config/config.yaml", "storage: {optimizers: {indexing_threshold: 5}}");
+
+    assertThat(usable(Map.of()).settings().storage().defaults().optimizers().indexingThreshold())
+        .isEqualTo(5);
+  }
+
+  @Test
+  void everyFileInConfIsUsableAndSaysNothingUnknown() throws IOException {
+    var conf = Path.of("").toAbsolutePath().resolveSibling("conf");
+    try (var files = Files.list(conf)) {
+      assertThat(files.filter(file -> file.toString().endsWith(".yaml")))
+          .isNotEmpty()
+          .allSatisfy(
+              file -> {
+                var loaded = usable(Map.of(), Optional.of(file.toString()));
+                assertThat(loaded.warnings()).isEmpty();
+                assertThat(loaded.errors()).isEmpty();
+              });
+    }
+  }
+
+  @Test
+  void theSampleFileHoldsTheBuiltInValues() {
+    var conf = Path.of("").toAbsolutePath().resolveSibling("conf").resolve("config.yaml");
+
+    assertThat(usable(Map.of(), Optional.of(conf.toString())).settings())
+        .isEqualTo(usable(Map.of()).settings());
+  }
+
+  private ConfigLoadResult.Valid usable(Map<String, String> environment) {
+    return usable(environment, Optional.empty());
+  }
+
+  private ConfigLoadResult.Valid usable(Map<String, String> environment, Optional<String> extra) {
+    var loaded = ConfigLoader.load(folder, environment, extra);
+    assertThat(loaded).isInstanceOf(ConfigLoadResult.Valid.class);
+    return (ConfigLoadResult.Valid) loaded;
+  }
+
+  private List<String> faults(Map<String, String> environment) {
+    var loaded = ConfigLoader.load(folder, environment, Optional.empty());
+    assertThat(loaded).isInstanceOf(ConfigLoadResult.Invalid.class);
+    return ((ConfigLoadResult.Invalid) loaded).faults().stream().map(ConfigError::text).toList();
+  }
+
+  private void write(String name, String text) {
+    try {
+      var file = folder.resolve(name);
+      Files.createDirectories(file.getParent());
+      Files.writeString(file, text);
+    } catch (IOException e) {
+      throw new java.io.UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package io.sampo.shard.actor;
+
+import io.sampo.shard.core.ReplicaStateMachine;
+import io.sampo.shard.model.ReplicaCommandResult;
+import io.sampo.shard.model.ReplicaEvent;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
+import io.sampo.shard.model.ReplicaFsmState;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.shard.port.Replicator;
+import io.sampo.storage.model.Rejection;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Updates that are logged with one WAL write (group commit), plus duplicates that the replica
+ * already has. Updates that the FSM rejected have failed and are not included. The replica's actor
+ * sends the group to other replicas, persists its events, and then marks it as logged or failed.
+ */
+final class GroupCommitBatch {
+  private final List<OperationLogged> events = new ArrayList<>();
+
+  private final List<PendingUpdate> updates = new ArrayList<>();
+
+  /** Duplicates: updates that the replica already has. */
+  private final List<PendingUpdate> known = new ArrayList<>();
+
+  private final long bytes;
+  private ReplicaFsmState last;
+
+  private GroupCommitBatch(ReplicaFsmState state, long bytes) {
+    this.last = state;
+    this.bytes = bytes;
+  }
+
+  /** Runs each update through the FSM in order, starting from the given state. */
+  static GroupCommitBatch decide(
+      ReplicaFsmState state, List<PendingUpdate> waiting, ReplicaClock clock) {
+    var group = new GroupCommitBatch(state, PendingUpdate.bytes(waiting));
+    waiting.forEach(update -> group.decide(update, clock));
+    return group;
+  }
+
+  private void decide(PendingUpdate update, ReplicaClock clock) {
+    if (!update.mayBegin().getAsBoolean()) {
+      update.fail(new Rejection.ShardUnavailable("the write came too late"));
+      return;
+    }
+    switch (ReplicaStateMachine.decide(last, clock.take(last, update.draft()))) {
+      case ReplicaCommandResult.Accepted(var event) -> {
+        events.add((OperationLogged) event);
+        updates.add(update);
+        last = ReplicaStateMachine.evolve(last, event);
+      }
+      case ReplicaCommandResult.Rejected(var why) -> update.fail(why);
+      case ReplicaCommandResult.Ignored _ -> known.add(update);
+    }
+  }
+
+  /** Returns the events to persist, which may be none. */
+  List<ReplicaEvent> events() {
+    return List.copyOf(events);
+  }
+
+  /** Estimates the group's WAL size, including rejected updates. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** Returns the last sequence number of the WAL once the events are persisted. */
+  long lastOperation() {
+    return last.lastOperation();
+  }
+
+  /** Sends the operations that originate at this replica to the shard's other replicas. */
+  void send(ReplicaId replica, Replicator copying) {
+    var fresh = new ArrayList<OperationLogged>();
+    var askers = new ArrayList<PendingUpdate>();
+    boolean await = false;
+    for (int i = 0; i < events.size(); i++) {
+      var update = updates.get(i);
+      if (update.draft() instanceof UnloggedUpdate.Resolved) {
+        fresh.add(events.get(i));
+        askers.add(update);
+        await |= update.await();
+      } else {
+        update.copies().complete(List.of());
+      }
+    }
+    if (!fresh.isEmpty()) {
+      var copies = copying.send(replica, fresh, await);
+      for (int i = 0; i < fresh.size(); i++) {
+        askers.get(i).copies().complete(copies.get(i));
+      }
+    }
+  }
+
+  /** Marks the updates as logged and passes them to the worker. */
+  void logged(ApplyWorker worker) {
+    for (int i = 0; i < events.size(); i++) {
+      worker.apply(events.get(i), updates.get(i));
+      updates.get(i).logged().complete(events.get(i).operation());
+    }
+    long operation = lastOperation();
+    for (var update : known) {
+      update.copies().complete(List.of());
+      update.logged().complete(operation);
+      worker.runAfterPending(() -> update.applied().complete(operation));
+    }
+  }
+
+  /** Fails all updates because the events could not be logged. */
+  void fail(Rejection why) {
+    updates.forEach(update -> update.fail(why));
+    known.forEach(update -> update.fail(why));
+  }
+}

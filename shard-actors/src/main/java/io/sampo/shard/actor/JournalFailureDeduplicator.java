@@ -1,0 +1,51 @@
+package io.sampo.shard.actor;
+
+import java.util.OptionalInt;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.BehaviorInterceptor;
+import org.apache.pekko.actor.typed.TypedActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.persistence.JournalProtocol;
+
+/**
+ * Passes only the first failure message of a failed journal write to a persistent actor. The
+ * journal reports a failure per event, and the first restarts the actor. Pekko would stash the rest
+ * in the new incarnation and unstash one per command, which delays and reorders the commands behind
+ * them.
+ */
+final class JournalFailureDeduplicator extends BehaviorInterceptor<Object, Object> {
+  private OptionalInt failedLife = OptionalInt.empty();
+
+  private JournalFailureDeduplicator() {
+    super(Object.class);
+  }
+
+  /** Wraps a persistent behavior, supervisors included, so that repeated failures are dropped. */
+  @SuppressWarnings("unchecked") // the journal's responses are untyped
+  static <T> Behavior<T> droppedFor(Behavior<T> persistent) {
+    return Behaviors.intercept(JournalFailureDeduplicator::new, (Behavior<Object>) persistent)
+        .narrow();
+  }
+
+  @Override
+  public Behavior<Object> aroundReceive(
+      TypedActorContext<Object> context,
+      Object message,
+      BehaviorInterceptor.ReceiveTarget<Object> target) {
+    var life =
+        switch (message) {
+          case JournalProtocol.WriteMessageFailure failed ->
+              OptionalInt.of(failed.actorInstanceId());
+          case JournalProtocol.WriteMessageRejected rejected ->
+              OptionalInt.of(rejected.actorInstanceId());
+          default -> OptionalInt.empty();
+        };
+    if (life.isPresent()) {
+      if (life.equals(failedLife)) {
+        return Behaviors.same();
+      }
+      failedLife = life;
+    }
+    return target.apply(context, message);
+  }
+}

@@ -1,0 +1,267 @@
+package io.sampo.shard.actor;
+
+import io.sampo.shard.actor.ShardReplica.Command;
+import io.sampo.shard.core.ReplicaStateMachine;
+import io.sampo.shard.model.ReplicaCommand;
+import io.sampo.shard.model.ReplicaCommandResult;
+import io.sampo.shard.model.ReplicaEvent;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
+import io.sampo.shard.model.ReplicaEvent.RestartedEmpty;
+import io.sampo.shard.model.ReplicaFsmState;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The command and event handlers of one replica, without Pekko. {@link ShardReplica} runs them on
+ * Pekko Persistence, and the simulations on virtual time.
+ *
+ * <p>The caller handles one command at a time. It persists the events of the returned {@link Step},
+ * passes each to {@link #evolve}, and runs the step's callback before the next command.
+ *
+ * <p>Updates arrive through {@link UpdateQueue} and {@link UpdateBatcher}, not through the mailbox:
+ * the next {@link GroupCommitBatch} collects while one is persisted as a single write. Persisted
+ * operations go to the {@link ApplyWorker}. The engine stores the replica state with each flush
+ * ({@link FlushScheduler}) and the WAL is replayed from there, so no snapshot store is needed.
+ */
+final class ReplicaCommandHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaCommandHandler.class);
+
+  /** The effect that the replica's actor must carry out after a command. */
+  sealed interface Step {
+    Step NONE = new None();
+
+    /** Continues with the next command. */
+    record None() implements Step {}
+
+    /** Persists the events in one write, and passes the state after them to the callback. */
+    record Persist(List<ReplicaEvent> events, Consumer<ReplicaFsmState> then) implements Step {}
+
+    /** Stops the actor, which must then fail the updates in progress. */
+    record Stop() implements Step {}
+  }
+
+  /** The mailbox and timers of the replica, provided by an actor or a simulation. */
+  interface Shell {
+    /** Puts the command into the replica's mailbox. Thread-safe. */
+    void tell(Command command);
+
+    /** Sends the command to the replica's mailbox periodically, {@code delay} apart. */
+    void repeat(Command command, Duration delay);
+  }
+
+  private final LocalReplica replica;
+  private final ApplyWorker worker;
+  private final ReplicaSettings settings;
+  private final Shell shell;
+  private final UpdateBatcher updates;
+  private final ReplicaClock clock;
+  private final FlushScheduler flushes;
+
+  /** The group being persisted. It survives a restart of the actor, so that it can be failed. */
+  private @Nullable GroupCommitBatch persisting;
+
+  /** The latest state change. Its sender does not retry, so each flush does until it is logged. */
+  private Command.@Nullable Become becoming;
+
+  private boolean live;
+
+  ReplicaCommandHandler(LocalReplica replica, ReplicaSettings settings, Shell shell) {
+    this.replica = replica;
+    this.worker = replica.worker();
+    this.settings = settings;
+    this.shell = shell;
+    this.updates =
+        new UpdateBatcher(
+            replica,
+            settings.space(),
+            () -> shell.tell(new Command.Drain()),
+            resolution -> shell.tell(new Command.Resolved(resolution)));
+    this.clock = new ReplicaClock(settings.self(), settings.time(), replica::nextClock);
+    this.flushes =
+        new FlushScheduler(
+            replica, settings, outcome -> shell.tell(new Command.FlushEnded(outcome)));
+  }
+
+  /** The state at the engine's last flush, where the WAL replay starts. */
+  ReplicaFsmState flushedState() {
+    return ReplicaStateCodec.read(replica.engine().replicaState());
+  }
+
+  /** Returns the newer of {@code state} and the state stored with the last flush. */
+  ReplicaFsmState newest(ReplicaFsmState state) {
+    return flushes.newest(state);
+  }
+
+  /** Returns the state after the event. During WAL replay, also applies it to the engine. */
+  ReplicaFsmState evolve(ReplicaFsmState state, ReplicaEvent event) {
+    if (!live && event instanceof OperationLogged taken) {
+      replay(taken);
+    }
+    return ReplicaStateMachine.evolve(newest(state), event);
+  }
+
+  /** Re-applies an operation from the WAL. One that hits a bug is skipped, as it was originally. */
+  private void replay(OperationLogged taken) {
+    try {
+      worker.applyHere(taken);
+    } catch (StorageException e) {
+      throw e;
+    } catch (RuntimeException bug) {
+      worker.logSkipped(taken, bug);
+    }
+  }
+
+  /** Starts serving, after the WAL has been replayed. */
+  void begin(ReplicaFsmState state) {
+    live = true;
+    flushes.begin();
+    updates.begin();
+    clock.begin(state);
+    replica.started(state, shell::tell);
+    shell.repeat(new Command.FlushDue(), settings.flushInterval());
+    shell.tell(new Command.Drain());
+  }
+
+  /** Returns true once the WAL has been replayed and the replica is serving. */
+  boolean isLive() {
+    return live;
+  }
+
+  Step handle(ReplicaFsmState current, Command command) {
+    var state = newest(current);
+    return switch (command) {
+      case Command.Drain _ -> log(state, updates.next());
+      case Command.Resolved(var resolution) -> log(state, updates.resolved(resolution));
+      case Command.Become become -> become(state, become);
+      case Command.Adopt adopt -> adopt(state, adopt);
+      case Command.FlushDue _ -> flush(state);
+      case Command.RestartEmpty(var operation) -> {
+        LOG.info("{}: restarts empty at operation {}", worker.folder(), operation);
+        yield new Step.Persist(List.of(new RestartedEmpty(operation)), this::begin);
+      }
+      case Command.FlushEnded(var outcome) -> run(() -> flushEnded(outcome));
+      case Command.GetState(var response) -> run(() -> response.complete(state));
+      case Command.Freeze(var folder, var frozen) ->
+          run(() -> frozen.complete(flushes.freeze(state, folder)));
+      case Command.Stop(var done) -> run(() -> flushAndStop(state, done));
+      case Command.Abandon _ -> new Step.Stop();
+    };
+  }
+
+  private static Step run(Runnable action) {
+    action.run();
+    return Step.NONE;
+  }
+
+  /** Persists the accepted updates as one write. */
+  private Step log(ReplicaFsmState state, List<PendingUpdate> waiting) {
+    if (waiting.isEmpty()) {
+      return Step.NONE;
+    }
+    var group = GroupCommitBatch.decide(state, waiting, clock);
+    group.send(replica.id(), settings.copying());
+    var events = group.events();
+    if (events.isEmpty()) {
+      group.logged(worker);
+      updates.wakeIfPending();
+      return Step.NONE;
+    }
+    persisting = group;
+    return new Step.Persist(events, _ -> logged(group));
+  }
+
+  private void logged(GroupCommitBatch group) {
+    persisting = null;
+    replica.logged(group.lastOperation());
+    group.logged(worker);
+    if (flushes.logged(group.bytes())) {
+      shell.tell(new Command.FlushDue());
+    }
+    updates.wakeIfPending();
+  }
+
+  private Step become(ReplicaFsmState state, Command.Become become) {
+    becoming = become;
+    var next = become.state();
+    Runnable publish =
+        () -> {
+          replica.become(next);
+          become.done().complete(next);
+        };
+    return switch (ReplicaStateMachine.decide(state, new ReplicaCommand.SetState(next))) {
+      case ReplicaCommandResult.Accepted(var event) ->
+          new Step.Persist(
+              List.of(event),
+              _ -> {
+                LOG.info(
+                    "{}: {} -> {} (replica state)",
+                    worker.folder(),
+                    state.state().label(),
+                    next.label());
+                replica.logged(event.operation());
+                publish.run();
+              });
+      case ReplicaCommandResult.Rejected(var why) ->
+          run(() -> become.done().completeExceptionally(new RejectedException(why)));
+      case ReplicaCommandResult.Ignored _ -> run(publish);
+    };
+  }
+
+  private Step adopt(ReplicaFsmState state, Command.Adopt adopt) {
+    var command = new ReplicaCommand.Adopt(adopt.versionVector(), adopt.latestHlt());
+    if (!(ReplicaStateMachine.decide(state, command)
+        instanceof ReplicaCommandResult.Accepted(var event))) {
+      throw new IllegalStateException("a merged version vector must be accepted");
+    }
+    return new Step.Persist(
+        List.of(event),
+        _ -> {
+          replica.logged(event.operation());
+          adopt.done().complete(null);
+        });
+  }
+
+  private Step flush(ReplicaFsmState state) {
+    flushes.flush(state);
+    replica.engine().retryIndexes();
+    return becoming != null && !becoming.done().isDone() && settings.space().availableBytes() > 0
+        ? become(state, becoming)
+        : Step.NONE;
+  }
+
+  private void flushEnded(FlushScheduler.Outcome outcome) {
+    flushes.ended(outcome);
+    if (outcome instanceof FlushScheduler.Outcome.Failed(var why)) {
+      LOG.warn("{}: flush failed, the WAL is kept: {}", worker.folder(), why.getMessage());
+    }
+  }
+
+  private void flushAndStop(ReplicaFsmState state, CompletableFuture<Void> done) {
+    flushes.flushLast(
+        state,
+        () -> {
+          shell.tell(new Command.Abandon());
+          done.complete(null);
+        });
+  }
+
+  /** Fails the updates in progress, when the replica stops or a WAL write has failed. */
+  void failPending() {
+    var why = new Rejection.Internal("the log could not be written");
+    var group = persisting;
+    if (group != null) {
+      replica.reportMissedWrite(); // the other replicas may already have these updates
+      group.fail(why);
+      persisting = null;
+    }
+    updates.abort(why);
+  }
+}

@@ -1,0 +1,30 @@
+package io.sampo.shard.actor;
+
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import java.util.Objects;
+
+/** Why a replica's files cannot be opened or its WAL cannot be replayed. */
+record ReplicaOpenFailure(Throwable cause) {
+  /** Returns true if the disk is full, which does not mean that the files are damaged. */
+  boolean isDiskFull() {
+    return cause instanceof StorageException e && e.failure() instanceof StorageFailure.DiskFull;
+  }
+
+  /** Returns true if a retry may succeed once space, file handles or the volume are back. */
+  boolean mayPass() {
+    return cause instanceof StorageException e && !(e.failure() instanceof StorageFailure.Corrupt);
+  }
+
+  /** Returns the cause as one line. */
+  String reason() {
+    return Objects.requireNonNullElse(cause.getMessage(), cause.toString())
+        .replaceAll("\\R\\s*", " ");
+  }
+
+  /** Returns the message for clients, the log and {@code /issues}. */
+  String message(ReplicaId id) {
+    return "shard %s is set aside because it cannot be opened: %s".formatted(id.shard(), reason());
+  }
+}

@@ -1,0 +1,130 @@
+package io.sampo.shard.actor;
+
+import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.shard.port.RemoteWrite;
+import io.sampo.shard.port.WriteProgress;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.operation.OperationSplitter;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The remaining chunks of an update that is too large for one WAL write. They are logged
+ * consecutively. The update completes with its last chunk, and no chunk starts after one has
+ * failed. Confined to the replica's actor.
+ */
+final class UpdateChunkQueue {
+  private final ArrayDeque<PendingUpdate> waiting = new ArrayDeque<>();
+
+  /** Splits an oversized update and returns its first chunk. {@link #next} returns the rest. */
+  PendingUpdate begin(PendingUpdate update, long maxBytes) {
+    if (update.bytes() <= maxBytes
+        || !(update.draft() instanceof UnloggedUpdate.Resolved(var operation))) {
+      return update;
+    }
+    var operations = OperationSplitter.of(operation, maxBytes);
+    if (operations.size() == 1) {
+      return update;
+    }
+    var chunks = new ArrayList<PendingUpdate>();
+    for (var chunk : operations) {
+      var before = chunks.isEmpty() ? null : chunks.getLast();
+      chunks.add(
+          PendingUpdate.of(
+              new UnloggedUpdate.Resolved(chunk),
+              update.await(),
+              before == null
+                  ? update.mayBegin()
+                  : () ->
+                      !before.logged().isCompletedExceptionally()
+                          && update.mayBegin().getAsBoolean()));
+    }
+    join(chunks, update);
+    waiting.addAll(chunks.subList(1, chunks.size()));
+    return chunks.getFirst();
+  }
+
+  /** Returns the next chunk to log, or {@code null} if none is left. */
+  @Nullable PendingUpdate next() {
+    return waiting.poll();
+  }
+
+  boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
+  /** Fails all remaining chunks. */
+  void fail(Rejection why) {
+    for (var chunk = waiting.poll(); chunk != null; chunk = waiting.poll()) {
+      chunk.fail(why);
+    }
+  }
+
+  private static void join(List<PendingUpdate> chunks, PendingUpdate whole) {
+    var logged = all(chunks.stream().map(PendingUpdate::logged).toList());
+    logged.whenComplete(
+        (operation, failure) -> {
+          whole.copies().complete(copies(chunks));
+          end(whole.logged(), operation, failure);
+        });
+    all(chunks.stream().map(PendingUpdate::applied).toList())
+        .whenComplete((operation, failure) -> end(whole.applied(), operation, failure));
+  }
+
+  private static void end(
+      CompletableFuture<Long> whole, @Nullable Long operation, @Nullable Throwable failure) {
+    if (failure == null) {
+      whole.complete(operation);
+    } else {
+      whole.completeExceptionally(failure);
+    }
+  }
+
+  /**
+   * Combines the progress of the chunks for each replica that was sent all of them. Other replicas
+   * joined or left the replica set in between.
+   */
+  private static List<RemoteWrite> copies(List<PendingUpdate> chunks) {
+    var sent =
+        chunks.stream()
+            .map(chunk -> chunk.copies().getNow(List.of()))
+            .filter(copies -> !copies.isEmpty())
+            .toList();
+    Map<PeerId, List<WriteProgress>> progress = new HashMap<>();
+    for (var copies : sent) {
+      for (var copy : copies) {
+        progress.computeIfAbsent(copy.peer(), _ -> new ArrayList<>()).add(copy.progress());
+      }
+    }
+    progress.values().removeIf(some -> some.size() < sent.size());
+    return progress.entrySet().stream()
+        .map(
+            entry ->
+                new RemoteWrite(
+                    entry.getKey(),
+                    new WriteProgress(
+                        all(entry.getValue(), WriteProgress::logged),
+                        all(entry.getValue(), WriteProgress::applied))))
+        .toList();
+  }
+
+  private static CompletionStage<Long> all(
+      List<WriteProgress> chunks, Function<WriteProgress, CompletionStage<Long>> stage) {
+    return all(chunks.stream().map(chunk -> stage.apply(chunk).toCompletableFuture()).toList());
+  }
+
+  /** Completes when all chunks have, with the last result or the first failure. */
+  private static CompletableFuture<Long> all(List<CompletableFuture<Long>> chunks) {
+    return chunks.stream()
+        .reduce((before, next) -> before.thenCombine(next, (_, last) -> last))
+        .orElseThrow();
+  }
+}

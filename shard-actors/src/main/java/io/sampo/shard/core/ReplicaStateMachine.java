@@ -1,0 +1,136 @@
+package io.sampo.shard.core;
+
+import io.sampo.shard.model.ReplicaCommand;
+import io.sampo.shard.model.ReplicaCommand.Adopt;
+import io.sampo.shard.model.ReplicaCommand.Append;
+import io.sampo.shard.model.ReplicaCommand.SetState;
+import io.sampo.shard.model.ReplicaCommandResult;
+import io.sampo.shard.model.ReplicaCommandResult.Accepted;
+import io.sampo.shard.model.ReplicaCommandResult.Ignored;
+import io.sampo.shard.model.ReplicaCommandResult.Rejected;
+import io.sampo.shard.model.ReplicaEvent;
+import io.sampo.shard.model.ReplicaEvent.Adopted;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
+import io.sampo.shard.model.ReplicaEvent.RestartedEmpty;
+import io.sampo.shard.model.ReplicaEvent.StateChanged;
+import io.sampo.shard.model.ReplicaFsmState;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.shard.model.VersionVector.Clock;
+import io.sampo.shard.model.WalCheckpoints;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ReplicatedPoint;
+import io.sampo.storage.model.Stamp;
+import io.sampo.storage.model.UpdateOperation;
+import java.util.List;
+
+/**
+ * The pure state machine of one replica. State transitions are committed through Raft (see {@link
+ * ReplicaTransitions}); the replica decides which operations it accepts in each state.
+ *
+ * <table>
+ *  <caption>States and operations</caption> <tr><th>state</th><th>accepts</th></tr> <tr><td>Active, Initializing, Partial, Listener, Resharding, ReshardingScaleDown, ActiveRead</td><td>every new operation</td></tr> <tr><td>Dead, ManualRecovery, Recovery, PartialSnapshot</td><td>forced operations</td></tr> <tr><td>any</td><td>no duplicates</td></tr>
+ * </table>
+ */
+public final class ReplicaStateMachine {
+  /** Milliseconds in the upper 48 bits of a hybrid-logical timestamp, a counter in the lower 16. */
+  private static final int COUNTER_BITS = 16;
+
+  private ReplicaStateMachine() {}
+
+  public static ReplicaCommandResult decide(ReplicaFsmState replica, ReplicaCommand command) {
+    return switch (command) {
+      case Append take -> take(replica, take);
+      case SetState(var state) when state == replica.state() ->
+          new Ignored("it is " + state.label() + " already");
+      case SetState(var state) ->
+          new Accepted(new StateChanged(replica.lastOperation() + 1, replica.state(), state));
+      case Adopt(var versionVector, var latestHlt) ->
+          new Accepted(new Adopted(replica.lastOperation() + 1, versionVector, latestHlt));
+    };
+  }
+
+  private static ReplicaCommandResult take(ReplicaFsmState replica, Append take) {
+    if (!take.forced() && replica.state().accepts() != ReplicaState.Acceptance.ALWAYS) {
+      return new Rejected(new Rejection.Precondition("the replica is " + replica.state().label()));
+    }
+    if (replica.versionVector().has(take.stamp())) {
+      return new Ignored("it has the operation");
+    }
+    return new Accepted(
+        new OperationLogged(replica.lastOperation() + 1, take.stamp(), take.update()));
+  }
+
+  /**
+   * Returns the stamp for an operation that originates here: the next tick of the replica's clock,
+   * and a hybrid logical timestamp (Kulkarni et al. 2014) later than all it has seen, even if the
+   * wall clock was set back.
+   */
+  public static Stamp stamp(ReplicaFsmState replica, Clock clock, long nowMillis) {
+    return new Stamp(
+        clock.peer(),
+        clock.number(),
+        replica.versionVector().of(clock).last() + 1,
+        Math.max(nowMillis << COUNTER_BITS, replica.latestHlt() + 1));
+  }
+
+  /** Returns the stamp for an unreplicated operation, such as a merge or a schema repair. */
+  public static Stamp localStamp(ReplicaFsmState replica, Clock clock, long nowMillis) {
+    var fresh = stamp(replica, clock, nowMillis);
+    return new Stamp(fresh.peer(), fresh.clock(), 0, fresh.hlt());
+  }
+
+  /**
+   * Returns the latest timestamp among merged points. New writes must be later, although the
+   * source's clock may be ahead.
+   */
+  private static long latestHlt(Stamp stamp, List<ReplicatedPoint> points) {
+    return points.stream()
+        .mapToLong(point -> point.stamps().latest().hlt())
+        .reduce(stamp.hlt(), Math::max);
+  }
+
+  /** Applies an event. Events that the flushed state already includes are skipped. */
+  public static ReplicaFsmState evolve(ReplicaFsmState replica, ReplicaEvent event) {
+    if (event.operation() <= replica.lastOperation()) {
+      return replica;
+    }
+    if (event instanceof RestartedEmpty(var operation) && replica.lastOperation() == 0) {
+      return ReplicaFsmState.NEW.after(
+          operation, VersionVector.NONE, 0, WalCheckpoints.NONE.emptied(operation));
+    }
+    if (event.operation() != replica.lastOperation() + 1) {
+      throw new IllegalStateException(
+          "operation " + event.operation() + " cannot follow " + replica.lastOperation());
+    }
+    return switch (event) {
+      case OperationLogged(var operation, var stamp, UpdateOperation.Reset _) ->
+          replica.after(
+              operation, VersionVector.NONE, stamp.hlt(), replica.coverage().emptied(operation));
+      case OperationLogged(var operation, var stamp, UpdateOperation.MergePoints(var points)) ->
+          replica.after(
+              operation,
+              replica.versionVector().with(stamp),
+              latestHlt(stamp, points),
+              replica.coverage());
+      case OperationLogged(var operation, var stamp, _) ->
+          replica.after(
+              operation, replica.versionVector().with(stamp), stamp.hlt(), replica.coverage());
+      case StateChanged(var operation, var from, var to) -> {
+        if (from != replica.state()) {
+          throw new IllegalStateException(
+              "cannot leave %s while %s".formatted(from.label(), replica.state().label()));
+        }
+        yield replica.after(operation, to);
+      }
+      case RestartedEmpty(var operation) ->
+          throw new IllegalStateException("operation " + operation + " must be the first");
+      case Adopted(var operation, var versionVector, var latestHlt) ->
+          replica.after(
+              operation,
+              replica.versionVector().with(versionVector),
+              latestHlt,
+              replica.coverage().merged(versionVector));
+    };
+  }
+}

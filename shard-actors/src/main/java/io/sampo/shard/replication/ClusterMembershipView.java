@@ -1,0 +1,120 @@
+package io.sampo.shard.replication;
+
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** This peer's view of cluster membership, liveness and clocks. */
+public interface ClusterMembershipView {
+  /** Returns this peer and all peers with a recent heartbeat. */
+  List<PeerId> alive();
+
+  /** Returns the live peers that may receive new replicas, which excludes draining ones. */
+  default List<PeerId> placementCandidates() {
+    return alive();
+  }
+
+  /** Returns true for this peer and for peers with a recent heartbeat. */
+  boolean isAlive(PeerId peer);
+
+  /** Returns all members of the cluster, alive or not, including this peer. */
+  List<PeerId> known();
+
+  /** Completes when all live peers have applied the metadata up to the index. */
+  CompletionStage<Void> awaitCatalog(long index, Duration limit);
+
+  /** Returns the current time on this peer's clock. */
+  Instant now();
+
+  /** Limits a local clock reading by the clocks of other peers, for use in write timestamps. */
+  default Instant bounded(Instant local) {
+    return local;
+  }
+
+  /** The live peers whose clocks are too far from this peer's, and how far each is ahead. */
+  default Map<PeerId, Duration> clockSkews() {
+    return Map.of();
+  }
+
+  /** Returns true if that peer's clock is estimated to have passed the instant. */
+  boolean hasPassed(Instant moment, PeerId onClockOf);
+
+  /** Returns true if a quorum of voters has sent recent heartbeats. */
+  boolean hasQuorum();
+
+  /** Returns true if this peer would receive any metadata change that the cluster commits. */
+  boolean isInformed();
+
+  /** Returns true if this peer reaches a quorum and no peer has newer metadata; false at start. */
+  boolean isUpToDate();
+
+  /** Returns true after a start or pause, until this peer confirms its metadata is current. */
+  default boolean mayHaveMissedMetadata() {
+    return false;
+  }
+
+  /**
+   * Returns true if this peer knows that it was removed from the cluster. Its data is then stale
+   * and must not be read or changed.
+   */
+  boolean isRemoved();
+
+  /** Returns the view of a standalone node. */
+  static ClusterMembershipView alone(PeerId self) {
+    return new ClusterMembershipView() {
+      @Override
+      public List<PeerId> alive() {
+        return List.of(self);
+      }
+
+      @Override
+      public boolean isAlive(PeerId peer) {
+        return peer.equals(self);
+      }
+
+      @Override
+      public List<PeerId> known() {
+        return List.of(self);
+      }
+
+      @Override
+      public Instant now() {
+        return Instant.EPOCH;
+      }
+
+      @Override
+      public boolean hasPassed(Instant moment, PeerId onClockOf) {
+        return false;
+      }
+
+      @Override
+      public boolean hasQuorum() {
+        return true;
+      }
+
+      @Override
+      public boolean isInformed() {
+        return true;
+      }
+
+      @Override
+      public boolean isUpToDate() {
+        return true;
+      }
+
+      @Override
+      public boolean isRemoved() {
+        return false;
+      }
+
+      @Override
+      public CompletionStage<Void> awaitCatalog(long index, Duration limit) {
+        return CompletableFuture.completedFuture(null);
+      }
+    };
+  }
+}

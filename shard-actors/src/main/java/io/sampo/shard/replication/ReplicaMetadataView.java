@@ -1,0 +1,33 @@
+package io.sampo.shard.replication;
+
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.PointId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/** This peer's view of the replica metadata committed through Raft. Thread-safe. */
+public interface ReplicaMetadataView {
+  /** Returns the index of the last applied metadata change. */
+  long index();
+
+  /** Returns the shard's metadata, or empty if it does not exist. */
+  Optional<CommittedShardMetadata> shard(ReplicaId id);
+
+  /** Returns a test for ids that the shard does not own, before or after a running resharding. */
+  Predicate<PointId> foreign(ReplicaId id);
+
+  /** Returns the peers that have a replica of this collection awaiting recovery. */
+  Set<PeerId> recovering(UUID collection);
+
+  /** Adds a listener that is called after every metadata change, on the publishing thread. */
+  void listen(Runnable changed);
+
+  /** Completes when the condition holds; fails with a {@code TimeoutException}. */
+  CompletionStage<Void> await(BooleanSupplier condition, Duration limit);
+}

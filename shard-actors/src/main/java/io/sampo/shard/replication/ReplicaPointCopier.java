@@ -1,0 +1,256 @@
+package io.sampo.shard.replication;
+
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointStamps;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ReplicatedPoint;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardRead;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies all points of another replica with their timestamps. The points are merged by
+ * last-write-wins, so concurrent writes are not lost. Each call copies for about ten seconds, and
+ * the next one resumes there. Thread-safe.
+ */
+public final class ReplicaPointCopier {
+  /** Points per page: about a megabyte with typical vectors. */
+  private static final int PAGE = 500;
+
+  private static final Duration MAX_STEP_TIME = Duration.ofSeconds(10);
+  private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(20);
+
+  private final ReplicaRegistry replicas;
+  private final ReplicaSetTracker sets;
+  private final ReplicaClient client;
+  private final LongSupplier nanoTime;
+  private final Executor executor;
+  private final Map<SourceAndReplica, Progress> progress = new ConcurrentHashMap<>();
+
+  /** The id of the last completed transfer of each source and replica pair. */
+  private final Map<SourceAndReplica, Long> done = new ConcurrentHashMap<>();
+
+  /** Serializes steps per replica, because a second copy would empty what the first filled. */
+  private final PerKeyTaskQueue<ReplicaId> turns = new PerKeyTaskQueue<>();
+
+  private record SourceAndReplica(PeerId source, ReplicaId replica) {}
+
+  /** The position of a copy; {@code after} is the last id copied. */
+  private record Progress(
+      long transfer, ReplicaClient.ReplicaVersion holding, @Nullable PointId after) {}
+
+  /** Creates the copier; {@code executor} reads local points. */
+  public ReplicaPointCopier(
+      ReplicaRegistry replicas,
+      ReplicaSetTracker sets,
+      ReplicaClient client,
+      LongSupplier nanoTime,
+      Executor executor) {
+    this.executor = executor;
+    this.replicas = replicas;
+    this.sets = sets;
+    this.client = client;
+    this.nanoTime = nanoTime;
+  }
+
+  /**
+   * Runs one step of replacing the local replica with a copy of the source. The first step empties
+   * it and creates the collection's current vector names and payload indexes. Idempotent, because a
+   * new coordinator or a lost response may repeat the request.
+   *
+   * @param transfer an id that is the same in all steps and larger in later transfers
+   * @return whether the copy is complete
+   */
+  public CompletionStage<Boolean> from(PeerId source, ReplicaId id, long transfer) {
+    return turns.take(id, () -> step(source, id, transfer, false));
+  }
+
+  /**
+   * Merges the next pages of the source's points into an in-sync local replica, before the source
+   * is emptied, and returns true when done. Points of other shards are skipped.
+   *
+   * @param transfer the index of a metadata change at which the source is out of sync; with older
+   *     metadata, this peer might skip points that now belong to this shard
+   */
+  public CompletionStage<Boolean> join(PeerId source, ReplicaId id, long transfer) {
+    return sets.awaitCommit(transfer, MAX_STEP_TIME)
+        .thenCompose(_ -> turns.take(id, () -> step(source, id, transfer, true)));
+  }
+
+  private CompletionStage<Boolean> step(
+      PeerId source, ReplicaId id, long transfer, boolean complete) {
+    var way = new SourceAndReplica(source, id);
+    if (done.getOrDefault(way, 0L) == transfer) {
+      return CompletableFuture.completedFuture(true);
+    }
+    var local = replicas.find(id).filter(ReplicaHandle::isOpen);
+    if (local.isEmpty()) {
+      return reject("no local replica of shard " + id.shard());
+    }
+    long untilNanos = nanoTime.getAsLong() + MAX_STEP_TIME.toNanos();
+    var step = new Step(source, id, transfer, complete, local.get(), untilNanos);
+    var before = progress.get(way);
+    return before != null && before.transfer() == transfer
+        ? step.pages(before)
+        : step.begin().thenCompose(step::pages);
+  }
+
+  private static <T> CompletionStage<T> reject(String why) {
+    return CompletableFuture.failedFuture(new RejectedException(new Rejection.Precondition(why)));
+  }
+
+  private final class Step {
+    private final PeerId source;
+    private final ReplicaId id;
+    private final long transfer;
+    private final boolean complete;
+    private final ReplicaHandle local;
+    private final long untilNanos;
+
+    Step(
+        PeerId source,
+        ReplicaId id,
+        long transfer,
+        boolean complete,
+        ReplicaHandle local,
+        long untilNanos) {
+      this.complete = complete;
+      this.transfer = transfer;
+      this.source = source;
+      this.id = id;
+      this.local = local;
+      this.untilNanos = untilNanos;
+    }
+
+    CompletionStage<Progress> begin() {
+      return client
+          .version(source, id, PAGE_TIMEOUT)
+          .thenCompose(
+              holding ->
+                  (complete ? CompletableFuture.completedFuture(null) : empty())
+                      .thenApply(_ -> remember(new Progress(transfer, holding, null))));
+    }
+
+    /** Deletes all points, and recreates the collection's vector names and payload indexes. */
+    private CompletionStage<?> empty() {
+      var done = apply(new UpdateOperation.Reset());
+      for (var vector : sets.vectors(id).entrySet()) {
+        var name = vector.getKey();
+        if (!name.isEmpty()) { // the unnamed vector is never added or deleted
+          done =
+              done.thenCompose(_ -> apply(new UpdateOperation.DeleteVectorName(name)))
+                  .thenCompose(
+                      _ -> apply(new UpdateOperation.CreateVectorName(name, vector.getValue())));
+        }
+      }
+      for (var index : sets.indexes(id).entrySet()) {
+        var field = JsonPath.of(index.getKey());
+        done =
+            done.thenCompose(
+                _ -> apply(new UpdateOperation.CreateFieldIndex(field, index.getValue())));
+      }
+      return done;
+    }
+
+    /** Applies an operation to the local replica only. Fails if the transfer has ended. */
+    private CompletionStage<Long> apply(UpdateOperation operation) {
+      if (!complete && !sets.isFilledBy(id, transfer)) {
+        return reject("transfer " + transfer + " is over");
+      }
+      return local.submit(new UnloggedUpdate.Local(operation), true).here().applied();
+    }
+
+    private Progress remember(Progress now) {
+      progress.put(new SourceAndReplica(source, id), now);
+      return now;
+    }
+
+    CompletionStage<Boolean> pages(Progress now) {
+      return page(now).thenCompose(points -> take(now, points));
+    }
+
+    private CompletionStage<List<ReplicatedPoint>> page(Progress now) {
+      return client
+          .page(source, id, now.after(), PAGE, PAGE_TIMEOUT)
+          .thenApply(ReplicaClient.Page::points);
+    }
+
+    /** Merges a page of points and fetches more until time is up; returns true after the last. */
+    private CompletionStage<Boolean> take(Progress before, List<ReplicatedPoint> points) {
+      if (points.isEmpty()) {
+        return end(before);
+      }
+      var now = new Progress(transfer, before.holding(), points.getLast().id());
+      var merged = merge(points).thenApply(_ -> remember(now));
+      if (nanoTime.getAsLong() - untilNanos > 0) {
+        return merged.thenApply(_ -> false);
+      }
+      var next = page(now);
+      return merged.thenCompose(_ -> next).thenCompose(more -> take(now, more));
+    }
+
+    private CompletionStage<?> merge(List<ReplicatedPoint> points) {
+      return complete
+          ? CompletableFuture.supplyAsync(() -> news(points), executor)
+              .thenCompose(
+                  news ->
+                      news.isEmpty()
+                          ? CompletableFuture.completedFuture(null)
+                          : apply(new UpdateOperation.MergePoints(news)))
+          : apply(new UpdateOperation.MergePoints(points));
+    }
+
+    /** Returns the points with writes that the local replica lacks. Usually there are few. */
+    private List<ReplicatedPoint> news(List<ReplicatedPoint> points) {
+      var ids = points.stream().map(ReplicatedPoint::id).collect(Collectors.toUnmodifiableSet());
+      var here =
+          local
+              .data()
+              .readSync(
+                  new ShardRead.ReadPointStates(
+                      null, points.size(), Filter.must(new Condition.HasId(ids))),
+                  Deadline.in("Transfer", PAGE_TIMEOUT))
+              .stream()
+              .collect(Collectors.toMap(ReplicatedPoint::id, ReplicatedPoint::stamps));
+      var foreign = sets.foreign(id);
+      return points.stream()
+          .filter(point -> !(point.stamps().alive() && foreign.test(point.id())))
+          .filter(
+              point -> {
+                var known = here.getOrDefault(point.id(), PointStamps.UNKNOWN);
+                return !known.joined(point.stamps()).equals(known);
+              })
+          .toList();
+    }
+
+    private CompletionStage<Boolean> end(Progress now) {
+      return local
+          .adopt(now.holding().versionVector(), now.holding().latestHlt())
+          .thenApply(
+              _ -> {
+                progress.remove(new SourceAndReplica(source, id));
+                done.put(new SourceAndReplica(source, id), now.transfer());
+                return true;
+              });
+    }
+  }
+}

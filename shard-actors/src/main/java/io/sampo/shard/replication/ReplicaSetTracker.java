@@ -1,0 +1,210 @@
+package io.sampo.shard.replication;
+
+import io.sampo.shard.core.ReplicaSetRules;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaSet;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.NewVector;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+
+/**
+ * The replica set of every shard as this peer sees it: the committed states, plus the replicas that
+ * this peer has disabled after a failure. Thread-safe.
+ */
+public final class ReplicaSetTracker {
+  private final ReplicaMetadataView committed;
+  private final PeerId self;
+  private final Map<ReplicaId, Map<PeerId, ReplicaState>> disabled = new ConcurrentHashMap<>();
+  private final Map<ReplicaId, CachedSet> known = new ConcurrentHashMap<>();
+
+  /** A cached replica set and read fan-out, with the metadata index that they were derived from. */
+  private record CachedSet(long index, ReplicaSet set, ReadFanOut spread, Set<PeerId> recovering) {}
+
+  public ReplicaSetTracker(ReplicaMetadataView committed, PeerId self) {
+    this.committed = committed;
+    this.self = self;
+    committed.listen(this::changed);
+  }
+
+  public PeerId self() {
+    return self;
+  }
+
+  /** Returns the shard's replica set, which is empty if the shard does not exist. */
+  public ReplicaSet of(ReplicaId id) {
+    return known(id).set();
+  }
+
+  /** Returns true if other peers have a replica of the shard, whether or not this peer has one. */
+  public boolean hasOthers(ReplicaId id) {
+    return of(id).states().keySet().stream().anyMatch(peer -> !peer.equals(self));
+  }
+
+  /** Returns how many extra replicas a read of the shard queries, and after what delay. */
+  public ReadFanOut spread(ReplicaId id) {
+    return known(id).spread();
+  }
+
+  /** Returns the peers that have a replica of the shard's collection awaiting recovery. */
+  public Set<PeerId> recovering(ReplicaId id) {
+    return known(id).recovering();
+  }
+
+  /** Returns the collection's vectors by name, or none if the shard does not exist. */
+  public Map<String, NewVector> vectors(ReplicaId id) {
+    return committed.shard(id).map(shard -> NewVector.of(shard.params())).orElse(Map.of());
+  }
+
+  /** Returns the collection's payload indexes by path. */
+  public Map<String, FieldSchema> indexes(ReplicaId id) {
+    return committed.shard(id).map(CommittedShardMetadata::indexes).orElse(Map.of());
+  }
+
+  /** Returns true if points of the shard's collection are migrating between shards. */
+  public boolean movesPoints(ReplicaId id) {
+    return committed.shard(id).filter(CommittedShardMetadata::movesPoints).isPresent();
+  }
+
+  /** Returns a test for ids that the shard does not own, before or after a running resharding. */
+  Predicate<PointId> foreign(ReplicaId id) {
+    return committed.foreign(id);
+  }
+
+  /** Completes when this peer has applied the metadata index, or fails after {@code limit}. */
+  CompletionStage<Void> awaitCommit(long index, Duration limit) {
+    return committed.await(() -> committed.index() >= index, limit);
+  }
+
+  /** Returns true if this peer's metadata shows the transfer as still running. */
+  public boolean isFilledBy(ReplicaId id, long transfer) {
+    return committed.shard(id).filter(shard -> shard.transfers().contains(transfer)).isPresent();
+  }
+
+  /** Returns true if a transfer is replacing the local replica with a full copy. */
+  boolean isBeingReplaced(ReplicaId id) {
+    return committed.shard(id).filter(shard -> shard.copiedAnew().contains(self)).isPresent();
+  }
+
+  /** Completes when no transfer is replacing the local replica, or fails after {@code limit}. */
+  CompletionStage<Void> awaitCopy(ReplicaId id, Duration limit) {
+    return committed.await(() -> !isBeingReplaced(id), limit);
+  }
+
+  private CachedSet known(ReplicaId id) {
+    var cached = known.get(id);
+    return cached != null && cached.index() == committed.index()
+        ? cached
+        : known.compute(id, (_, _) -> make(committed.index(), id));
+  }
+
+  /**
+   * Builds the cache entry of a shard, under the map's lock, so that no stale entry survives.
+   *
+   * @param index the metadata version, read before the metadata so that a newer one forces a
+   *     rebuild
+   */
+  private CachedSet make(long index, ReplicaId id) {
+    var states = new TreeMap<PeerId, ReplicaState>(ReplicaSet.BY_ID);
+    var shard = committed.shard(id);
+    shard.ifPresent(found -> states.putAll(found.replicas()));
+    var params = shard.map(CommittedShardMetadata::params);
+    var set =
+        new ReplicaSet(
+            self,
+            states,
+            disabled.getOrDefault(id, Map.of()).keySet(),
+            params.map(CollectionParams::writeConsistencyFactor).orElse(1));
+    return new CachedSet(
+        index,
+        set,
+        params.map(ReadFanOut::of).orElse(ReadFanOut.DEFAULT),
+        committed.recovering(id.collection()));
+  }
+
+  /**
+   * Stops this peer from using that peer's replica, unless it is the last healthy one.
+   *
+   * @return whether it is now disabled
+   */
+  public synchronized boolean disable(ReplicaId id, PeerId peer) {
+    var set = of(id);
+    var state = set.states().get(peer);
+    if (state == null) {
+      return false;
+    }
+    if (set.isEnabled(peer)) {
+      if (!ReplicaSetRules.mayDisable(set, peer)) {
+        return false;
+      }
+      var now = new HashMap<>(disabled.getOrDefault(id, Map.of()));
+      now.put(peer, state);
+      disabled.put(id, Collections.unmodifiableMap(now));
+      known.remove(id);
+    }
+    return true;
+  }
+
+  /**
+   * Returns the replica's state as this peer treats it: a locally disabled replica counts as Dead
+   * before that is committed. Empty if the peer has no replica.
+   */
+  public Optional<ReplicaState> treated(ReplicaId id, PeerId peer) {
+    var set = of(id);
+    return Optional.ofNullable(set.states().get(peer))
+        .map(state -> set.isEnabled(peer) ? state : ReplicaState.DEAD);
+  }
+
+  /** Returns a live view of the disabled replicas by shard, with the state in which each failed. */
+  public Map<ReplicaId, Map<PeerId, ReplicaState>> disabled() {
+    return Collections.unmodifiableMap(disabled);
+  }
+
+  /**
+   * Re-enables replicas after a metadata change. A replica is re-enabled when its committed state
+   * has changed. All replicas of a shard are re-enabled if the local one is out of sync, because
+   * they will fetch its extra writes before it recovers, or if no other usable replica is left.
+   */
+  private synchronized void changed() {
+    for (var id : Set.copyOf(disabled.keySet())) {
+      var replicas = committed.shard(id).map(CommittedShardMetadata::replicas).orElse(Map.of());
+      var left = new HashMap<>(disabled.getOrDefault(id, Map.of()));
+      left.entrySet()
+          .removeIf(
+              failed -> {
+                var now = replicas.get(failed.getKey());
+                return now == null || !now.isEquivalentTo(failed.getValue());
+              });
+      var own = replicas.get(self);
+      boolean noneLeft =
+          replicas.entrySet().stream()
+              .noneMatch(
+                  other -> other.getValue().isUpdateTruth() && !left.containsKey(other.getKey()));
+      if (noneLeft || (own != null && !own.isUpdateTruth())) {
+        left.clear();
+      }
+      if (left.isEmpty()) {
+        disabled.remove(id);
+      } else {
+        disabled.put(id, Collections.unmodifiableMap(left));
+      }
+      known.remove(id);
+    }
+    known.keySet().removeIf(id -> known.size() > MAX_KNOWN && committed.shard(id).isEmpty());
+  }
+
+  /** Cache size above which the entries of deleted shards are evicted. */
+  private static final int MAX_KNOWN = 10_000;
+}

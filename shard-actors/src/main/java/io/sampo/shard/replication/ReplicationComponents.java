@@ -1,0 +1,96 @@
+package io.sampo.shard.replication;
+
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.port.Scheduler;
+import io.sampo.storage.model.PeerId;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+/** The components that keep this peer's replicas consistent with those of other peers. */
+public record ReplicationComponents(
+    ReplicaSetTracker sets,
+    ReplicaDeactivator deactivation,
+    WalCatchUp catchUp,
+    ReplicaPointCopier pointCopy,
+    CaughtUpCheck caughtUp,
+    AntiEntropy antiEntropy,
+    PartitionHealing partitionHealing,
+    WriteCoordinator writeCoordinator) {
+
+  /**
+   * Dependencies of replication.
+   *
+   * @param foundDifference called when another peer's replica is found to miss operations
+   * @param executor may block on other peers
+   */
+  public record Dependencies(
+      PeerId self,
+      ReplicaMetadataView agreed,
+      ReplicaDeactivator.DeadProposer declaring,
+      ClusterMembershipView peers,
+      ReplicaRegistry replicas,
+      ReplicaClient client,
+      LongSupplier nanoTime,
+      Runnable foundDifference,
+      Scheduler scheduler,
+      Executor executor) {}
+
+  /** Creates the components without starting them. */
+  public static ReplicationComponents of(ReplicaSetTracker sets, Dependencies dependencies) {
+    var deactivation =
+        new ReplicaDeactivator(
+            sets,
+            dependencies.agreed(),
+            dependencies.declaring(),
+            dependencies.peers(),
+            dependencies.nanoTime(),
+            dependencies.scheduler());
+    var catchUp = new WalCatchUp(dependencies.replicas(), sets, dependencies.client());
+    var caughtUp =
+        new CaughtUpCheck(
+            dependencies.replicas(),
+            sets,
+            catchUp,
+            deactivation,
+            dependencies.peers(),
+            dependencies.nanoTime(),
+            dependencies.scheduler(),
+            dependencies.executor());
+    return new ReplicationComponents(
+        sets,
+        deactivation,
+        catchUp,
+        new ReplicaPointCopier(
+            dependencies.replicas(),
+            sets,
+            dependencies.client(),
+            dependencies.nanoTime(),
+            dependencies.executor()),
+        caughtUp,
+        new AntiEntropy(
+            dependencies.replicas(),
+            sets,
+            dependencies.client(),
+            deactivation,
+            dependencies.foundDifference(),
+            dependencies.scheduler(),
+            dependencies.executor()),
+        new PartitionHealing(
+            dependencies.replicas(),
+            sets,
+            dependencies.client(),
+            dependencies.peers(),
+            caughtUp,
+            dependencies.nanoTime(),
+            dependencies.scheduler(),
+            dependencies.executor()),
+        new WriteCoordinator(sets, deactivation, dependencies.scheduler()));
+  }
+
+  /** Starts the background checks of this peer's replicas. */
+  public void start() {
+    caughtUp.start();
+    deactivation.start();
+    antiEntropy.start();
+  }
+}

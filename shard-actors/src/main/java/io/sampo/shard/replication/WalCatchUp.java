@@ -1,0 +1,157 @@
+package io.sampo.shard.replication;
+
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.shard.model.WalDelta;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ReplicatedPoint;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.shard.Failures;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * Fetches from another replica's WAL the operations that the local replica is missing. Operations
+ * commute, so writes continue meanwhile. Idempotent and thread-safe.
+ */
+public final class WalCatchUp {
+  /** Batch size: a few seconds of a busy shard's writes, and a small part of the heap. */
+  private static final long BATCH_BYTES = 8L << 20;
+
+  private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(20);
+
+  private final ReplicaRegistry replicas;
+  private final ReplicaSetTracker sets;
+  private final ReplicaClient client;
+  private final PerKeyTaskQueue<SourceAndReplica> turns = new PerKeyTaskQueue<>();
+
+  private record SourceAndReplica(PeerId source, ReplicaId replica) {}
+
+  public WalCatchUp(ReplicaRegistry replicas, ReplicaSetTracker sets, ReplicaClient client) {
+    this.replicas = replicas;
+    this.sets = sets;
+    this.client = client;
+  }
+
+  /** The result of a catch-up. */
+  public sealed interface Result {
+    /**
+     * The local replica has applied all operations that the source had at the last request.
+     *
+     * @param yours the local replica's state as the source peer sees it
+     */
+    record CaughtUp(long operations, Optional<ReplicaState> yours) implements Result {}
+
+    /**
+     * The source's WAL no longer has all missing operations, or they include points of other
+     * shards. A full copy is needed.
+     *
+     * @param yours the local replica's state as the source peer sees it
+     */
+    record WalTruncated(Optional<ReplicaState> yours) implements Result {}
+
+    /** This peer cannot log the operations, for example because its disk is full. */
+    record LogFailed(Rejection why) implements Result {}
+  }
+
+  /** Fetches missing operations from the source's WAL, after any running catch-up from it. */
+  public CompletionStage<Result> from(PeerId source, ReplicaId id) {
+    return turns.take(new SourceAndReplica(source, id), () -> portion(source, id, 0));
+  }
+
+  private CompletionStage<Result> portion(PeerId source, ReplicaId id, long taken) {
+    var local = replicas.find(id).filter(ReplicaHandle::isOpen);
+    if (local.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new RejectedException(
+              new Rejection.Precondition("no local replica of shard " + id.shard())));
+    }
+    return local
+        .get()
+        .replica()
+        .thenCompose(
+            now -> client.missing(source, id, now.versionVector(), BATCH_BYTES, BATCH_TIMEOUT))
+        .thenCompose(offer -> take(source, id, local.get(), offer, taken));
+  }
+
+  private CompletionStage<Result> take(
+      PeerId source,
+      ReplicaId id,
+      ReplicaHandle local,
+      ReplicaClient.DeltaResponse offer,
+      long taken) {
+    return switch (offer.missing()) {
+      case WalDelta.Truncated() ->
+          CompletableFuture.completedFuture(new Result.WalTruncated(offer.yours()));
+      case WalDelta.Operations lacking when hasForeignPoints(source, id, lacking) ->
+          CompletableFuture.completedFuture(new Result.WalTruncated(offer.yours()));
+      case WalDelta.Operations(var operations, var more) -> {
+        List<CompletableFuture<Long>> logged =
+            operations.stream()
+                .map(
+                    operation ->
+                        local
+                            .submit(
+                                new UnloggedUpdate.Copied(operation.stamp(), operation.update()),
+                                false)
+                            .here()
+                            .logged()
+                            .toCompletableFuture())
+                .toList();
+        long sum = taken + operations.size();
+        yield CompletableFuture.allOf(logged.toArray(CompletableFuture[]::new))
+            .handle((_, failure) -> Optional.ofNullable(failure))
+            .thenCompose(
+                failure ->
+                    failure.isPresent()
+                        ? CompletableFuture.completedFuture(notTaken(failure.get()))
+                        : more
+                            ? portion(source, id, sum)
+                            : local
+                                .settled()
+                                .thenApply(_ -> new Result.CaughtUp(sum, offer.yours())));
+      }
+    };
+  }
+
+  /**
+   * Returns true if an out-of-sync source offers points that now belong to other shards. Resharding
+   * does not wait for such a replica, so applying them would duplicate points that have moved.
+   */
+  private boolean hasForeignPoints(PeerId source, ReplicaId id, WalDelta.Operations lacking) {
+    var state = sets.of(id).states().get(source);
+    return (state == null || !state.isUpdateTruth())
+        && lacking.operations().stream()
+            .flatMap(taken -> created(taken.update()))
+            .anyMatch(sets.foreign(id));
+  }
+
+  /** Returns the ids of the points that the operation may create. */
+  private static Stream<PointId> created(UpdateOperation update) {
+    if (update instanceof UpdateOperation.Upsert(var points)) {
+      return points.stream().map(Point::id);
+    }
+    return update instanceof UpdateOperation.MergePoints(var states)
+        ? states.stream().filter(state -> state.stamps().alive()).map(ReplicatedPoint::id)
+        : Stream.empty();
+  }
+
+  private static Result notTaken(Throwable failure) {
+    var cause = Failures.cause(failure);
+    return new Result.LogFailed(
+        cause instanceof RejectedException rejected
+            ? rejected.rejection()
+            : new Rejection.Internal(String.valueOf(cause)));
+  }
+}

@@ -1,0 +1,100 @@
+package io.sampo.shard.replication;
+
+import static io.sampo.shard.replication.ThreeReplicas.OTHER;
+import static io.sampo.shard.replication.ThreeReplicas.SELF;
+import static io.sampo.shard.replication.ThreeReplicas.SHARD;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class ReplicaSetTrackerTest {
+  private static final long ROUNDS = 5_000;
+
+  private final ThreeReplicas committed =
+      new ThreeReplicas(ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
+  private final ReplicaSetTracker sets = new ReplicaSetTracker(committed, SELF);
+
+  @Test
+  void aReplicaThatFailedIsNotUsedUntilItsStateIsChanged() {
+    assertThat(sets.disable(SHARD, OTHER)).isTrue();
+    committed.agree(ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.DEAD);
+    assertThat(sets.of(SHARD).isEnabled(OTHER)).isFalse();
+    committed.agree(ReplicaState.ACTIVE, ReplicaState.DEAD, ReplicaState.DEAD);
+    assertThat(sets.of(SHARD).isEnabled(OTHER)).isTrue();
+  }
+
+  @Test
+  void aRecoveredDeadReplicaReenablesAllOthers() {
+    assertThat(sets.disable(SHARD, OTHER)).isTrue();
+    committed.agree(ReplicaState.DEAD, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
+    assertThat(sets.disabled()).isEmpty();
+    committed.agree(ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
+    assertThat(sets.of(SHARD).isEnabled(OTHER)).isTrue();
+  }
+
+  @Test
+  void aPeerWithoutAReplicaUsesTheLastOneAgain() {
+    var outsider = new ReplicaSetTracker(committed, new PeerId(9));
+    assertThat(outsider.disable(SHARD, OTHER)).isTrue();
+
+    committed.agree(ReplicaState.DEAD, ReplicaState.ACTIVE, ReplicaState.DEAD);
+
+    assertThat(outsider.of(SHARD).isEnabled(OTHER)).isTrue();
+  }
+
+  @Test
+  void aFailedReplicaStaysDisabledWhenAMigrationStartsOrEnds() {
+    sets.disable(SHARD, OTHER);
+    for (var state : List.of(ReplicaState.RESHARDING_SCALE_DOWN, ReplicaState.ACTIVE)) {
+      committed.agree(state, state, state);
+      assertThat(sets.of(SHARD).isEnabled(OTHER)).as("%s", state).isFalse();
+    }
+  }
+
+  /** A replica set computed concurrently with a replica's failure must not stay cached. */
+  @Test
+  void aReplicaThatFailsWhileItsSetIsReadStaysUnused() throws InterruptedException {
+    var reads = new AtomicLong();
+    var done = new AtomicBoolean();
+    var reader =
+        Thread.ofPlatform()
+            .start(
+                () -> {
+                  while (!done.get()) {
+                    sets.of(SHARD);
+                    reads.incrementAndGet();
+                  }
+                });
+    try {
+      for (long index = 2; index < ROUNDS; index++) {
+        // A state change re-enables the failed replica and rebuilds its set.
+        var other = index % 2 == 0 ? ReplicaState.ACTIVE_READ : ReplicaState.ACTIVE;
+        committed.agree(ReplicaState.ACTIVE, other, ReplicaState.ACTIVE);
+        assertThat(sets.disable(SHARD, OTHER)).isTrue();
+        long begun = reads.get() + 2; // concurrent reads have finished by then
+        while (reads.get() < begun) {
+          Thread.onSpinWait();
+        }
+        assertThat(sets.of(SHARD).isEnabled(OTHER)).as("round %d", index).isFalse();
+      }
+    } finally {
+      done.set(true);
+      reader.join();
+    }
+  }
+
+  @Test
+  void whoIsSentNoWritesIsToldThatItIsDead() {
+    assertThat(sets.treated(SHARD, OTHER)).contains(ReplicaState.ACTIVE);
+    sets.disable(SHARD, OTHER);
+    assertThat(sets.treated(SHARD, OTHER)).contains(ReplicaState.DEAD);
+    committed.agree(ReplicaState.ACTIVE, ReplicaState.PARTIAL, ReplicaState.ACTIVE);
+    assertThat(sets.treated(SHARD, OTHER)).contains(ReplicaState.PARTIAL);
+    assertThat(sets.treated(SHARD, new PeerId(9))).isEmpty();
+  }
+}

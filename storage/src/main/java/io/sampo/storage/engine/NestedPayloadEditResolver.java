@@ -1,0 +1,83 @@
+package io.sampo.storage.engine;
+
+import io.sampo.storage.memory.AllocationCharger;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.PayloadKeyEdit;
+import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.VectorSelector;
+import io.sampo.storage.payload.PayloadEdit;
+import io.sampo.storage.payload.TopLevelKeyChanges;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.LocalShardView;
+import io.sampo.storage.shard.ShardRead;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resolves nested payload edits into writes of whole top-level keys. One replica reads the current
+ * payloads, so the logged operation has the same effect on every replica.
+ */
+public final class NestedPayloadEditResolver {
+  /** Heap overhead per point: its result objects and its id in one set and two lists. */
+  private static final int BYTES_PER_POINT = 192;
+
+  /** Timeout for reading one payload, generous enough for a very slow disk. */
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
+
+  private NestedPayloadEditResolver() {}
+
+  /** Returns true if any path goes below a top-level key. */
+  public static boolean isNested(List<JsonPath> keys) {
+    return !keys.stream().allMatch(JsonPath::isSingleKey);
+  }
+
+  /** Turns setting {@code payload} at the nested {@code key} into writes of top-level keys. */
+  public static UpdateOperation set(
+      LocalShardView view, List<PointId> ids, Payload payload, JsonPath key, Reservation memory) {
+    PayloadEdit.checkDepth(payload, key); // a peer of an older release forwards without this check
+    return resolved(view, ids, memory, old -> TopLevelKeyChanges.set(old, payload, key));
+  }
+
+  /** Turns deleting the nested {@code keys} into writes of whole top-level payload keys. */
+  public static UpdateOperation delete(
+      LocalShardView view, List<PointId> ids, List<JsonPath> keys, Reservation memory) {
+    return resolved(view, ids, memory, old -> TopLevelKeyChanges.delete(old, keys));
+  }
+
+  /** Runs {@code edit} on each point's payload and returns the resulting top-level key writes. */
+  private static UpdateOperation resolved(
+      LocalShardView view,
+      List<PointId> ids,
+      Reservation memory,
+      Function<Payload, TopLevelKeyChanges> edit) {
+    memory.grow((long) BYTES_PER_POINT * ids.size());
+    var points = new ArrayList<PayloadKeyEdit>(ids.size());
+    var meter = new AllocationCharger(memory);
+    for (var id : new LinkedHashSet<>(ids)) {
+      var payload = payload(view, id);
+      if (payload == null) {
+        points.add(new PayloadKeyEdit(id, Payload.EMPTY, List.of()));
+        continue;
+      }
+      var edited = edit.apply(payload);
+      meter.charge(edited.set().cbor().length);
+      points.add(new PayloadKeyEdit(id, edited.set(), edited.removed()));
+    }
+    return new UpdateOperation.PutPayloadKeys(points);
+  }
+
+  /** Reads a single payload. Payloads are not batched because each may take megabytes. */
+  private static @Nullable Payload payload(LocalShardView view, PointId id) {
+    var request = new ShardRead.Retrieve(List.of(id), PayloadSelector.ALL, VectorSelector.NONE);
+    var found = view.readSync(request, Deadline.in("Reading payloads", READ_TIMEOUT));
+    return found.isEmpty() ? null : found.getFirst().payload();
+  }
+}

@@ -1,0 +1,72 @@
+package io.sampo.storage.engine;
+
+import io.sampo.storage.io.ChecksummedLength;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.ResumableDownload;
+import io.sampo.storage.io.WriteOnceFiles;
+import io.sampo.storage.segment.Manifest;
+import io.sampo.storage.segment.ManifestCodec;
+import io.sampo.storage.segment.SegmentFiles;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * One file of a shard snapshot.
+ *
+ * @param path relative to the shard directory, separated by {@code /}
+ * @param key a content key, derived from the checksums of the file and of its segment's rows; equal
+ *     keys mean equal files
+ * @param settled true if the file never grows beyond its extent
+ */
+public record ShardSnapshotFileEntry(
+    String path, String key, ChecksummedLength extent, boolean settled) {
+  /** Name of the manifest file, which lists all other files. */
+  public static final String MANIFEST = Manifest.NAME;
+
+  /** Returns the files that a manifest lists. */
+  public static List<ShardSnapshotFileEntry> of(byte[] manifest) {
+    var files = new ArrayList<ShardSnapshotFileEntry>();
+    for (var segment : ManifestCodec.decodeCopy(Path.of(Manifest.NAME), manifest).allSegments()) {
+      var folder = SegmentFiles.folder(Path.of(""), segment.number()) + "/";
+      var points = segment.files().extent(SegmentFiles.ROWS);
+      new TreeMap<>(segment.files().extents())
+          .forEach(
+              (name, extent) ->
+                  files.add(
+                      new ShardSnapshotFileEntry(
+                          folder + name,
+                          key(points, name, extent),
+                          extent,
+                          segment.sealed() && !name.equals(SegmentFiles.DELETED))));
+    }
+    return files;
+  }
+
+  /** Computes the content key. Backups store it, so the algorithm must not change. */
+  private static String key(ChecksummedLength points, String name, ChecksummedLength extent) {
+    var content = sums(points) + name + " " + sums(extent);
+    return UUID.nameUUIDFromBytes(content.getBytes(StandardCharsets.UTF_8)).toString();
+  }
+
+  private static String sums(ChecksummedLength extent) {
+    return extent.lengthBytes() + " " + extent.blockCrcs() + " ";
+  }
+
+  /** Hard-links the snapshot file {@code frozen} to {@code to}, or copies it if it may grow. */
+  public void place(Path frozen, Path to) {
+    if (settled && WriteOnceFiles.size(frozen) == extent.lengthBytes()) {
+      WriteOnceFiles.link(frozen, to);
+    } else {
+      WriteOnceFiles.copy(frozen, extent.lengthBytes(), to);
+    }
+  }
+
+  /** Returns true if {@code file} has this file's length and checksums. */
+  public boolean isAt(Path file) {
+    return ResumableDownload.isComplete(LocalDisk.INSTANCE, file, extent);
+  }
+}

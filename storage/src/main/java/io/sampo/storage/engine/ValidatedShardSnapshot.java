@@ -1,0 +1,104 @@
+package io.sampo.storage.engine;
+
+import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.io.WriteOnceFiles;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.segment.Manifest;
+import io.sampo.storage.segment.ManifestCodec;
+import io.sampo.storage.segment.ManifestValidator;
+import io.sampo.storage.segment.PayloadIndexBuilder;
+import io.sampo.storage.segment.SegmentFiles;
+import io.sampo.storage.segment.SegmentFiles.Layout;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * A validated copy of a shard from a snapshot, a backup or another peer. Checksums only prove that
+ * files arrived intact; this check proves that they can be served.
+ */
+public final class ValidatedShardSnapshot {
+  private final Manifest manifest;
+
+  private ValidatedShardSnapshot(Manifest manifest) {
+    this.manifest = manifest;
+  }
+
+  /**
+   * Validates a shard snapshot by reading every segment in full. Blocking.
+   *
+   * @throws StorageException {@code Corrupt} if the copy is invalid; any other failure is a local
+   *     disk error
+   */
+  public static ValidatedShardSnapshot of(Path frozen) {
+    var file = frozen.resolve(Manifest.NAME);
+    if (!WriteOnceFiles.isFile(file)) {
+      throw corrupt(file, "the file is missing");
+    }
+    return of(frozen, ManifestCodec.decodeCopy(file, LocalDisk.INSTANCE.read(file)));
+  }
+
+  /** Validates a snapshot whose manifest is not on disk yet. */
+  static ValidatedShardSnapshot of(Path frozen, Manifest manifest) {
+    attempt(
+        frozen.resolve(Manifest.NAME),
+        () ->
+            FieldIndexes.ofOneRow(PayloadIndexBuilder.schemas(manifest.indexes()), Payload.EMPTY));
+    for (var entry : manifest.allSegments()) {
+      var folder = SegmentFiles.folder(frozen, entry.number());
+      var layout =
+          manifest.tombstones().contains(entry)
+              ? Layout.TOMBSTONES
+              : Layout.points(entry.vectors());
+      attempt(folder, () -> new SegmentValidator(folder, entry, layout, manifest.schema()).run());
+    }
+    return new ValidatedShardSnapshot(manifest);
+  }
+
+  /** Runs a check. Any runtime exception counts as corruption, as readers do not validate. */
+  private static void attempt(Path subject, Runnable check) {
+    try {
+      check.run();
+    } catch (StorageException | RejectedException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      throw new StorageException(
+          new StorageFailure.Corrupt(
+              subject, 0, Objects.requireNonNullElse(e.getMessage(), e.toString())),
+          e);
+    }
+  }
+
+  static StorageException corrupt(Path file, String detail) {
+    return new StorageException(new StorageFailure.Corrupt(file, 0, detail));
+  }
+
+  /** Returns the replica's opaque replication state; empty in snapshots of the first release. */
+  public byte[] replicaState() {
+    return manifest.replicaState();
+  }
+
+  /**
+   * Returns true if the shard's vectors are compatible with a collection's. Either side may have
+   * extra ones, because a vector is added or dropped in the catalog before the shards.
+   */
+  public boolean matches(Map<String, NewVector> vectors) {
+    var fields = manifest.schema().fields();
+    int shared = 0;
+    for (var field : fields) {
+      var wanted = vectors.get(field.name());
+      if (wanted != null) {
+        if (!ManifestValidator.isStoredAlike(wanted, field.definition())) {
+          return false;
+        }
+        shared++;
+      }
+    }
+    return shared == Math.min(fields.size(), vectors.size());
+  }
+}

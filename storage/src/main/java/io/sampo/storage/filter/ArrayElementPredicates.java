@@ -1,0 +1,89 @@
+package io.sampo.storage.filter;
+
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.payload.Cbor;
+import io.sampo.storage.payload.PathReader;
+import io.sampo.storage.payload.PathReader.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Compiles a nested filter into predicates on single array elements. Paths are relative to the
+ * element, point-level conditions never match, and neither does an empty {@code should}.
+ */
+final class ArrayElementPredicates {
+  /** Nested filter cost above which the read's deadline is checked for each array element. */
+  private static final int MAX_UNCHECKED_SIZE = 64;
+
+  private final FilterCompileBudget limits;
+
+  ArrayElementPredicates(FilterCompileBudget limits) {
+    this.limits = limits;
+  }
+
+  /** Returns a predicate that holds if any object in the array satisfies the inner filter. */
+  CborObjectPredicate nested(Condition.Nested nested) {
+    var path = new PathReader(nested.key().each());
+    var test = filter(nested.filter());
+    var inner = ConditionCost.of(nested) > MAX_UNCHECKED_SIZE ? checkingTimeout(test) : test;
+    PathReader.Visitor visitor = (bytes, at) -> Cbor.isMap(bytes, at) && inner.test(bytes, at);
+    return (bytes, at) -> path.visit(bytes, at, visitor) == Outcome.STOPPED;
+  }
+
+  private CborObjectPredicate checkingTimeout(CborObjectPredicate test) {
+    var deadline = limits.deadline();
+    return (bytes, at) -> {
+      deadline.check();
+      return test.test(bytes, at);
+    };
+  }
+
+  private CborObjectPredicate filter(Filter filter) {
+    var clauses = new ArrayList<CborObjectPredicate>();
+    if (filter.must() != null) {
+      clauses.add(atLeast(filter.must(), filter.must().size()));
+    }
+    if (filter.should() != null) {
+      clauses.add(atLeast(filter.should(), 1));
+    }
+    if (filter.mustNot() != null) {
+      var any = atLeast(filter.mustNot(), 1);
+      clauses.add((bytes, at) -> !any.test(bytes, at));
+    }
+    if (filter.minShould() != null) {
+      clauses.add(atLeast(filter.minShould().conditions(), filter.minShould().minCount()));
+    }
+    return atLeast(clauses.toArray(CborObjectPredicate[]::new), clauses.size());
+  }
+
+  private CborObjectPredicate atLeast(List<Condition> conditions, long wanted) {
+    return atLeast(
+        conditions.stream().map(this::condition).toArray(CborObjectPredicate[]::new), wanted);
+  }
+
+  private static CborObjectPredicate atLeast(CborObjectPredicate[] tests, long wanted) {
+    return (bytes, at) -> {
+      long missing = wanted;
+      for (int i = 0; i < tests.length && missing > 0 && missing <= tests.length - i; i++) {
+        if (tests[i].test(bytes, at)) {
+          missing--;
+        }
+      }
+      return missing <= 0;
+    };
+  }
+
+  private CborObjectPredicate condition(Condition condition) {
+    limits.addCondition();
+    return switch (condition) {
+      case Condition.Field field -> FieldPredicates.field(field);
+      case Condition.IsEmpty isEmpty -> FieldPredicates.isEmpty(isEmpty);
+      case Condition.IsNull isNull -> FieldPredicates.isNull(isNull);
+      case Condition.Nested nested -> nested(nested);
+      case Condition.Sub(var filter) -> filter(filter);
+      case Condition.HasId _, Condition.HasVector _, Condition.Slice _, Condition.HashIn _ ->
+          (bytes, at) -> false;
+    };
+  }
+}

@@ -1,0 +1,38 @@
+package io.sampo.storage.filter;
+
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Filter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Estimates the work of testing one value: 1 per simple condition and per 8 polygon vertices. */
+final class ConditionCost {
+  private static final int VERTICES_PER_UNIT = 8;
+
+  private ConditionCost() {}
+
+  static long of(Condition condition) {
+    return switch (condition) {
+      case Condition.Field field ->
+          field.geoPolygon() == null ? 1 : 1 + field.geoPolygon().vertices() / VERTICES_PER_UNIT;
+      case Condition.Nested nested -> 1 + of(nested.filter());
+      case Condition.Sub(var filter) -> 1 + of(filter);
+      case Condition.IsEmpty _,
+          Condition.IsNull _,
+          Condition.HasId _,
+          Condition.HasVector _,
+          Condition.Slice _,
+          Condition.HashIn _ ->
+          1;
+    };
+  }
+
+  private static long of(Filter filter) {
+    var minShould = filter.minShould() == null ? null : filter.minShould().conditions();
+    return of(filter.must()) + of(filter.should()) + of(filter.mustNot()) + of(minShould);
+  }
+
+  private static long of(@Nullable List<Condition> conditions) {
+    return conditions == null ? 0 : conditions.stream().mapToLong(ConditionCost::of).sum();
+  }
+}

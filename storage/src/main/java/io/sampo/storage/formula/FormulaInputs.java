@@ -1,0 +1,20 @@
+package io.sampo.storage.formula;
+
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.schema.FieldSchema.FieldType;
+import org.jspecify.annotations.Nullable;
+
+/** The data of one point that a formula can read. */
+public interface FormulaInputs {
+  /** Returns the point's score in prefetch number {@code stage}, or NaN if it is not in it. */
+  float score(int stage);
+
+  /** Returns the encoded payload, which is loaded at most once. */
+  byte[] payload();
+
+  /** Returns the type of the payload index at this path, or {@code null}. */
+  @Nullable FieldType indexType(JsonPath path);
+
+  /** Returns true if the point matches the condition at this {@link Formula#conditions} index. */
+  boolean holds(int condition);
+}

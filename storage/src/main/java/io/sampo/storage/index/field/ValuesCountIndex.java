@@ -1,0 +1,94 @@
+package io.sampo.storage.index.field;
+
+import io.sampo.storage.model.Condition.ValuesCount;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.Objects;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Indexes rows by number of values, for {@code values_count}: null is 0, an array is its length,
+ * and anything else is 1. A path with {@code []} yields several counts per row.
+ */
+final class ValuesCountIndex {
+  private final RoaringBitmap none;
+  private final RoaringBitmap one;
+
+  /** Rows with two or more values, keyed by the count. */
+  private final SortedKeyRowRuns several;
+
+  private final long[] number = new long[1];
+
+  ValuesCountIndex(IndexHeapAccounting memory) {
+    this(new RoaringBitmap(), new RoaringBitmap(), new SortedKeyRowRuns(memory));
+  }
+
+  private ValuesCountIndex(RoaringBitmap none, RoaringBitmap one, SortedKeyRowRuns several) {
+    this.none = none;
+    this.one = one;
+    this.several = several;
+  }
+
+  /** Records a value count for a row. Rows must ascend. */
+  void add(int row, int count) {
+    switch (count) {
+      case 0 -> none.add(row);
+      case 1 -> one.add(row);
+      default -> {
+        number[0] = count;
+        several.add(number, 1, row);
+      }
+    }
+  }
+
+  /** Returns the rows below the bound whose count is in the given range. */
+  RoaringBitmap rows(ValuesCount asked, int bound) {
+    return rows(low(asked), high(asked), bound);
+  }
+
+  /** Returns the rows below the bound that have any value, including null. */
+  RoaringBitmap all(int bound) {
+    return rows(0, Long.MAX_VALUE, bound);
+  }
+
+  private RoaringBitmap rows(long low, long high, int bound) {
+    var set = new RowSet(bound);
+    several.addTo(set, Math.max(2, low), high);
+    if (low <= 0 && high >= 0) {
+      set.add(none);
+    }
+    if (low <= 1 && high >= 1) {
+      set.add(one);
+    }
+    return set.toBitmap();
+  }
+
+  /** Returns true if the range includes 0, so that rows without the field also match. */
+  static boolean isZero(ValuesCount asked) {
+    return low(asked) <= 0 && high(asked) >= 0;
+  }
+
+  private static long low(ValuesCount asked) {
+    long low = Objects.requireNonNullElse(asked.gte(), 0L);
+    return asked.gt() == null ? low : Math.max(low, asked.gt() + 1);
+  }
+
+  private static long high(ValuesCount asked) {
+    long high = Objects.requireNonNullElse(asked.lte(), Long.MAX_VALUE);
+    return asked.lt() == null ? high : Math.min(high, asked.lt() - 1);
+  }
+
+  void write(DataOutput out) throws IOException {
+    none.serialize(out);
+    one.serialize(out);
+    several.write(out);
+  }
+
+  static ValuesCountIndex read(DataInput in, IndexHeapAccounting memory) throws IOException {
+    return new ValuesCountIndex(
+        RoaringBitmapReader.read(in),
+        RoaringBitmapReader.read(in),
+        SortedKeyRowRuns.read(in, memory));
+  }
+}

@@ -1,0 +1,120 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.quantization.BinaryQuantizedBlock;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
+
+/// The adjacency lists of a graph, one fixed-size record per row. A record consists of blocks of 32
+/// slots, each holding a row number or -1, and optionally the neighbors' {@link
+/// BinaryQuantizedBlock} relative to the owning row. Slots are unordered. Readable by any thread.
+///
+/// @param places maximum links per row
+/// @param size dimension of rotated vectors, or 0 without inline codes
+/// @param ownBytes space after a row's blocks for the row's own code
+record AdjacencyLists(MemorySegment memory, int places, int size, long ownBytes) {
+  static final int FREE = -1;
+  private static final long ROWS = (long) BinaryQuantizedBlock.BLOCK * Integer.BYTES;
+  private static final ValueLayout.OfInt INT =
+      ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+
+  private static int blocks(int places) {
+    return (places + BinaryQuantizedBlock.BLOCK - 1) / BinaryQuantizedBlock.BLOCK;
+  }
+
+  /** Returns the bytes of a list of {@code places} links with {@code size}-bit neighbor vectors. */
+  static long linkBytes(int places, int size) {
+    return blocks(places) * blockBytes(size);
+  }
+
+  private static long blockBytes(int size) {
+    return size == 0 ? ROWS : ROWS + BinaryQuantizedBlock.bytes(size);
+  }
+
+  long blockBytes() {
+    return blockBytes(size);
+  }
+
+  /** Returns the bytes of a row's neighbor list, which its own quantized vector follows. */
+  long linkBytes() {
+    return linkBytes(places, size);
+  }
+
+  /** Returns the bytes per row: its neighbor list and its own quantized vector. */
+  long strideBytes() {
+    return linkBytes() + ownBytes;
+  }
+
+  /** Returns the maximum number of neighbors per row, rounded up to a multiple of 32. */
+  int capacity() {
+    return blocks(places) * BinaryQuantizedBlock.BLOCK;
+  }
+
+  boolean areCoded() {
+    return size > 0;
+  }
+
+  /** Returns the byte offset of a row's neighbor list. */
+  long offset(int row) {
+    return row * strideBytes();
+  }
+
+  /** Returns the offset of the quantized vectors in the 32-link block at offset {@code block}. */
+  static long codes(long block) {
+    return block + ROWS;
+  }
+
+  /** Returns link {@code place} of the block at offset {@code block}: a row, or -1 if unused. */
+  int at(long block, int place) {
+    return memory.get(INT, block + 4L * place);
+  }
+
+  /** Returns the offset of the 32-link block that holds a row's link number {@code place}. */
+  long block(int row, int place) {
+    return offset(row) + place / BinaryQuantizedBlock.BLOCK * blockBytes();
+  }
+
+  /** Returns the row's neighbor at list position {@code place}, or -1 if that is unused. */
+  int get(int row, int place) {
+    return at(block(row, place), place % BinaryQuantizedBlock.BLOCK);
+  }
+
+  /** Returns true if {@code from} links to {@code to}. */
+  boolean hasLink(int from, int to) {
+    for (int place = 0; place < capacity(); place++) {
+      if (get(from, place) == to) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns true if the row has at least one link. */
+  boolean hasAny(int row) {
+    for (int place = 0; place < capacity(); place++) {
+      if (get(row, place) != FREE) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  void set(int row, int place, int linked) {
+    memory.set(INT, block(row, place) + 4L * (place % BinaryQuantizedBlock.BLOCK), linked);
+  }
+
+  void free(int row, int place) {
+    set(row, place, FREE);
+    if (areCoded()) {
+      BinaryQuantizedBlock.clear(
+          memory, codes(block(row, place)), place % BinaryQuantizedBlock.BLOCK);
+    }
+  }
+
+  /** Removes all links of a row. */
+  void clear(int row) {
+    for (int place = 0; place < capacity(); place++) {
+      free(row, place);
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package io.sampo.storage.index.graph;
+
+import java.util.Arrays;
+
+/**
+ * The candidate list of a beam search: the best rows so far, best first, each with an expanded
+ * flag. A sorted array, which beats a heap at a few hundred entries. Not thread-safe.
+ *
+ * <p>An entry is a {@code long} that sorts by score: the score is in the high half, the row and
+ * flag in the low half.
+ */
+final class BeamCandidateList {
+  private static final long EXPANDED = 1;
+
+  private long[] entries = new long[0];
+  private int capacity;
+  private int size;
+
+  /** Index of the first candidate whose neighbors may not have been visited yet. */
+  private int next;
+
+  /** Clears the candidate list and sets its capacity. */
+  void reset(int most) {
+    capacity = most;
+    size = 0;
+    next = 0;
+    if (entries.length < most) {
+      entries = new long[most];
+    }
+  }
+
+  /** Raises the capacity, retaining all entries. */
+  void widen(int most) {
+    capacity = most;
+    if (entries.length < most) {
+      entries = Arrays.copyOf(entries, most);
+    }
+  }
+
+  static long entry(float score, int row) {
+    int bits = Float.floatToRawIntBits(score);
+    bits ^= (bits >> 31) & Integer.MAX_VALUE;
+    return ((long) bits << 32) | ((long) row << 1);
+  }
+
+  static int row(long entry) {
+    return (int) entry >>> 1;
+  }
+
+  static float score(long entry) {
+    int bits = (int) (entry >> 32);
+    return Float.intBitsToFloat(bits ^ ((bits >> 31) & Integer.MAX_VALUE));
+  }
+
+  int size() {
+    return size;
+  }
+
+  long get(int index) {
+    return entries[index];
+  }
+
+  /** Returns the score that a new entry must beat: the worst one if the beam is full. */
+  float floor() {
+    return size < capacity ? Float.NEGATIVE_INFINITY : score(entries[size - 1]);
+  }
+
+  /** Inserts an entry if it is among the best so far. */
+  void offer(long entry) {
+    var all = entries;
+    if (size == capacity && entry <= all[size - 1]) {
+      return;
+    }
+    int low = 0;
+    int length = size;
+    while (length > 1) {
+      int half = length >>> 1;
+      low = all[low + half - 1] > entry ? low + half : low;
+      length -= half;
+    }
+    if (length == 1 && all[low] > entry) {
+      low++;
+    }
+    int end = size < capacity ? size++ : size - 1;
+    System.arraycopy(all, low, all, low + 1, end - low);
+    all[low] = entry;
+    next = Math.min(next, low);
+  }
+
+  /** Returns the score of the candidate last chosen to visit. Valid until the next insertion. */
+  float lastScore() {
+    return score(entries[next]);
+  }
+
+  /** Marks the best unexpanded row as expanded and returns it, or -1 if there is none. */
+  int expand() {
+    var all = entries;
+    int at = next;
+    while (at < size && (all[at] & EXPANDED) != 0) {
+      at++;
+    }
+    next = at;
+    if (at == size) {
+      return -1;
+    }
+    all[at] |= EXPANDED;
+    return row(all[at]);
+  }
+}

@@ -1,0 +1,65 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.quantization.BinaryQuantizedQuery;
+import io.sampo.storage.quantization.QuantizedQuery;
+import io.sampo.storage.quantization.QuantizedRows;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Uses binary-quantized vectors to skip rows that are too distant to be worth scoring, which is
+ * most rows that a graph search visits. One fits in a cache line, whereas an 8-bit vector takes
+ * several. Not thread-safe.
+ */
+final class BinaryQuantizedPrefilter {
+  /** Error margin in standard errors, which discards few close rows. */
+  private static final float ERRORS = 1.3f;
+
+  private final QuantizedRows signs;
+  private final QuantizedQuery query;
+  private float errors;
+
+  /** Sink that stops the JIT from removing prefetch reads. */
+  private int fetched;
+
+  private BinaryQuantizedPrefilter(QuantizedRows signs) {
+    this.signs = signs;
+    query = new QuantizedQuery(signs);
+  }
+
+  /** Creates the filter, or returns {@code null} if the graph has no quantized vectors for it. */
+  static @Nullable BinaryQuantizedPrefilter of(Graph graph) {
+    var signs = InlineQuantizedVectors.all(graph);
+    return signs == null ? null : new BinaryQuantizedPrefilter(signs);
+  }
+
+  int fetched() {
+    return fetched;
+  }
+
+  void set(BinaryQuantizedQuery rotated) {
+    query.set(rotated);
+    errors = ERRORS * rotated.centroidDistance();
+  }
+
+  /**
+   * Compacts {@code rows[0..count)} to those that may score above {@code floor}.
+   *
+   * @return the number of remaining rows
+   */
+  int keep(int[] rows, int count, float floor) {
+    if (floor == Float.NEGATIVE_INFINITY) {
+      return count;
+    }
+    for (int i = 0; i < count; i++) {
+      fetched += CachePrefetch.touch(signs.memory(), signs.offset(rows[i]), signs.rowBytes());
+    }
+    int kept = 0;
+    for (int i = 0; i < count; i++) {
+      int row = rows[i];
+      if (query.bound(row, errors) > floor) {
+        rows[kept++] = row;
+      }
+    }
+    return kept;
+  }
+}

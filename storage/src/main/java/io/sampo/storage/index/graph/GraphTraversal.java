@@ -1,0 +1,20 @@
+package io.sampo.storage.index.graph;
+
+/** A graph traversal that finds a query's nearest rows. Reusable, but not thread-safe. */
+interface GraphTraversal {
+  /**
+   * Searches for the rows most similar to a vector.
+   *
+   * @param vector preprocessed like the stored vectors
+   * @param found an empty beam that receives the best rows and their scores
+   */
+  void search(
+      Graph graph,
+      float[] vector,
+      StopCriteria reach,
+      GraphSearchFilter scope,
+      BeamCandidateList found);
+
+  /** Returns true if the last search was precise enough to rank its top {@code count} rows. */
+  boolean canRank(BeamCandidateList found, int count);
+}

@@ -1,0 +1,53 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.quantization.QuantizedRows;
+import io.sampo.storage.vector.VectorRows;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Locates each row's quantized vector, stored after its links. If the links carry quantized
+ * neighbors, it has 8 bits per dimension and replaces the original, so a visit reads one memory
+ * region instead of two. Otherwise it has 1 bit, for {@link BinaryQuantizedPrefilter}.
+ */
+final class InlineQuantizedVectors {
+  private static final int CACHE_LINE = 64;
+  private static final int FEW_LINES = 4;
+
+  private InlineQuantizedVectors() {}
+
+  private static int bits(boolean areLinksCoded) {
+    return areLinksCoded ? Byte.SIZE : 1;
+  }
+
+  /**
+   * Returns the bytes of the quantized vector stored with a row's links, or 0 if none would help.
+   *
+   * @param size dimension of rotated vectors
+   */
+  static long bytes(VectorRows rows, int size, boolean areLinksCoded) {
+    if (!QuantizedRows.supports(rows.distance())
+        || (!areLinksCoded && rows.strideBytes() < FEW_LINES * CACHE_LINE)) {
+      return 0;
+    }
+    long bytes = QuantizedRows.strideBytes(size, bits(areLinksCoded));
+    return (bytes + CACHE_LINE - 1) / CACHE_LINE * CACHE_LINE;
+  }
+
+  /** Returns the 8-bit quantized vectors stored with the links, or {@code null}. */
+  static @Nullable QuantizedRows of(Graph graph) {
+    return graph.links().areCoded() ? all(graph) : null;
+  }
+
+  /** Returns the 1-bit or 8-bit quantized vectors stored with the links, or {@code null}. */
+  static @Nullable QuantizedRows all(Graph graph) {
+    var links = graph.links();
+    return links.ownBytes() == 0
+        ? null
+        : new QuantizedRows(
+            links.memory(),
+            links.linkBytes(),
+            links.strideBytes(),
+            graph.space(),
+            bits(links.areCoded()));
+  }
+}

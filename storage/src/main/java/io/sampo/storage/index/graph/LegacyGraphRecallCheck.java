@@ -1,0 +1,83 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.quantization.QuantizationTransform;
+import io.sampo.storage.quantization.VectorSample;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.vector.VectorRows;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Detects whether a graph built by a release up to {@code efaf6ca} has poor recall. Those releases
+ * did not center vectors before quantizing or remove duplicates, which works for typical
+ * embeddings; a sample of the entry points reveals other data.
+ */
+final class LegacyGraphRecallCheck {
+  /** Number of rows sampled when a graph is opened. */
+  private static final int SAMPLE = 128;
+
+  /** Sampled rows, and links per row, checked for neighbors too close to rank when quantized. */
+  private static final int ROWS = 32;
+
+  private static final int LINKS = 4;
+
+  /** A neighbor this many times closer than the centroid is too close to rank when quantized. */
+  private static final double CROWDED = 5;
+
+  /** Maximum ratio of the longest to the median vector length, for dot products. */
+  private static final double MAX_LENGTH_RATIO = 1.5;
+
+  private LegacyGraphRecallCheck() {}
+
+  /** Estimates the length of the longest vector, which these files do not record. */
+  static float maxLength(VectorRows rows, AdjacencyLists entries) {
+    return rows.distance().largerIsBetter()
+        ? EntryPoints.sample(rows, sampled(entries)).maxLength()
+        : 0;
+  }
+
+  /** Returns true if an older release's graph has good recall on its data and needs no rebuild. */
+  static boolean isReliable(Graph graph) {
+    var rows = graph.rows();
+    if (rows.distance() == Distance.MANHATTAN) {
+      return false; // its entry point codes were computed for the dot product
+    }
+    var sampled = sampled(graph.entries());
+    var sample = EntryPoints.sample(rows, sampled);
+    var fitting = QuantizationTransform.fitting(rows.distance(), sample, graph.space().maxLength());
+    boolean hasOutliers =
+        sample.radius(graph.space().centroid()) > 2 * sample.radius(fitting.centroid());
+    boolean hasUnequalLengths =
+        graph.space().maxLength() > MAX_LENGTH_RATIO * sample.radius(new float[rows.dimension()]);
+    boolean hasCopies =
+        DuplicateVectors.find(rows, List.of(EntryPoints.rows(graph.entries())), _ -> false).count()
+            > 1;
+    return !(fitting.isCentred()
+        || hasOutliers
+        || hasUnequalLengths
+        || hasCopies
+        || hasCrowdedRows(graph, sampled));
+  }
+
+  private static int[] sampled(AdjacencyLists entries) {
+    return Arrays.stream(EntryPoints.rows(entries)).limit(SAMPLE).toArray();
+  }
+
+  private static boolean hasCrowdedRows(Graph graph, int[] sampled) {
+    return graph.links().areCoded()
+        && Arrays.stream(sampled).limit(ROWS).filter(row -> isCrowded(graph, row)).count()
+            > ROWS / 8;
+  }
+
+  private static boolean isCrowded(Graph graph, int row) {
+    var vector = graph.rows().get(row);
+    double limit = VectorSample.distance(vector, graph.space().centroid()) / CROWDED;
+    return IntStream.range(0, LINKS)
+        .map(place -> graph.links().get(row, place))
+        .anyMatch(
+            linked ->
+                linked != AdjacencyLists.FREE
+                    && VectorSample.distance(vector, graph.rows().get(linked)) < limit);
+  }
+}

@@ -1,0 +1,123 @@
+package io.sampo.storage.io;
+
+import io.sampo.storage.memory.LargePages;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+
+/**
+ * A file that is downloaded sequentially in chunks. It has a temporary name, and can be resumed
+ * after a restart, until it is complete and matches its {@link ChecksummedLength}. Nothing is
+ * fsynced, which speeds up many small files; check {@link #isComplete} after a crash. Not
+ * thread-safe.
+ */
+public final class ResumableDownload implements AutoCloseable {
+  private static final String UNFINISHED = ".part";
+
+  private final Path path;
+  private final Path unfinished;
+  private final ChecksummedLength extent;
+  private final DiskFile file;
+  private Checksums checksums;
+  private long lengthBytes;
+
+  private ResumableDownload(
+      Path path, Path unfinished, ChecksummedLength extent, DiskFile file, Checksums checksums) {
+    this.path = path;
+    this.unfinished = unfinished;
+    this.extent = extent;
+    this.file = file;
+    this.checksums = checksums;
+    lengthBytes = (long) checksums.values().size() * ChecksummedLength.BLOCK;
+  }
+
+  /** Starts a download, or resumes it after the last complete block with a valid checksum. */
+  public static ResumableDownload open(Disk disk, Path path, ChecksummedLength extent) {
+    var unfinished = path.resolveSibling(path.getFileName() + UNFINISHED);
+    var file = disk.exists(unfinished) ? disk.open(unfinished) : disk.create(unfinished);
+    try {
+      var received =
+          new ResumableDownload(
+              path, unfinished, extent, file, Checksums.ofGoodBlocks(file, extent));
+      file.truncate(received.lengthBytes);
+      return received;
+    } catch (StorageException e) {
+      file.close();
+      throw e;
+    }
+  }
+
+  /** Returns true if the file exists and has the checksums recorded in {@code extent}. */
+  public static boolean isComplete(Disk disk, Path path, ChecksummedLength extent) {
+    if (!disk.exists(path)) {
+      return false;
+    }
+    try (var file = disk.open(path)) {
+      return Checksums.verify(file, extent).values().equals(extent.blockCrcs());
+    } catch (StorageException e) {
+      if (e.failure() instanceof StorageFailure.Corrupt) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  /** Returns the current path: the temporary one until the file is complete. */
+  public Path place() {
+    return lengthBytes == extent.lengthBytes() ? path : unfinished;
+  }
+
+  /** Returns the number of bytes received. */
+  public long lengthBytes() {
+    return lengthBytes;
+  }
+
+  /**
+   * Appends the next downloaded bytes, and gives the file its final name once it is complete.
+   *
+   * @return true if the file is complete
+   * @throws StorageException {@code Corrupt} on a checksum mismatch; that block must be sent again
+   */
+  public boolean append(ByteBuffer bytes) {
+    if (bytes.remaining() > extent.lengthBytes() - lengthBytes) {
+      throw damaged("more came than the file has");
+    }
+    while (bytes.hasRemaining()) {
+      long left = ChecksummedLength.BLOCK - lengthBytes % ChecksummedLength.BLOCK;
+      var part = bytes.slice(bytes.position(), (int) Math.min(bytes.remaining(), left));
+      bytes.position(bytes.position() + part.remaining());
+      if (left == ChecksummedLength.BLOCK && extent.lengthBytes() >= LargePages.SIZE) {
+        file.fetch(lengthBytes, Math.min(left, extent.lengthBytes() - lengthBytes));
+      }
+      lengthBytes += part.remaining();
+      file.write(part.duplicate(), lengthBytes - part.remaining());
+      checksums.update(part);
+      if (!checksums.isLastBlockGood(extent)) {
+        checksums.dropLastBlock();
+        lengthBytes -= ChecksummedLength.BLOCK;
+        throw damaged("checksum mismatch in a received block");
+      }
+    }
+    return lengthBytes == extent.lengthBytes() && finish();
+  }
+
+  private boolean finish() {
+    if (!checksums.values().equals(extent.blockCrcs())) {
+      checksums = Checksums.ofGoodBlocks(file, extent);
+      lengthBytes = (long) checksums.values().size() * ChecksummedLength.BLOCK;
+      throw damaged("the checksum of the last block that came differs");
+    }
+    file.close();
+    WriteOnceFiles.rename(unfinished, path);
+    return true;
+  }
+
+  private StorageException damaged(String detail) {
+    return new StorageException(new StorageFailure.Corrupt(path, lengthBytes, detail));
+  }
+
+  /** Closes the file. Received data remains on disk for a later attempt. */
+  @Override
+  public void close() {
+    file.close();
+  }
+}

@@ -1,0 +1,108 @@
+package io.sampo.storage.journal;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Appends a commit group's requests to the WAL, after checking them against its current state. */
+final class GroupCommitAppender {
+  /** The deletion bound that drops all events of a persistence id and retains none of them. */
+  private static final long DELETE_ALL = Long.MAX_VALUE;
+
+  private final JournalSettings settings;
+  private final WalWriter log;
+  private final WalIndexHolder indexes;
+
+  GroupCommitAppender(JournalSettings settings, WalWriter log, WalIndexHolder indexes) {
+    this.settings = settings;
+    this.log = log;
+    this.indexes = indexes;
+  }
+
+  /** Appends the request's atomic writes, rejecting those that cannot be written. */
+  void append(CommitRequest.Append request, CommitGroup group) throws IOException {
+    var conflict = conflict(request, group);
+    if (conflict != null) {
+      request.response().completeExceptionally(conflict);
+      return;
+    }
+    var outcomes = new ArrayList<Optional<Exception>>(request.atomicWrites().size());
+    for (var events : request.atomicWrites()) {
+      try {
+        log.append(events, group.changes);
+        group.highest.put(events.getLast().persistenceId(), events.getLast().sequenceNumber());
+        group.writes++;
+        group.events += events.size();
+        outcomes.add(Optional.empty());
+      } catch (RejectedWriteException e) {
+        outcomes.add(Optional.of(e));
+      }
+    }
+    group.responses.add(() -> request.response().complete(outcomes));
+  }
+
+  /**
+   * Returns an error if sequence numbers do not strictly ascend, as that would overwrite an
+   * acknowledged event.
+   */
+  private @Nullable IllegalStateException conflict(
+      CommitRequest.Append request, CommitGroup group) {
+    for (var events : request.atomicWrites()) {
+      if (events.isEmpty()) {
+        return new IllegalStateException("an atomic write without events");
+      }
+    }
+    String pid = request.atomicWrites().getFirst().getFirst().persistenceId();
+    long highest = highest(pid, group);
+    for (var events : request.atomicWrites()) {
+      for (var event : events) {
+        if (!event.persistenceId().equals(pid) || event.sequenceNumber() <= highest) {
+          return new IllegalStateException(
+              "event %d of %s comes after event %d of %s: another writer has used this persistence id"
+                  .formatted(event.sequenceNumber(), event.persistenceId(), highest, pid));
+        }
+        highest = event.sequenceNumber();
+      }
+    }
+    return null;
+  }
+
+  private long highest(String pid, CommitGroup group) {
+    return Math.max(indexes.current().highest(pid), group.highest.getOrDefault(pid, 0L));
+  }
+
+  /** Appends a deletion record, unless it would change nothing. */
+  void delete(CommitRequest.Delete request, CommitGroup group) throws IOException {
+    String pid = request.persistenceId();
+    long highest = highest(pid, group);
+    long upTo = Math.min(request.upTo(), highest);
+    var before = deletion(pid, group);
+    boolean keeps = settings.historyBytes() > 0 && request.upTo() != DELETE_ALL;
+    long keptFrom = keeps ? before.keptFrom() : upTo + 1;
+    if (upTo > before.upTo() || (upTo == before.upTo() && keptFrom > before.keptFrom())) {
+      try {
+        var deletion = log.appendDeletion(pid, upTo, highest, keptFrom);
+        group.changes.add(deletion);
+        group.deletions.put(pid, deletion);
+      } catch (RejectedWriteException e) {
+        request.response().completeExceptionally(e);
+        return;
+      }
+    }
+    group.responses.add(() -> request.response().complete(null));
+  }
+
+  /** Returns how far a persistence id's events are deleted, counting this uncommitted group. */
+  private IndexChange.Delete deletion(String pid, CommitGroup group) {
+    var added = group.deletions.get(pid);
+    if (added != null) {
+      return added;
+    }
+    var state = indexes.current().state(pid);
+    return state == null
+        ? new IndexChange.Delete(pid, 0, 0, 1, 0)
+        : new IndexChange.Delete(
+            pid, state.deletedTo, state.highest, state.keptFrom, state.deletionSegment);
+  }
+}

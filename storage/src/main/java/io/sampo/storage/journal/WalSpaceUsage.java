@@ -1,0 +1,109 @@
+package io.sampo.storage.journal;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * Tracks the bytes of live events and of history (deleted but retained events) per WAL segment.
+ * Commit thread only.
+ */
+final class WalSpaceUsage {
+  private final Map<Integer, Long> live = new HashMap<>();
+
+  /** Bytes of deleted but retained events, by WAL segment and then by persistence id number. */
+  private final NavigableMap<Integer, Map<Integer, Part>> history = new TreeMap<>();
+
+  private final Map<Integer, Long> historyOf = new HashMap<>();
+  private long historyBytes;
+
+  /** The size and last sequence number of one id's deleted but retained events in a segment. */
+  private record Part(long bytes, long last) {}
+
+  void clear() {
+    live.clear();
+    history.clear();
+    historyOf.clear();
+    historyBytes = 0;
+  }
+
+  void addLive(RecordLocation at) {
+    add(live, at.segment(), at.length());
+  }
+
+  void removeLive(RecordLocation at) {
+    add(live, at.segment(), -at.length());
+  }
+
+  void addHistory(int pidNumber, long sequenceNumber, RecordLocation at) {
+    history
+        .computeIfAbsent(at.segment(), _ -> new HashMap<>())
+        .merge(
+            pidNumber,
+            new Part(at.length(), sequenceNumber),
+            (now, more) -> new Part(now.bytes + more.bytes, Math.max(now.last, sequenceNumber)));
+    add(historyOf, at.segment(), at.length());
+    historyBytes += at.length();
+  }
+
+  void removeHistory(int pidNumber, RecordLocation at) {
+    var parts = history.get(at.segment());
+    if (parts == null) {
+      return;
+    }
+    parts.computeIfPresent(
+        pidNumber,
+        (_, now) -> now.bytes == at.length() ? null : new Part(now.bytes - at.length(), now.last));
+    if (parts.isEmpty()) {
+      history.remove(at.segment());
+    }
+    add(historyOf, at.segment(), -at.length());
+    historyBytes -= at.length();
+  }
+
+  private static void add(Map<Integer, Long> bytes, int segment, long more) {
+    bytes.merge(segment, more, (now, change) -> now + change == 0 ? null : now + change);
+  }
+
+  /** Returns the bytes of live events in a segment. */
+  long live(int segment) {
+    return live.getOrDefault(segment, 0L);
+  }
+
+  /** Returns the segments that hold live events. */
+  Iterable<Integer> liveSegments() {
+    return live.keySet();
+  }
+
+  /** Returns the bytes of deleted but retained events in a WAL segment. */
+  long history(int segment) {
+    return historyOf.getOrDefault(segment, 0L);
+  }
+
+  /** Returns the bytes of deleted but retained events in the whole WAL. */
+  long historyBytes() {
+    return historyBytes;
+  }
+
+  /** Returns the WAL segments that hold deleted but retained events, oldest first. */
+  Iterable<Integer> historySegments() {
+    return history.keySet();
+  }
+
+  /** Returns the oldest WAL segment with deleted but retained events, or 0 if there is none. */
+  int oldestHistory() {
+    return history.isEmpty() ? 0 : history.firstKey();
+  }
+
+  /** The sequence number of a persistence id's last deleted but retained event in a segment. */
+  record HistoryEnd(int pidNumber, long last) {}
+
+  /** Returns each persistence id's last deleted but retained event in a WAL segment. */
+  List<HistoryEnd> lastOf(int segment) {
+    return history.getOrDefault(segment, Map.of()).entrySet().stream()
+        .map(part -> new HistoryEnd(part.getKey(), part.getValue().last))
+        .toList();
+  }
+}

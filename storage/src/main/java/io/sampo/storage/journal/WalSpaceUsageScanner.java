@@ -1,0 +1,67 @@
+package io.sampo.storage.journal;
+
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/** Scans the WAL index to recompute space usage and to find gaps in the retained events. */
+final class WalSpaceUsageScanner {
+  /** Entries deleted per batch. */
+  private static final int CHUNK = 4096;
+
+  private final Set<Integer> segments;
+  private final IndexBatch pending;
+  private final WalSpaceUsage space;
+  private final Map<Integer, PersistenceIdState> byNumber;
+  private final Map<PersistenceIdState, Long> retainedFrom = new HashMap<>();
+
+  /** The next expected sequence number per persistence id, for detecting gaps. */
+  private final Map<PersistenceIdState, Long> expected = new HashMap<>();
+
+  private int deletes;
+
+  WalSpaceUsageScanner(
+      Set<Integer> segments,
+      IndexBatch pending,
+      WalSpaceUsage space,
+      Map<Integer, PersistenceIdState> byNumber) {
+    this.space = space;
+    this.byNumber = byNumber;
+    this.segments = segments;
+    this.pending = pending;
+  }
+
+  /** Counts a WAL index entry's bytes, or deletes it if it is stale. Call it in key order. */
+  void read(byte[] key, byte[] value) {
+    var fields = ByteBuffer.wrap(key);
+    var state = byNumber.get(fields.getInt(1));
+    long number = fields.getLong(5);
+    if (state == null || number < state.keptFrom) {
+      pending.delete(key);
+      if (++deletes % CHUNK == 0) {
+        pending.flush();
+      }
+      return;
+    }
+    state.trimmedTo = state.keptFrom - 1;
+    var location = IndexCodec.location(value);
+    if (number > state.deletedTo) {
+      space.addLive(location);
+      return;
+    }
+    space.addHistory(state.number, number, location);
+    if (!segments.contains(location.segment())) {
+      retainedFrom.put(state, number + 1);
+    } else if (number != expected.getOrDefault(state, state.keptFrom)) {
+      retainedFrom.put(state, number);
+    }
+    expected.put(state, number + 1);
+  }
+
+  /** Returns the first sequence number from which the WAL holds all of this id's events. */
+  long retainedFrom(PersistenceIdState state) {
+    boolean reachesTheEnd = expected.getOrDefault(state, state.keptFrom) == state.deletedTo + 1;
+    return reachesTheEnd ? retainedFrom.getOrDefault(state, state.keptFrom) : state.deletedTo + 1;
+  }
+}

@@ -1,0 +1,342 @@
+package io.sampo.storage.journal;
+
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import java.io.IOException;
+import java.nio.BufferOverflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+
+/**
+ * The append side of the WAL: encodes records into a reused direct buffer and writes them from
+ * there. Commit thread only.
+ *
+ * <p>{@link #rollback} discards everything appended since the last {@link #commit}.
+ */
+final class WalWriter implements AutoCloseable {
+  private final LogFiles files;
+  private final JournalSettings settings;
+  private final JournalListener listener;
+  private final LongSupplier nanoTime;
+
+  /** Sizes of the closed segments, by number. */
+  private final NavigableMap<Integer, Long> closedSegments;
+
+  private ByteBuffer buffer;
+  private LogFile file;
+  private int segment;
+
+  /** Segment offset of the buffer's first byte. All earlier bytes are written. */
+  private int writtenOffset;
+
+  /** Segment offset below which the log is durable. */
+  private int forcedOffset;
+
+  private LogPosition committed;
+  private int lastRecordOffset;
+  private int lastRecordCrc;
+  private long bytesSinceCommit;
+
+  /**
+   * Reopens a log for appending.
+   *
+   * @param closedSegments the sizes of all segments but the last
+   * @param end the end of the last segment, which is truncated there and fsynced
+   */
+  WalWriter(
+      LogFiles files,
+      JournalSettings settings,
+      JournalListener listener,
+      LongSupplier nanoTime,
+      NavigableMap<Integer, Long> closedSegments,
+      LogPosition end)
+      throws IOException {
+    this.files = files;
+    this.settings = settings;
+    this.listener = listener;
+    this.nanoTime = nanoTime;
+    this.closedSegments = new TreeMap<>(closedSegments);
+    this.buffer = allocate(settings.bufferBytes());
+    this.segment = end.segment();
+    this.file = files.open(segment);
+    this.committed = end;
+    cutAt(end);
+  }
+
+  /** Durably creates a segment that holds only its header. */
+  static void createSegment(LogFiles files, int segment) throws IOException {
+    try (var file = files.create(segment)) {
+      file.write(SegmentHeader.of(segment), 0);
+      file.force();
+    }
+    files.forceFolder();
+  }
+
+  /**
+   * Appends the events as one atomic write.
+   *
+   * @throws RejectedWriteException if they cannot be encoded; the log is unchanged
+   * @throws IOException on a disk error
+   */
+  void append(List<? extends LoggableEvent> events, List<IndexChange> changes)
+      throws IOException, RejectedWriteException {
+    rollWhenFull();
+    while (true) {
+      int start = buffer.position();
+      try {
+        var encoded = encode(events);
+        changes.addAll(encoded);
+        return;
+      } catch (BufferOverflowException tooSmall) {
+        buffer.position(start);
+        makeRoom();
+      } catch (Exception e) {
+        buffer.position(start);
+        throw new RejectedWriteException("the event cannot be serialized: " + e, e);
+      }
+    }
+  }
+
+  private List<IndexChange> encode(List<? extends LoggableEvent> events) throws Exception {
+    var changes = new ArrayList<IndexChange>(events.size());
+    for (int i = 0; i < events.size(); i++) {
+      var event = events.get(i);
+      var location = RecordWriter.event(buffer, place(), event, i + 1 < events.size());
+      changes.add(new IndexChange.Put(event.persistenceId(), event.sequenceNumber(), location));
+    }
+    return changes;
+  }
+
+  /**
+   * Appends a record that deletes events up to {@code upTo}; those from {@code keptFrom} stay
+   * readable. {@code highest} is the id's last sequence number. Returns the index update.
+   */
+  IndexChange.Delete appendDeletion(String persistenceId, long upTo, long highest, long keptFrom)
+      throws IOException, RejectedWriteException {
+    var location =
+        appendSmall(
+            () -> RecordWriter.deletion(buffer, place(), persistenceId, upTo, highest, keptFrom));
+    return new IndexChange.Delete(persistenceId, upTo, highest, keptFrom, location.segment());
+  }
+
+  /** Copies a record to the end of the WAL for compaction, and returns its new location. */
+  RecordLocation appendCopy(LogRecord original) throws IOException, RejectedWriteException {
+    return appendSmall(() -> RecordWriter.copy(buffer, place(), original));
+  }
+
+  private interface Encoder {
+    RecordLocation encode();
+  }
+
+  private RecordLocation appendSmall(Encoder encoder) throws IOException, RejectedWriteException {
+    rollWhenFull();
+    while (true) {
+      int start = buffer.position();
+      try {
+        return encoder.encode();
+      } catch (BufferOverflowException tooSmall) {
+        buffer.position(start);
+        makeRoom();
+      }
+    }
+  }
+
+  private RecordWriter.RecordDestination place() {
+    return new RecordWriter.RecordDestination(segment, writtenOffset, forcedOffset);
+  }
+
+  /** Flushes the buffer, or grows it if it is already empty. */
+  private void makeRoom() throws IOException, RejectedWriteException {
+    if (buffer.position() > 0) {
+      flush();
+      return;
+    }
+    if (buffer.capacity() >= settings.maxWriteBytes()) {
+      throw new RejectedWriteException(
+          "an atomic write takes more than max-write-bytes = %d"
+              .formatted(settings.maxWriteBytes()));
+    }
+    try {
+      buffer = allocate((int) Math.min(2L * buffer.capacity(), settings.maxWriteBytes()));
+    } catch (OutOfMemoryError e) {
+      throw new RejectedWriteException("not enough memory to encode the write", e);
+    }
+  }
+
+  private static ByteBuffer allocate(int bytes) {
+    return ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  private void rollWhenFull() throws IOException {
+    if (end().offset() < settings.segmentBytes()) {
+      return;
+    }
+    flush();
+    force();
+    createSegment(files, segment + 1);
+    var next = files.open(segment + 1);
+    file.close();
+    closedSegments.put(segment, (long) writtenOffset);
+    file = next;
+    segment++;
+    writtenOffset = SegmentHeader.BYTES;
+    forcedOffset = SegmentHeader.BYTES;
+    lastRecordOffset = 0;
+    lastRecordCrc = 0;
+  }
+
+  /** Writes the buffered records to the OS, without an fsync. */
+  void flush() throws IOException {
+    int length = buffer.position();
+    if (length == 0) {
+      return;
+    }
+    buffer.flip();
+    file.write(buffer, writtenOffset);
+    noteLastRecord(length);
+    buffer.clear();
+    writtenOffset += length;
+    bytesSinceCommit += length;
+    if (buffer.capacity() > settings.bufferBytes()) {
+      buffer = allocate(settings.bufferBytes());
+    }
+  }
+
+  private void noteLastRecord(int length) {
+    for (int at = 0; at < length; at += buffer.getInt(at + LogRecord.AT_LENGTH)) {
+      lastRecordOffset = writtenOffset + at;
+      lastRecordCrc = buffer.getInt(at + LogRecord.AT_CRC);
+    }
+  }
+
+  /** Makes everything flushed durable. */
+  void force() throws IOException {
+    if (!isDirty()) {
+      return;
+    }
+    long start = nanoTime.getAsLong();
+    try {
+      file.force();
+    } catch (IOException e) {
+      throw new ForceFailedException(e);
+    }
+    listener.forced(nanoTime.getAsLong() - start);
+    forcedOffset = writtenOffset;
+  }
+
+  /** Returns true if flushed bytes have not been fsynced yet. */
+  boolean isDirty() {
+    return forcedOffset < writtenOffset;
+  }
+
+  /** Returns the bytes appended since the last commit. */
+  long pendingBytes() {
+    return bytesSinceCommit + buffer.position();
+  }
+
+  /** Returns the end position of the log, including buffered records. */
+  LogPosition end() {
+    return new LogPosition(segment, writtenOffset + buffer.position());
+  }
+
+  /** Returns the WAL positions up to which records are written and fsynced. */
+  WalIndexCheckpoint checkpoint() {
+    return new WalIndexCheckpoint(
+        new LogPosition(segment, writtenOffset),
+        lastRecordOffset,
+        lastRecordCrc,
+        new LogPosition(segment, forcedOffset));
+  }
+
+  /** Commits the flushed records, so that a later rollback retains them. */
+  void commit() {
+    committed = new LogPosition(segment, writtenOffset);
+    bytesSinceCommit = 0;
+  }
+
+  /** Durably discards everything since the last commit. */
+  void rollback() throws IOException {
+    buffer.clear();
+    file.close();
+    for (int extra : files.segments()) {
+      if (extra > committed.segment()) {
+        files.delete(extra);
+        closedSegments.remove(extra);
+      }
+    }
+    files.forceFolder();
+    segment = committed.segment();
+    closedSegments.remove(segment);
+    file = files.open(segment);
+    cutAt(committed);
+  }
+
+  private void cutAt(LogPosition end) throws IOException {
+    if (file.size() != end.offset()) {
+      file.truncate(end.offset());
+    }
+    file.force();
+    writtenOffset = end.offset();
+    forcedOffset = end.offset();
+    bytesSinceCommit = 0;
+    lastRecordOffset = 0;
+    lastRecordCrc = 0;
+  }
+
+  int activeSegment() {
+    return segment;
+  }
+
+  /** Returns the sizes in bytes of the closed segments, by number. */
+  NavigableMap<Integer, Long> closedSegments() {
+    return closedSegments;
+  }
+
+  /** Deletes a closed segment that has no retained events. */
+  void drop(int closedSegment) throws IOException {
+    files.delete(closedSegment);
+    closedSegments.remove(closedSegment);
+  }
+
+  /**
+   * A failed fsync. The state of the unsynced bytes is unknown, and a retry would falsely succeed
+   * because the OS has dropped the dirty pages.
+   */
+  private static final class ForceFailedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    ForceFailedException(IOException cause) {
+      super("fsync failed: " + cause.getMessage(), cause);
+    }
+  }
+
+  /** Classifies an I/O error. Only a full disk is transient. */
+  StorageException failure(IOException e) {
+    var path = files.path(segment);
+    long free = -1;
+    try {
+      free = files.usableBytes();
+    } catch (IOException unknown) {
+      e.addSuppressed(unknown);
+    }
+    String text = String.valueOf(e.getMessage());
+    boolean full =
+        !(e instanceof ForceFailedException)
+            && (text.contains("No space left") || text.contains("quota exceeded"));
+    return new StorageException(
+        full
+            ? new StorageFailure.DiskFull(path, Math.max(free, 0))
+            : new StorageFailure.Lost(path, String.valueOf(e)),
+        e);
+  }
+
+  @Override
+  public void close() throws IOException {
+    file.close();
+  }
+}

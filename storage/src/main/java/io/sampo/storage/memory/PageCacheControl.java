@@ -1,0 +1,56 @@
+package io.sampo.storage.memory;
+
+import java.lang.foreign.MemorySegment;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Controls the page cache residency of fully mapped files where the OS allows. Thread-safe. */
+public final class PageCacheControl {
+  private static final Logger LOG = LoggerFactory.getLogger(PageCacheControl.class);
+
+  /** Bytes preloaded between cancellation checks, about 10 ms on a fast disk. */
+  private static final long PART = 32L << 20;
+
+  private static final AtomicBoolean WARNED = new AtomicBoolean();
+
+  private PageCacheControl() {}
+
+  /** Unpins the mapping and disables read-ahead, so pages load individually on demand. */
+  public static void cool(MemorySegment mapped) {
+    if (mapped.byteSize() > 0) {
+      SystemCalls.unlock(mapped);
+      SystemCalls.advise(mapped, SystemCalls.RANDOM);
+    }
+  }
+
+  /** Unlocks a mapped file from RAM and restores the OS's default read-ahead. */
+  public static void reset(MemorySegment mapped) {
+    if (mapped.byteSize() > 0) {
+      SystemCalls.unlock(mapped);
+      SystemCalls.advise(mapped, SystemCalls.NORMAL);
+    }
+  }
+
+  /** Preloads the mapping into the page cache, polling {@code cancelled} periodically. */
+  public static void warm(MemorySegment mapped, BooleanSupplier cancelled) {
+    for (long at = 0; at < mapped.byteSize() && !cancelled.getAsBoolean(); at += PART) {
+      mapped.asSlice(at, Math.min(PART, mapped.byteSize() - at)).load();
+    }
+  }
+
+  /** Preloads and locks the mapping in memory. Warns once if the OS denies the lock. */
+  public static void pin(MemorySegment mapped, BooleanSupplier cancelled) {
+    warm(mapped, cancelled);
+    if (mapped.byteSize() > 0
+        && !cancelled.getAsBoolean()
+        && !SystemCalls.lock(mapped)
+        && WARNED.compareAndSet(false, true)) {
+      LOG.warn(
+          "`memory: pinned` asks for {} MB that stay in memory, and the system allows less: they"
+              + " are read in, and may be evicted. Raise the limit of locked memory (ulimit -l)",
+          (mapped.byteSize() + (1 << 20) - 1) >> 20);
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package io.sampo.storage.quantization;
+
+import java.lang.foreign.MemorySegment;
+
+/// The 1-bit codes of all rows, in blocks of 32, relative to the centroid. Scanning them reads
+/// about 4% of the vector bytes and yields the few rows that need exact scoring. Each block's
+/// {@link BinaryQuantizedBlock} are followed by 32 floats: the standard error of each estimate.
+///
+/// @param memory a whole number of blocks
+public record BinaryQuantizedTable(MemorySegment memory, QuantizationTransform space) {
+  /** Returns the bytes of 32 binary-quantized {@code size}-dimension vectors and their errors. */
+  public static long blockBytes(int size) {
+    return BinaryQuantizedBlock.bytes(size) + (long) BinaryQuantizedBlock.BLOCK * Float.BYTES;
+  }
+
+  /** Returns the bytes of {@code rows} binary-quantized vectors of {@code size} dimensions. */
+  public static long bytes(int rows, int size) {
+    return (rows + BinaryQuantizedBlock.BLOCK - 1) / BinaryQuantizedBlock.BLOCK * blockBytes(size);
+  }
+
+  /** Returns the byte offset of the 32-row block that holds a row. */
+  public long offset(int row) {
+    return row / BinaryQuantizedBlock.BLOCK * blockBytes(space.size());
+  }
+
+  /** Encodes vectors into the table. Not thread-safe. */
+  public static final class Writer {
+    private final BinaryQuantizedBlock codes;
+    private final BinaryQuantizedTable table;
+    private final float[] rotated;
+    private final float[] spare;
+
+    public Writer(BinaryQuantizedTable table) {
+      this.table = table;
+      codes = new BinaryQuantizedBlock(table.space);
+      rotated = new float[table.space.size()];
+      spare = new float[table.space.size()];
+    }
+
+    /** Binary-quantizes one row. The first row of each 32-row block must be written first. */
+    public void put(int row, float[] vector) {
+      table.space.apply(vector, rotated, spare);
+      int place = row % BinaryQuantizedBlock.BLOCK;
+      codes.put(table.memory, table.offset(row), place, table.space.encodedCentroid(), rotated);
+      codes.putError(
+          table.memory,
+          table.offset(row) + BinaryQuantizedBlock.bytes(rotated.length),
+          place,
+          rotated.length);
+    }
+  }
+}

@@ -1,0 +1,186 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.segment.SearchCost;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.vector.DenseVectors;
+import io.sampo.storage.vector.DistanceKernels;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * An exact brute-force scan of dense vectors. Scores all rows, or the candidates of a selective
+ * filter, in blocks, and checks liveness and the filter only for rows that beat the current worst
+ * hit.
+ */
+public final class ExactDenseScan implements SegmentSearchStrategy {
+  /** Rows per kernel call, chosen so that the scores stay in the L1 cache. */
+  private static final int BLOCK = 256;
+
+  /** Vector bytes per parallel task. */
+  private static final int PART_BYTES = 1_500_000;
+
+  /** Candidate fraction above which a sequential scan is cheaper than random access. */
+  private static final double SELECTIVE = 0.5;
+
+  private final NearestQuery query;
+  private final SegmentView view;
+  private final int segment;
+  private final int slot;
+  private final FilterPlan plan;
+  private final DenseVectors store;
+  private final @Nullable RoaringBitmap selected;
+
+  /** The filter's candidate rows as an array, built lazily. */
+  private volatile int @Nullable [] candidates;
+
+  private final DistanceKernels kernels;
+
+  ExactDenseScan(
+      NearestQuery query,
+      SegmentView view,
+      int segment,
+      int slot,
+      DenseVectors store,
+      FilterPlan plan) {
+    this.query = query;
+    this.view = view;
+    this.segment = segment;
+    this.slot = slot;
+    this.plan = plan;
+    this.store = store;
+    kernels = store.encoding().kernels();
+    var rows = plan.matchesAll() ? null : plan.candidates();
+    selected = rows != null && rows.getLongCardinality() <= SELECTIVE * view.bound() ? rows : null;
+  }
+
+  private int[] candidates(RoaringBitmap selected) {
+    var known = candidates;
+    if (known == null) {
+      known = selected.toArray();
+      candidates = known;
+    }
+    return known;
+  }
+
+  @Override
+  public int size() {
+    return selected == null ? view.bound() : selected.getCardinality();
+  }
+
+  @Override
+  public int unitsPerTask() {
+    return BLOCK * (int) Math.max(1, PART_BYTES / (BLOCK * store.strideBytes()));
+  }
+
+  @Override
+  public long costNanos() {
+    return SearchCost.rows(size(), store.effortBytes(), selected == null);
+  }
+
+  @Override
+  public void search(int from, int to, TopHits hits, UsageCounter tally) {
+    var scores = new float[BLOCK];
+    if (selected == null) {
+      scanRows(from, to, hits, scores, tally);
+    } else {
+      scanCandidates(candidates(selected), from, to, hits, scores, tally);
+    }
+  }
+
+  private void scanRows(int from, int to, TopHits hits, float[] scores, UsageCounter tally) {
+    var matching = new MatchingRows(view, plan, tally);
+    var complete = view.segment().vectors(slot).allHave(view.bound());
+    var chosen = new int[BLOCK];
+    // Matching rows are often clustered, so skip the gaps between candidates.
+    int row = matching.nextCandidate(from);
+    while (row < to) {
+      query.deadline().check();
+      var inChunk = store.rowsPerChunk() - row % store.rowsPerChunk();
+      var count = Math.min(Math.min(BLOCK, inChunk), to - row);
+      var filterFirst = isFilterFirst(matching, hits);
+      if (complete && !filterFirst) {
+        kernels.scan(
+            query.distance(),
+            query.dense(),
+            store.chunkOf(row),
+            store.offsetInChunk(row),
+            count,
+            scores);
+        tally.vectorsCompared(count * store.strideBytes());
+        for (int i = 0; i < count; i++) {
+          if (!(scores[i] < hits.floor()) && matching.matches(row + i)) {
+            hits.offer(scores[i], segment, row + i);
+          }
+        }
+      } else {
+        var first = row - row % store.rowsPerChunk();
+        int found = 0;
+        for (int i = 0; i < count; i++) {
+          if (view.segment().rows().hasVector(row + i, slot)
+              && (!filterFirst || matching.matches(row + i))) {
+            chosen[found++] = row + i - first;
+          }
+        }
+        kernels.gather(query.distance(), query.dense(), store.chunkOf(row), chosen, found, scores);
+        tally.vectorsCompared(found * store.strideBytes());
+        for (int i = 0; i < found; i++) {
+          if (!(scores[i] < hits.floor()) && (filterFirst || matching.matches(first + chosen[i]))) {
+            hits.offer(scores[i], segment, first + chosen[i]);
+          }
+        }
+      }
+      row = matching.nextCandidate(row + count);
+    }
+  }
+
+  /**
+   * Returns true if the filter should run before scoring. Until the hit heap is full every row must
+   * be filtered anyway, so scoring only the matches saves work.
+   */
+  private boolean isFilterFirst(MatchingRows matching, TopHits hits) {
+    return matching.isCostly() && hits.floor() == Float.NEGATIVE_INFINITY;
+  }
+
+  private void scanCandidates(
+      int[] rows, int from, int to, TopHits hits, float[] scores, UsageCounter tally) {
+    var matching = new MatchingRows(view, plan, tally);
+    var inChunk = new int[BLOCK];
+    int next = from;
+    while (next < to && rows[next] < view.bound()) {
+      query.deadline().check();
+      var count = sameChunk(store, rows, next, to, view.bound(), inChunk);
+      kernels.gather(
+          query.distance(), query.dense(), store.chunkOf(rows[next]), inChunk, count, scores);
+      tally.vectorsCompared(count * store.strideBytes());
+      for (int i = 0; i < count; i++) {
+        var row = rows[next + i];
+        if (!(scores[i] < hits.floor())
+            && view.segment().rows().hasVector(row, slot)
+            && matching.candidateMatches(row)) {
+          hits.offer(scores[i], segment, row);
+        }
+      }
+      next += count;
+    }
+  }
+
+  /**
+   * Fills {@code inChunk} with the chunk-relative rows of the next candidates that share one memory
+   * mapping, and returns their count.
+   */
+  private static int sameChunk(
+      DenseVectors store, int[] candidates, int from, int to, int bound, int[] inChunk) {
+    var chunk = candidates[from] / store.rowsPerChunk();
+    int count = 0;
+    while (count < inChunk.length
+        && from + count < to
+        && candidates[from + count] < bound
+        && candidates[from + count] / store.rowsPerChunk() == chunk) {
+      inChunk[count] = candidates[from + count] % store.rowsPerChunk();
+      count++;
+    }
+    return count;
+  }
+}

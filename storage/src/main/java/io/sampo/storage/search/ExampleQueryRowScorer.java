@@ -1,0 +1,40 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.segment.RowScorer;
+import io.sampo.storage.segment.SegmentView;
+
+/** Scores single rows of one segment against all examples of a search. Not thread-safe. */
+final class ExampleQueryRowScorer {
+  private final ExampleScoreFunction score;
+  private final RowScorer[] scorers;
+  private final float[] similarities;
+  private final long bytes;
+
+  ExampleQueryRowScorer(TopKByExamplesQuery query, SegmentView view, int slot) {
+    score = query.score();
+    scorers =
+        score.vectors().stream()
+            .map(vector -> RowScorer.of(view, slot, query.field(), vector))
+            .toArray(RowScorer[]::new);
+    similarities = new float[scorers.length];
+    bytes = view.segment().vectors(slot).averageBytes();
+  }
+
+  /** Scores a row, which must have the vector. */
+  float score(int row) {
+    for (int vector = 0; vector < scorers.length; vector++) {
+      similarities[vector] = scorers[vector].score(row);
+    }
+    return score.of(similarities);
+  }
+
+  /** Returns the size of one row's vector in bytes. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** Returns the number of example vectors. */
+  int vectors() {
+    return scorers.length;
+  }
+}

@@ -1,0 +1,160 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.shard.QueryExamples;
+import io.sampo.storage.shard.QueryExamples.Pair;
+import io.sampo.storage.shard.QueryExamples.Rated;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Combines a point's similarities to several example vectors into one score.
+ *
+ * @param vectors the example vectors
+ * @param positives number of leading vectors whose similarities bound the score from above; 0 if
+ *     there is no such bound
+ * @param weights the weights if the score is a weighted sum, otherwise {@code null}
+ */
+record ExampleScoreFunction(
+    List<VectorValue> vectors, Combination combination, int positives, float @Nullable [] weights) {
+  /** Margin (f32 epsilon) by which the positive example must win a context pair. */
+  private static final float MARGIN = 1.1920929e-7f;
+
+  ExampleScoreFunction {
+    vectors = List.copyOf(vectors);
+  }
+
+  private ExampleScoreFunction(List<VectorValue> vectors, Combination combination) {
+    this(vectors, combination, 0, null);
+  }
+
+  /** Returns a score that is the weighted sum of the similarities. */
+  private static ExampleScoreFunction sum(List<VectorValue> vectors, float[] weights) {
+    return new ExampleScoreFunction(
+        vectors, similarities -> sum(similarities, weights), 0, weights);
+  }
+
+  /** Returns a copy with the example vectors replaced one for one. */
+  ExampleScoreFunction with(List<VectorValue> others) {
+    return new ExampleScoreFunction(others, combination, positives, weights);
+  }
+
+  /** Reduces the similarities to all examples to one score. */
+  @FunctionalInterface
+  interface Combination {
+    float of(float[] similarities);
+  }
+
+  /** Returns the score for the given similarities, which are ordered like {@code vectors}. */
+  float of(float[] similarities) {
+    return combination.of(similarities);
+  }
+
+  static ExampleScoreFunction of(QueryExamples examples) {
+    return switch (examples) {
+      case QueryExamples.BestScore(var positive, var negative) ->
+          new ExampleScoreFunction(
+              both(positive, negative),
+              similarities -> best(similarities, positive.size()),
+              positive.size(),
+              null);
+      case QueryExamples.SumScores(var positive, var negative) -> {
+        var weights = new float[positive.size() + negative.size()];
+        Arrays.fill(weights, 0, positive.size(), 1);
+        Arrays.fill(weights, positive.size(), weights.length, -1);
+        yield sum(both(positive, negative), weights);
+      }
+      case QueryExamples.Discover(var target, var pairs) ->
+          new ExampleScoreFunction(
+              both(flat(pairs), List.of(target)), ExampleScoreFunction::discovered);
+      case QueryExamples.Context(var pairs) ->
+          new ExampleScoreFunction(flat(pairs), ExampleScoreFunction::context);
+      case QueryExamples.Feedback feedback -> feedback(feedback);
+    };
+  }
+
+  private static List<VectorValue> both(List<VectorValue> first, List<VectorValue> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
+  }
+
+  private static List<VectorValue> flat(List<Pair> pairs) {
+    return pairs.stream().flatMap(pair -> Stream.of(pair.positive(), pair.negative())).toList();
+  }
+
+  private static float best(float[] similarities, int positives) {
+    float positive = largest(similarities, 0, positives);
+    float negative = largest(similarities, positives, similarities.length);
+    return positive > negative ? scaledSigmoid(positive) : -scaledSigmoid(negative);
+  }
+
+  private static float largest(float[] values, int from, int to) {
+    float largest = Float.NEGATIVE_INFINITY;
+    for (int i = from; i < to; i++) {
+      largest = Math.max(largest, values[i]);
+    }
+    return largest;
+  }
+
+  private static float sum(float[] similarities, float[] weights) {
+    float sum = 0;
+    for (int i = 0; i < similarities.length; i++) {
+      sum += weights[i] * similarities[i];
+    }
+    return sum;
+  }
+
+  /** Computes the discovery score. The similarities list the context pairs, then the target. */
+  private static float discovered(float[] similarities) {
+    int won = 0;
+    for (int i = 0; i + 1 < similarities.length; i += 2) {
+      won += similarities[i] > similarities[i + 1] ? 1 : 0;
+      won -= similarities[i] < similarities[i + 1] ? 1 : 0;
+    }
+    return won + scaledSigmoid(similarities[similarities.length - 1]);
+  }
+
+  private static float context(float[] similarities) {
+    float sum = 0;
+    for (int i = 0; i < similarities.length; i += 2) {
+      sum += fastSigmoid(Math.min(similarities[i] - similarities[i + 1] - MARGIN, 0));
+    }
+    return sum;
+  }
+
+  /** Maps a value monotonically into (-1, 1). */
+  private static float fastSigmoid(float value) {
+    return value / (1 + Math.abs(value));
+  }
+
+  /** Maps a value monotonically into (0, 1). */
+  static float scaledSigmoid(float value) {
+    return 0.5f * (fastSigmoid(value) + 1);
+  }
+
+  /**
+   * Builds the relevance feedback score: each pair of examples adds a weight that grows with their
+   * rating difference.
+   */
+  private static ExampleScoreFunction feedback(QueryExamples.Feedback feedback) {
+    var rated = new ArrayList<>(feedback.rated());
+    rated.sort(Comparator.comparingDouble((Rated item) -> -item.score()));
+    var weights = new float[rated.size() + 1];
+    weights[rated.size()] = (float) feedback.a();
+    for (int better = 0; better < rated.size(); better++) {
+      for (int worse = better + 1; worse < rated.size(); worse++) {
+        double confidence = rated.get(better).score() - rated.get(worse).score();
+        if (confidence > 0) {
+          double pull = Math.pow(confidence, feedback.b()) * feedback.c();
+          weights[better] += (float) pull;
+          weights[worse] -= (float) pull;
+        }
+      }
+    }
+    return sum(
+        both(rated.stream().map(Rated::example).toList(), List.of(feedback.target())), weights);
+  }
+}

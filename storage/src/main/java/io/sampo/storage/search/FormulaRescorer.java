@@ -1,0 +1,119 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.filter.RowPredicate;
+import io.sampo.storage.formula.Formula;
+import io.sampo.storage.formula.FormulaInputs;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.FieldSchema.FieldType;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.HeapSizes;
+import io.sampo.storage.shard.ShardRead;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Rescores candidate points with a score-boosting formula. Not thread-safe. */
+final class FormulaRescorer {
+  private final ShardRead.EvaluateFormula asked;
+  private final Formula formula;
+  private final UsageCounter tally;
+
+  FormulaRescorer(ShardRead.EvaluateFormula asked, UsageCounter tally) {
+    this.asked = asked;
+    this.tally = tally;
+    formula = Formula.of(asked.formula(), asked.defaults());
+  }
+
+  /** Returns the top-scoring candidates, skipping those that the shard does not have. */
+  List<ScoredPoint> of(List<SegmentView> views, Deadline deadline) {
+    deadline.memory().grow(asked.candidates().size() * HeapSizes.RANKED_HIT_BYTES);
+    var rows = new Row[views.size()];
+    var points = new ArrayList<ScoredPoint>();
+    var threshold = asked.scoreThreshold();
+    for (var candidate : asked.candidates()) {
+      deadline.check();
+      for (int i = views.size() - 1; i >= 0; i--) {
+        var view = views.get(i);
+        int row = view.find(candidate.id());
+        if (row >= 0) {
+          var point = rows[i] == null ? new Row(view, deadline) : rows[i];
+          rows[i] = point;
+          float score = formula.score(point.at(row, candidate.scores()));
+          if (threshold == null || score >= threshold) {
+            long version = view.segment().rows().operation(row);
+            points.add(new ScoredPoint(candidate.id(), version, score, null, null, null, null));
+          }
+          break;
+        }
+      }
+    }
+    points.sort(
+        Comparator.comparingDouble((ScoredPoint hit) -> -hit.score())
+            .thenComparing(ScoredPoint::id, Comparator.reverseOrder()));
+    return points.size() <= asked.limit() ? points : List.copyOf(points.subList(0, asked.limit()));
+  }
+
+  /** The current row of one segment. Its payload is read lazily, at most once. */
+  private final class Row implements FormulaInputs {
+    private final SegmentView view;
+    private final RowPredicate[] conditions;
+    private final Map<JsonPath, FieldSchema> indexes;
+    private int row;
+    private float[] scores = {};
+    private @Nullable Payload payload;
+
+    Row(SegmentView view, Deadline deadline) {
+      this.view = view;
+      indexes = view.indexes().schemas();
+      conditions =
+          FilterPlan.ofEach(formula.conditions(), view, deadline).stream()
+              .map(plan -> plan.newTest(_ -> read()))
+              .toArray(RowPredicate[]::new);
+    }
+
+    Row at(int row, float[] scores) {
+      this.row = row;
+      this.scores = scores;
+      payload = null;
+      return this;
+    }
+
+    private Payload read() {
+      var known = payload;
+      if (known == null) {
+        known = view.segment().payload(row, tally);
+        payload = known;
+      }
+      return known;
+    }
+
+    @Override
+    public float score(int stage) {
+      return stage < scores.length ? scores[stage] : Float.NaN;
+    }
+
+    @Override
+    public byte[] payload() {
+      return read().cbor();
+    }
+
+    @Override
+    public @Nullable FieldType indexType(JsonPath path) {
+      var index = indexes.get(path);
+      return index == null ? null : index.type();
+    }
+
+    @Override
+    public boolean holds(int condition) {
+      return conditions[condition].test(row);
+    }
+  }
+}

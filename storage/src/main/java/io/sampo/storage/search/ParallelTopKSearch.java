@@ -1,0 +1,157 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.UsageMeter;
+import io.sampo.storage.shard.HeapSizes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Runs a top-k search over all segments in parallel. Threads pull small tasks from a shared list,
+ * so a descheduled thread delays one task rather than a fixed share of the work.
+ */
+final class ParallelTopKSearch {
+  /** Minimum work per thread for parallelism to pay off. */
+  private static final long MIN_NANOS_PER_THREAD = 300_000;
+
+  private final List<SegmentView> views;
+  private final TopKQuery query;
+  private final UsageMeter usage;
+
+  ParallelTopKSearch(List<SegmentView> views, TopKQuery query, UsageMeter usage) {
+    this.views = views;
+    this.query = query;
+    this.usage = usage;
+  }
+
+  /** One task: a range of a searcher's work units. */
+  private record Part(SegmentSearchStrategy searcher, int from, int to) {}
+
+  CompletionStage<List<ScoredPoint>> run(Executor executor, int parallelism) {
+    var response = new CompletableFuture<List<ScoredPoint>>();
+    executor.execute(
+        () -> {
+          try {
+            query.deadline().check();
+            var searchers = query.searchers(views);
+            var parts = parts(searchers);
+            if (parts.isEmpty()) {
+              response.complete(List.of());
+              return;
+            }
+            var workers = new Workers(searchers, parts, response);
+            long threads = Math.min(parallelism, 1 + sharedNanos(searchers) / MIN_NANOS_PER_THREAD);
+            for (int i = 1; i < Math.min(threads, parts.size()); i++) {
+              executor.execute(workers::work);
+            }
+            workers.work();
+          } catch (Throwable failure) {
+            response.completeExceptionally(failure);
+          }
+        });
+    return response;
+  }
+
+  /** Returns the work that can be parallelized: all but the longest indivisible graph search. */
+  private static long sharedNanos(List<SegmentSearchStrategy> searchers) {
+    long all = 0;
+    long longest = 0;
+    for (var searcher : searchers) {
+      long nanos = searcher.costNanos();
+      all += nanos;
+      longest = Math.max(longest, searcher.size() <= searcher.unitsPerTask() ? nanos : 0);
+    }
+    return all - longest;
+  }
+
+  private static List<Part> parts(List<SegmentSearchStrategy> searchers) {
+    var parts = new ArrayList<Part>();
+    for (var searcher : searchers) {
+      for (int from = 0; from < searcher.size(); from += searcher.unitsPerTask()) {
+        parts.add(
+            new Part(
+                searcher,
+                from,
+                (int) Math.min(searcher.size(), (long) from + searcher.unitsPerTask())));
+      }
+    }
+    return parts;
+  }
+
+  /** The shared state of a search's threads. A late thread may find no task; none waits for it. */
+  private final class Workers {
+    private final List<SegmentSearchStrategy> searchers;
+    private final List<Part> parts;
+    private final CompletableFuture<List<ScoredPoint>> response;
+    private final AtomicInteger next = new AtomicInteger();
+    private final AtomicInteger unfinished;
+    private final Queue<TopHits> found = new ConcurrentLinkedQueue<>();
+
+    Workers(
+        List<SegmentSearchStrategy> searchers,
+        List<Part> parts,
+        CompletableFuture<List<ScoredPoint>> response) {
+      this.searchers = searchers;
+      this.parts = parts;
+      this.response = response;
+      unfinished = new AtomicInteger(parts.size());
+    }
+
+    /** Runs tasks until none remain. The thread that finishes the last one merges all hits. */
+    void work() {
+      int number = next.getAndIncrement();
+      if (number >= parts.size()) {
+        return;
+      }
+      try (var tally = usage.tally()) {
+        var hits =
+            new TopHits(
+                views,
+                query.limit(),
+                query.largerIdFirst(),
+                query.minScore(),
+                query.deadline().memory());
+        found.add(hits);
+        for (; number < parts.size() && !response.isDone(); number = next.getAndIncrement()) {
+          query.deadline().check();
+          var part = parts.get(number);
+          part.searcher().search(part.from(), part.to(), hits, tally);
+          tally.publish(); // another thread may complete the search
+
+          if (unfinished.decrementAndGet() == 0) {
+            found.stream().filter(other -> other != hits).forEach(hits::addAll);
+            searchers.forEach(searcher -> searcher.widenIfNeeded(hits, tally));
+            tally.publish();
+            response.complete(respond(hits));
+          }
+        }
+      } catch (Throwable failure) {
+        response.completeExceptionally(failure);
+      }
+    }
+  }
+
+  private List<ScoredPoint> respond(TopHits hits) {
+    query.deadline().memory().grow(hits.size() * HeapSizes.RANKED_HIT_BYTES);
+    var points = new ArrayList<ScoredPoint>(hits.size());
+    hits.sort();
+    for (int i = 0; i < hits.size(); i++) {
+      var score = query.displayed(hits.score(i));
+      if (query.accepts(score)) {
+        var view = hits.view(i);
+        var row = hits.row(i);
+        points.add(
+            new ScoredPoint(
+                view.id(row), view.segment().rows().operation(row), score, null, null, null, null));
+      }
+    }
+    return points;
+  }
+}

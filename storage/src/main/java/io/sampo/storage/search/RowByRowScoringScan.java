@@ -1,0 +1,110 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.segment.RowScorer;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.SparseFieldStorage;
+import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import java.util.function.Supplier;
+
+/** Scores matching rows one at a time with a {@code RowScorer}. Works for any vector type. */
+final class RowByRowScoringScan implements SegmentSearchStrategy {
+  private static final long PART_NANOS = 250_000;
+
+  private final NearestQuery query;
+  private final SegmentView view;
+  private final int segment;
+  private final int slot;
+  private final FilterPlan plan;
+  private final long nanosPerRow;
+  private final long bytesPerRow;
+  private final Supplier<RowScorer> newScorer;
+
+  /** True for sparse vectors, where a score of 0 means no overlap and is not a hit. */
+  private final boolean isSparse;
+
+  /**
+   * Creates an exact scan of the original vectors.
+   *
+   * @param segment index of the view, recorded in hits
+   * @param nanosPerRow estimated cost of scoring one row
+   */
+  RowByRowScoringScan(
+      NearestQuery query,
+      SegmentView view,
+      int segment,
+      int slot,
+      FilterPlan plan,
+      long nanosPerRow) {
+    this(
+        query,
+        view,
+        segment,
+        slot,
+        plan,
+        nanosPerRow,
+        view.segment().vectors(slot).averageBytes(),
+        () -> view.segment().vectors(slot).scorer(query.vector()));
+  }
+
+  /**
+   * Creates a scan with a custom scorer.
+   *
+   * @param bytesPerRow bytes read to score one row
+   * @param newScorer creates a scorer for each thread
+   */
+  RowByRowScoringScan(
+      NearestQuery query,
+      SegmentView view,
+      int segment,
+      int slot,
+      FilterPlan plan,
+      long nanosPerRow,
+      long bytesPerRow,
+      Supplier<RowScorer> newScorer) {
+    this.query = query;
+    this.view = view;
+    this.segment = segment;
+    this.slot = slot;
+    this.plan = plan;
+    this.nanosPerRow = nanosPerRow;
+    this.bytesPerRow = bytesPerRow;
+    this.newScorer = newScorer;
+    isSparse = view.segment().vectors(slot) instanceof SparseFieldStorage;
+  }
+
+  @Override
+  public int size() {
+    return view.bound();
+  }
+
+  @Override
+  public int unitsPerTask() {
+    long nanos = Math.max(1, costNanos() / Math.max(1, size()));
+    return (int) Math.max(1, PART_NANOS / nanos);
+  }
+
+  @Override
+  public long costNanos() {
+    return Math.min(plan.estimate().max(), view.bound()) * nanosPerRow;
+  }
+
+  @Override
+  public void search(int from, int to, TopHits hits, UsageCounter tally) {
+    var matching = new MatchingRows(view, plan, tally);
+    var rows = view.segment().rows();
+    var scorer = newScorer.get();
+    long compared = 0;
+    for (int row = matching.nextCandidate(from); row < to; row = matching.nextCandidate(row + 1)) {
+      if (rows.hasVector(row, slot) && matching.candidateMatches(row)) {
+        query.deadline().check();
+        float score = scorer.score(row);
+        compared++;
+        if (!(score < hits.floor()) && !(isSparse && score == 0)) {
+          hits.offer(score, segment, row);
+        }
+      }
+    }
+    tally.vectorsCompared(compared * bytesPerRow);
+  }
+}

@@ -1,0 +1,24 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.segment.UsageMeter.UsageCounter;
+
+/**
+ * One strategy for finding a query's top hits in one segment. Its work can be split into ranges
+ * that run on different threads.
+ */
+public interface SegmentSearchStrategy {
+  /** Returns the number of work units, such as rows to scan. May be 0. */
+  int size();
+
+  /** Returns the number of work units per parallel task, about 0.25 ms of work. */
+  int unitsPerTask();
+
+  /** Returns the estimated single-thread cost of the whole search. */
+  long costNanos();
+
+  /** Processes work units {@code [from, to)}. May run concurrently, with separate {@code hits}. */
+  void search(int from, int to, TopHits hits, UsageCounter tally);
+
+  /** Searches again with a larger ef if the merged hits show that this segment's was too small. */
+  default void widenIfNeeded(TopHits best, UsageCounter tally) {}
+}

@@ -1,0 +1,130 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.index.graph.BuildWorkers;
+import io.sampo.storage.index.graph.ReusableGraph;
+import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.WriteBuffer;
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.segment.SegmentFiles.SegmentIo;
+import io.sampo.storage.vector.DenseVectors;
+import io.sampo.storage.vector.VectorRows;
+import java.lang.foreign.MemorySegment;
+import java.util.List;
+import java.util.Map;
+
+/** Stores one named dense vector of a segment contiguously, with its graph or quantized codes. */
+public final class DenseFieldStorage extends GraphIndexedFieldStorage {
+  private final DenseVectors rows;
+  private final LazyBinaryQuantizedVectors codes;
+
+  private DenseFieldStorage(VectorField field, DenseVectors rows) {
+    super(field);
+    this.rows = rows;
+    codes =
+        new LazyBinaryQuantizedVectors(
+            field.size(), field.distance(), row -> rows.get(row, field.distance()));
+  }
+
+  static DenseFieldStorage create(SegmentIo place, VectorField field) {
+    return new DenseFieldStorage(
+        field,
+        DenseVectors.create(
+            place.disk(),
+            place.file(SegmentFiles.vectors(field)),
+            field.size(),
+            field.encoding(),
+            place.vectorChunkBytes()));
+  }
+
+  static DenseFieldStorage open(
+      SegmentIo place, VectorField field, SegmentFiles files, boolean growing) {
+    var name = SegmentFiles.vectors(field);
+    return new DenseFieldStorage(
+        field,
+        DenseVectors.open(
+            place.disk(),
+            place.file(name),
+            field.size(),
+            field.encoding(),
+            place.vectorChunkBytes(),
+            files.extent(name),
+            growing));
+  }
+
+  public DenseVectors rows() {
+    return rows;
+  }
+
+  /** Returns the binary-quantized vectors that speed up scans until a graph is built. */
+  public LazyBinaryQuantizedVectors codes() {
+    return codes;
+  }
+
+  private VectorRows sealed() {
+    return rows.sealed(field().distance());
+  }
+
+  @Override
+  VectorValue get(int row) {
+    return new VectorValue.Dense(rows.get(row));
+  }
+
+  @Override
+  public MemorySegment memory(int row) {
+    return rows.chunkOf(row).asSlice(rows.offsetInChunk(row), rows.strideBytes());
+  }
+
+  @Override
+  void encode(VectorValue kept, WriteBuffer out) {
+    rows.encoding().encode(VectorField.dense(kept), out.reserve(rows.strideBytes()));
+  }
+
+  @Override
+  VectorWriteBuffer newBatch() {
+    return new FixedSizeVectorBuffer(this, rows.file(), rows.strideBytes());
+  }
+
+  @Override
+  public long bytes() {
+    return count() * rows.strideBytes();
+  }
+
+  @Override
+  public RowScorer scorer(VectorValue query) {
+    var values = VectorField.dense(query);
+    var distance = field().distance();
+    var kernels = rows.encoding().kernels();
+    return row -> kernels.score(distance, values, rows.chunkOf(row), rows.offsetInChunk(row));
+  }
+
+  /** Returns a scorer that scores several rows at a time. The segment must be sealed. */
+  public BlockScorer blockScorer(float[] query) {
+    var vectors = sealed();
+    return (chosen, count, scores) -> vectors.scores(query, chosen, count, scores);
+  }
+
+  @Override
+  public Map<String, AppendFile> rowFiles() {
+    return Map.of(SegmentFiles.vectors(field()), rows.file());
+  }
+
+  @Override
+  public Map<String, AppendFile> indexFiles() {
+    return graphs.files();
+  }
+
+  @Override
+  void openIndex(SegmentIo place, SegmentFiles files) {
+    graphs.open(place, files, sealed());
+  }
+
+  @Override
+  void buildIndex(
+      SegmentIo place,
+      VectorIndexPolicy indexing,
+      int[] rowsWithVector,
+      List<ReusableGraph> known,
+      BuildWorkers workers) {
+    graphs.build(place, indexing, sealed(), bytes(), rowsWithVector, known, workers);
+  }
+}

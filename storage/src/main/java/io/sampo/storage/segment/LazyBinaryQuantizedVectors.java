@@ -1,0 +1,113 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.quantization.BinaryQuantizedTable;
+import io.sampo.storage.quantization.QuantizationTransform;
+import io.sampo.storage.quantization.VectorSample;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.shard.Deadline;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * In-memory binary-quantized vectors (1-bit codes) for a segment without a graph. Computed lazily,
+ * at about a microsecond per vector, and extended as the segment grows. Thread-safe.
+ */
+public final class LazyBinaryQuantizedVectors {
+
+  private static final int NANOS_PER_DIMENSION = 4;
+  private static final int MIN_BATCH = 64;
+
+  /**
+   * A search spends at most its timeout divided by this on encoding: 60 ms by default. The limit
+   * matters before JIT compilation, when encoding is many times slower.
+   */
+  private static final int PARTS_OF_TIME = 1000;
+
+  private final int dimension;
+  private final Distance distance;
+  private final IntFunction<float[]> vectors;
+  private volatile @Nullable Known known;
+
+  private record Known(BinaryQuantizedTable table, int count) {}
+
+  /** Creates an empty cache; {@code vectors} returns the preprocessed vector at an index. */
+  LazyBinaryQuantizedVectors(int dimension, Distance distance, IntFunction<float[]> vectors) {
+    this.dimension = dimension;
+    this.distance = distance;
+    this.vectors = vectors;
+  }
+
+  /** Returns at least the first {@code bound} (1 or more) vectors, binary-quantized. */
+  public BinaryQuantizedTable upTo(int bound) {
+    var codes = known;
+    return codes != null && codes.count() >= bound
+        ? codes.table()
+        : extend(bound, Integer.MAX_VALUE, () -> false).table();
+  }
+
+  /**
+   * Quantizes more vectors within a time budget. Returns true if the first {@code bound} are done.
+   *
+   * @param worthNanos the budget, assuming JIT-compiled code
+   * @param deadline the search's deadline, of which this uses a small fraction
+   */
+  public boolean catchUp(int bound, long worthNanos, Deadline deadline) {
+    var codes = known;
+    if (codes != null && codes.count() >= bound) {
+      return true;
+    }
+    long worth = worthNanos / ((long) NANOS_PER_DIMENSION * dimension);
+    long untilNanos = System.nanoTime() + deadline.allowed().toNanos() / PARTS_OF_TIME;
+    BooleanSupplier isLate = () -> System.nanoTime() - untilNanos >= 0;
+    return extend(bound, Math.clamp(worth, MIN_BATCH, Integer.MAX_VALUE), isLate).count() >= bound;
+  }
+
+  private synchronized Known extend(int bound, int most, BooleanSupplier isLate) {
+    var old = known;
+    if (old != null && old.count() >= bound) {
+      return old;
+    }
+    var table = old == null ? first(bound) : room(old, bound);
+    var writer = new BinaryQuantizedTable.Writer(table);
+    int from = old == null ? 0 : old.count();
+    int to = from + Math.min(most, bound - from);
+    int row = from;
+    do {
+      writer.put(row, vectors.apply(row));
+      row++;
+    } while (row < to && ((row - from) % MIN_BATCH != 0 || !isLate.getAsBoolean()));
+    var extended = new Known(table, row);
+    known = extended;
+    return extended;
+  }
+
+  private BinaryQuantizedTable first(int bound) {
+    int count = Math.min(bound, VectorSample.size(dimension));
+    var sample =
+        new VectorSample(
+            IntStream.range(0, count)
+                .mapToObj(i -> vectors.apply((int) ((long) i * bound / count)))
+                .toList());
+    var space = QuantizationTransform.fitting(distance, sample, sample.maxLength());
+    return new BinaryQuantizedTable(allocate(bound, space), space);
+  }
+
+  private static MemorySegment allocate(int rows, QuantizationTransform space) {
+    return Arena.ofAuto().allocate(BinaryQuantizedTable.bytes(rows, space.size()), Long.BYTES);
+  }
+
+  /** Returns the table, or a larger copy if it cannot hold {@code bound} vectors. */
+  private static BinaryQuantizedTable room(Known old, int bound) {
+    var table = old.table();
+    if (BinaryQuantizedTable.bytes(bound, table.space().size()) <= table.memory().byteSize()) {
+      return table;
+    }
+    var larger = allocate(Math.max(bound + bound / 2, 2 * old.count()), table.space());
+    MemorySegment.copy(table.memory(), 0, larger, 0, table.memory().byteSize());
+    return new BinaryQuantizedTable(larger, table.space());
+  }
+}

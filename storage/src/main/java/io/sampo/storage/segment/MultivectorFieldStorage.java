@@ -1,0 +1,191 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.index.graph.BuildWorkers;
+import io.sampo.storage.index.graph.ReusableGraph;
+import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.WriteBuffer;
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.quantization.BinaryQuantizedTable;
+import io.sampo.storage.segment.SegmentFiles.SegmentIo;
+import io.sampo.storage.vector.MaxSim;
+import io.sampo.storage.vector.MeanVector;
+import io.sampo.storage.vector.RowEncoding;
+import io.sampo.storage.vector.VariableLengthRows;
+import io.sampo.storage.vector.VectorRows;
+import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores one named multivector of a segment, each point's vectors contiguously. The graph is built
+ * on the points' {@linkplain MeanVector mean vectors}.
+ */
+public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
+  /** Number of mean vectors buffered per file write. */
+  private static final int BATCH = 64;
+
+  private final VariableLengthRows store;
+  private final RowEncoding encoding;
+  private final long strideBytes;
+  private final LazyBinaryQuantizedVectors codes;
+
+  /** The file of mean vectors; {@code null} until a graph is built. */
+  private volatile @Nullable AppendFile means;
+
+  private MultivectorFieldStorage(VectorField field, VariableLengthRows store) {
+    super(field);
+    this.store = store;
+    encoding = field.encoding();
+    strideBytes = encoding.bytes(field.size());
+    codes = new LazyBinaryQuantizedVectors(field.size(), field.distance(), this::vector);
+  }
+
+  static MultivectorFieldStorage create(SegmentIo place, VectorField field) {
+    return new MultivectorFieldStorage(field, SegmentFiles.newVariableRows(place, field));
+  }
+
+  static MultivectorFieldStorage open(
+      SegmentIo place, VectorField field, SegmentFiles files, boolean growing) {
+    return new MultivectorFieldStorage(field, files.variableRows(place, field, growing));
+  }
+
+  /** Returns the index of the row's first vector in the concatenation of all multivectors. */
+  public int first(int row) {
+    return (int) (store.begin(row) / strideBytes);
+  }
+
+  /** Returns the first {@code bound} rows' vectors, binary-quantized. At least one must exist. */
+  public BinaryQuantizedTable codes(int bound) {
+    return codes.upTo(first(bound));
+  }
+
+  private float[] vector(int number) {
+    var values = new float[field().size()];
+    encoding.decode(field().distance(), store.get(number * strideBytes, strideBytes), 0, values);
+    return values;
+  }
+
+  @Override
+  VectorValue get(int row) {
+    var memory = store.get(row);
+    int dimension = field().size();
+    var flat = new float[(int) (memory.byteSize() / strideBytes) * dimension];
+    var one = new float[dimension];
+    for (int i = 0; i * dimension < flat.length; i++) {
+      encoding.decode(memory, i * strideBytes, one);
+      System.arraycopy(one, 0, flat, i * dimension, dimension);
+    }
+    return new VectorValue.Multi(flat, dimension);
+  }
+
+  @Override
+  public MemorySegment memory(int row) {
+    return store.get(row);
+  }
+
+  @Override
+  void encode(VectorValue kept, WriteBuffer out) {
+    var multi = VectorField.multi(kept);
+    int dimension = multi.dimension();
+    for (int from = 0; from < multi.flat().length; from += dimension) {
+      var one = Arrays.copyOfRange(multi.flat(), from, from + dimension);
+      encoding.encode(one, out.reserve(encoding.bytes(dimension)));
+    }
+  }
+
+  @Override
+  VectorWriteBuffer newBatch() {
+    return new VariableSizeVectorBuffer(this, store);
+  }
+
+  @Override
+  public long bytes() {
+    return store.content().lengthBytes();
+  }
+
+  @Override
+  public RowScorer scorer(VectorValue query) {
+    var maxSim = new MaxSim(field().distance(), encoding, VectorField.multi(query));
+    return row -> maxSim.score(store.get(row));
+  }
+
+  @Override
+  public Map<String, AppendFile> rowFiles() {
+    return SegmentFiles.of(field(), store);
+  }
+
+  /** Estimates the cost of scoring one row against the query, in nanoseconds. */
+  public long nanosOfOne(VectorValue query) {
+    long effortBytes = averageBytes() / strideBytes * encoding.effortBytes(field().size());
+    return SearchCost.rows(VectorField.multi(query).rows(), effortBytes, true);
+  }
+
+  @Override
+  public Map<String, AppendFile> indexFiles() {
+    var files = new HashMap<>(graphs.files());
+    var file = means;
+    if (file != null) {
+      files.put(SegmentFiles.means(field()), file);
+    }
+    return files;
+  }
+
+  @Override
+  void openIndex(SegmentIo place, SegmentFiles files) {
+    var name = SegmentFiles.means(field());
+    if (files.extents().containsKey(name)) {
+      var file =
+          AppendFile.openSealed(
+              place.disk(), place.file(name), place.vectorChunkBytes(), files.extent(name));
+      means = file;
+      graphs.open(place, files, rows(file));
+    }
+  }
+
+  @Override
+  void buildIndex(
+      SegmentIo place,
+      VectorIndexPolicy indexing,
+      int[] rows,
+      List<ReusableGraph> known,
+      BuildWorkers workers) {
+    if (indexing.graphFor(field(), bytes()) != null) {
+      var file =
+          AppendFile.create(
+              place.disk(), place.file(SegmentFiles.means(field())), place.vectorChunkBytes());
+      means = file;
+      writeMeans(file, workers);
+      graphs.build(place, indexing, rows(file), bytes(), rows, known, workers);
+    }
+  }
+
+  private VectorRows rows(AppendFile file) {
+    return new VectorRows(file.whole(), field().size(), MeanVector.distance(field().distance()));
+  }
+
+  private void writeMeans(AppendFile file, BuildWorkers workers) {
+    var batch = new WriteBuffer(BATCH * VectorRows.plainBytes(field().size()));
+    for (int from = 0; from < store.count(); from += BATCH) {
+      workers.check();
+      for (int row = from; row < Math.min(store.count(), from + BATCH); row++) {
+        batch.putFloats(mean(row));
+      }
+      file.append(batch.content());
+      batch.clear();
+    }
+    file.seal();
+  }
+
+  private float[] mean(int row) {
+    int dimension = field().size();
+    int first = first(row);
+    var flat = new float[(first(row + 1) - first) * dimension];
+    for (int i = 0; i * dimension < flat.length; i++) {
+      System.arraycopy(vector(first + i), 0, flat, i * dimension, dimension);
+    }
+    return MeanVector.of(flat, dimension, field().distance());
+  }
+}

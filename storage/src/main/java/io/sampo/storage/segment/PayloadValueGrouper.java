@@ -1,0 +1,137 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.FacetValue;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.schema.FieldSchema;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Groups rows by the value of a payload field, such as a tenant id. Per-group graphs (Qdrant's
+ * {@code payload_m}) link each row only to rows of the same group.
+ */
+public final class PayloadValueGrouper {
+  /** Minimum group size for a graph. Smaller groups are as fast to scan. */
+  static final int MIN_GROUP_ROWS = 1_000;
+
+  private PayloadValueGrouper() {}
+
+  /** Returns the field to group rows by: the tenant field, else the first exact-match index. */
+  private static Map.@Nullable Entry<JsonPath, FieldSchema> field(
+      Map<JsonPath, FieldSchema> schemas) {
+    Map.Entry<JsonPath, FieldSchema> first = null;
+    for (var field : schemas.entrySet()) {
+      var params = field.getValue().params();
+      if (Boolean.TRUE.equals(params.isTenant())) {
+        return field;
+      }
+      if (first == null && !Boolean.FALSE.equals(params.enableHnsw()) && isMatched(field)) {
+        first = field;
+      }
+    }
+    return first;
+  }
+
+  private static boolean isMatched(Map.Entry<JsonPath, FieldSchema> field) {
+    return field.getValue().params().nested() == null
+        && switch (field.getValue().type()) {
+          case KEYWORD, INTEGER, BOOL, UUID -> true;
+          case FLOAT, GEO, TEXT, DATETIME -> false;
+        };
+  }
+
+  /** Returns a hash of the payload field that {@code payload_m} graphs group by, or 0. */
+  static int key(Map<JsonPath, FieldSchema> schemas) {
+    var field = field(schemas);
+    return field == null ? 0 : key(field.getKey(), field.getValue());
+  }
+
+  private static int key(JsonPath field, FieldSchema schema) {
+    return (schema.type().name() + ' ' + field).hashCode() | 1;
+  }
+
+  /**
+   * Groups rows by payload value and returns the groups large enough for their own graph; none if
+   * any row has several values.
+   *
+   * @param rows the rows that have the vector
+   */
+  static List<int[]> of(FieldIndexes indexes, int[] rows) {
+    var field = field(indexes.schemas());
+    if (field == null || rows.length == 0) {
+      return List.of();
+    }
+    var path = field.getKey();
+    var values = new ArrayList<FacetValue>();
+    var counted = new long[1];
+    indexes.count(
+        path,
+        null,
+        (value, count) -> {
+          counted[0] += count;
+          if (count >= MIN_GROUP_ROWS) {
+            values.add(value);
+          }
+        });
+    if (counted[0] > indexes.pointsWithValue(path, _ -> true)) {
+      return List.of();
+    }
+    var with = RoaringBitmap.bitmapOf(rows);
+    var groups = new ArrayList<int[]>();
+    for (var value : values) {
+      var group = indexes.rows(equal(path, value), rows[rows.length - 1] + 1);
+      if (group != null) {
+        group.and(with);
+        groups.add(group.toArray());
+      }
+    }
+    return groups;
+  }
+
+  private static Condition equal(JsonPath field, FacetValue value) {
+    var match =
+        switch (value) {
+          case FacetValue.Text(var text) -> new Condition.Match.Keyword(text);
+          case FacetValue.Int(var number) -> new Condition.Match.Int(number);
+          case FacetValue.Bool(var bool) -> new Condition.Match.Bool(bool);
+        };
+    return new Condition.Field(field, match, null, null, null, null, null, null, null, null);
+  }
+
+  /**
+   * Returns the rows of the one payload value that a filter requires, or {@code null} if there is
+   * no such value with its own graph.
+   *
+   * @param key hash of the payload field by which the graph was grouped
+   */
+  public static @Nullable RoaringBitmap of(Filter filter, SegmentView view, int key) {
+    for (var condition : filter.must() == null ? List.<Condition>of() : filter.must()) {
+      if (condition instanceof Condition.Sub(var inner)) {
+        var group = of(inner, view, key);
+        if (group != null) {
+          return group;
+        }
+      }
+      if (condition instanceof Condition.Field field && isOne(field.match())) {
+        var schema = view.indexes().schemas().get(field.key());
+        if (schema != null && key(field.key(), schema) == key) {
+          var group = view.indexes().rows(field, view.bound());
+          return group == null || group.getCardinality() < MIN_GROUP_ROWS ? null : group;
+        }
+      }
+    }
+    return null;
+  }
+
+  private static boolean isOne(Condition.@Nullable Match match) {
+    return match instanceof Condition.Match.Keyword
+        || match instanceof Condition.Match.Int
+        || match instanceof Condition.Match.Bool;
+  }
+}

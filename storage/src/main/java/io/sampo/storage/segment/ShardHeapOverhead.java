@@ -1,0 +1,31 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.NewVector;
+import java.util.List;
+
+/** The fixed heap overhead of shards and segments, rounded up from heap histograms. */
+public final class ShardHeapOverhead {
+  /** Overhead of the engine and of the replica actor with its queues. */
+  public static final long SHARD_BYTES = 16 << 10;
+
+  private static final long SEGMENT_BYTES = 6 << 10;
+  private static final long DENSE_VECTOR_BYTES = 2 << 10;
+  private static final long SPARSE_VECTOR_BYTES = 7 << 10;
+
+  private ShardHeapOverhead() {}
+
+  /** Returns the heap size of one empty shard in bytes. */
+  public static long of(CollectionParams params) {
+    return SHARD_BYTES + ofSegment(VectorField.of(params));
+  }
+
+  static long ofSegment(List<VectorField> vectors) {
+    long bytes = SEGMENT_BYTES;
+    for (var vector : vectors) {
+      bytes +=
+          vector.definition() instanceof NewVector.Dense ? DENSE_VECTOR_BYTES : SPARSE_VECTOR_BYTES;
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,196 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.index.graph.BuildWorkers;
+import io.sampo.storage.index.graph.ReusableGraph;
+import io.sampo.storage.index.sparse.AppendableSparseIndex;
+import io.sampo.storage.index.sparse.InvertedIndex;
+import io.sampo.storage.index.sparse.PostingsFile;
+import io.sampo.storage.index.sparse.PostingsWriter;
+import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.WriteBuffer;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.segment.SegmentFiles.SegmentIo;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.vector.SparseRows;
+import io.sampo.storage.vector.VariableLengthRows;
+import java.lang.foreign.MemorySegment;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores one named sparse vector of a segment with its inverted index. A merged segment has the
+ * index on disk; otherwise it is built lazily in memory. If it exceeds the memory budget, each
+ * search collects the postings of its own dimensions.
+ */
+public final class SparseFieldStorage extends VectorFieldStorage {
+  private static final int RESERVATION_STEP_BYTES = 16 << 10;
+
+  private final VariableLengthRows store;
+  private final SparseRows rows;
+  private final DeletedPostingCounts ended;
+  private volatile Reservation memory = Reservation.UNLIMITED;
+  private long reservedBytes;
+
+  /** The in-memory inverted index; {@code null} once its memory was denied or released. */
+  private volatile @Nullable AppendableSparseIndex growing = new AppendableSparseIndex();
+
+  /** Number of rows in the in-memory index. The volatile write publishes their postings. */
+  private volatile int indexed;
+
+  private volatile @Nullable PostingsFile file;
+
+  private SparseFieldStorage(VectorField field, VariableLengthRows store) {
+    super(field);
+    this.store = store;
+    rows = new SparseRows(store);
+    ended = new DeletedPostingCounts(rows);
+  }
+
+  static SparseFieldStorage create(SegmentIo place, VectorField field) {
+    return new SparseFieldStorage(field, SegmentFiles.newVariableRows(place, field));
+  }
+
+  static SparseFieldStorage open(
+      SegmentIo place, VectorField field, SegmentFiles files, boolean growing) {
+    return new SparseFieldStorage(field, files.variableRows(place, field, growing));
+  }
+
+  /** Sets the reservation for the in-memory index. Call before the first search. */
+  void reserveFrom(Reservation reservation) {
+    memory = reservation;
+  }
+
+  /** Returns the counts of postings that belong to deleted rows. */
+  public DeletedPostingCounts ended() {
+    return ended;
+  }
+
+  /** Returns an inverted index of at least {@code bound} rows and the {@code wanted} dimensions. */
+  public InvertedIndex upTo(int bound, int[] wanted, Deadline deadline) {
+    var written = file;
+    if (written != null) {
+      return written;
+    }
+    if (indexed < bound) {
+      extend(bound);
+    }
+    var shared = growing;
+    return shared != null ? shared : collect(bound, wanted, deadline);
+  }
+
+  private synchronized void extend(int bound) {
+    var index = growing;
+    for (int row = indexed; index != null && row < bound; row++) {
+      var vector = rows.get(row);
+      long lackingBytes = index.heapBytes(vector.indices().length) - reservedBytes;
+      if (lackingBytes > 0) {
+        if (!memory.tryGrow(lackingBytes + RESERVATION_STEP_BYTES)) {
+          releaseMemory();
+          break;
+        }
+        reservedBytes += lackingBytes + RESERVATION_STEP_BYTES;
+      }
+      index.add(row, vector.indices(), vector.values());
+    }
+    indexed = Math.max(indexed, bound);
+  }
+
+  private InvertedIndex collect(int bound, int[] wanted, Deadline deadline) {
+    var sorted = IntStream.of(wanted).sorted().toArray();
+    var index = new AppendableSparseIndex();
+    long heldBytes = 0;
+    for (int row = 0; row < bound; row++) {
+      deadline.check();
+      var vector = rows.get(row);
+      long lackingBytes =
+          index.heapBytes(Math.min(sorted.length, vector.indices().length)) - heldBytes;
+      if (lackingBytes > 0) {
+        deadline.memory().grow(lackingBytes + RESERVATION_STEP_BYTES);
+        heldBytes += lackingBytes + RESERVATION_STEP_BYTES;
+      }
+      index.addOnly(sorted, row, vector.indices(), vector.values());
+    }
+    return index;
+  }
+
+  /** Drops the in-memory index. Running searches can finish. */
+  synchronized void releaseMemory() {
+    growing = null;
+    memory.shrink(reservedBytes);
+    reservedBytes = 0;
+  }
+
+  @Override
+  VectorValue get(int row) {
+    return rows.get(row);
+  }
+
+  @Override
+  public MemorySegment memory(int row) {
+    return rows.memory(row);
+  }
+
+  @Override
+  void encode(VectorValue kept, WriteBuffer out) {
+    var sparse = VectorField.sparse(kept);
+    out.putInts(sparse.indices());
+    out.putFloats(sparse.values());
+  }
+
+  @Override
+  VectorWriteBuffer newBatch() {
+    return new VariableSizeVectorBuffer(this, store);
+  }
+
+  @Override
+  public long bytes() {
+    return store.content().lengthBytes();
+  }
+
+  @Override
+  public RowScorer scorer(VectorValue query) {
+    var weights = VectorField.sparse(query);
+    return row -> rows.dot(row, weights);
+  }
+
+  @Override
+  public Map<String, AppendFile> rowFiles() {
+    return SegmentFiles.of(field(), store);
+  }
+
+  @Override
+  public Map<String, AppendFile> indexFiles() {
+    var written = file;
+    return written == null ? Map.of() : Map.of(SegmentFiles.postings(field()), written.file());
+  }
+
+  @Override
+  void openIndex(SegmentIo place, SegmentFiles files) {
+    var name = SegmentFiles.postings(field());
+    if (files.extents().containsKey(name)) {
+      file = PostingsFile.open(place.disk(), place.file(name), files.extent(name));
+    }
+  }
+
+  @Override
+  void buildIndex(
+      SegmentIo place,
+      VectorIndexPolicy indexing,
+      int[] rowsWithVector,
+      List<ReusableGraph> known,
+      BuildWorkers workers) {
+    if (rowsWithVector.length > 0) {
+      var path = place.file(SegmentFiles.postings(field()));
+      int bound = rowsWithVector[rowsWithVector.length - 1] + 1;
+      file = PostingsWriter.write(place.disk(), path, rows, bound, memory);
+    }
+  }
+
+  @Override
+  public long unindexedBytes(VectorIndexPolicy indexing) {
+    return file == null ? bytes() : 0;
+  }
+}

@@ -1,0 +1,140 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.index.graph.BuildWorkers;
+import io.sampo.storage.index.graph.GraphIndex;
+import io.sampo.storage.index.graph.ReusableGraph;
+import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.WriteBuffer;
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.segment.SegmentFiles.SegmentIo;
+import java.lang.foreign.MemorySegment;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The storage and index of one named vector in one segment. One writer thread; any thread may read
+ * the rows below the bound of its view.
+ */
+public abstract sealed class VectorFieldStorage
+    permits GraphIndexedFieldStorage, SparseFieldStorage {
+  private final VectorField field;
+
+  /** Number of rows that have the vector, including deleted ones. */
+  private final AtomicInteger count = new AtomicInteger();
+
+  private volatile int firstMissing = Integer.MAX_VALUE;
+
+  VectorFieldStorage(VectorField field) {
+    this.field = field;
+  }
+
+  /** Creates empty storage for a vector field of a new segment. */
+  static VectorFieldStorage create(SegmentIo place, VectorField field) {
+    return switch (field.definition()) {
+      case NewVector.Dense(var _, var _, var multivector, var _) ->
+          multivector
+              ? MultivectorFieldStorage.create(place, field)
+              : DenseFieldStorage.create(place, field);
+      case NewVector.Sparse _ -> SparseFieldStorage.create(place, field);
+    };
+  }
+
+  /** Opens a vector field's files without its index; for appending if {@code growing}. */
+  static VectorFieldStorage open(
+      SegmentIo place, VectorField field, SegmentFiles files, boolean growing) {
+    return switch (field.definition()) {
+      case NewVector.Dense(var _, var _, var multivector, var _) ->
+          multivector
+              ? MultivectorFieldStorage.open(place, field, files, growing)
+              : DenseFieldStorage.open(place, field, files, growing);
+      case NewVector.Sparse _ -> SparseFieldStorage.open(place, field, files, growing);
+    };
+  }
+
+  public final VectorField field() {
+    return field;
+  }
+
+  /** Counts appended vectors; {@code missing} is the first row without one, or the maximum int. */
+  final void added(int vectors, int missing) {
+    count.addAndGet(vectors);
+    firstMissing = Math.min(firstMissing, missing);
+  }
+
+  /** Counts the rows with the vector, including deleted rows and those beyond any view. */
+  final int count() {
+    return count.get();
+  }
+
+  /** Returns true if all rows below {@code bound} have the vector. */
+  public final boolean allHave(int bound) {
+    return bound <= firstMissing;
+  }
+
+  /** Returns a copy of the row's vector, which must exist. */
+  abstract VectorValue get(int row);
+
+  /** Returns the mapped bytes of the row's vector. */
+  public abstract MemorySegment memory(int row);
+
+  /** Encodes a vector in the on-disk format. */
+  abstract void encode(VectorValue kept, WriteBuffer out);
+
+  /** Creates a write buffer for this field's vectors. */
+  abstract VectorWriteBuffer newBatch();
+
+  /** Returns the size of all vectors, including those of deleted rows. */
+  public abstract long bytes();
+
+  /** Returns the average size of a vector in bytes, at least 1. */
+  public final long averageBytes() {
+    return Math.max(1, bytes() / Math.max(1, count()));
+  }
+
+  /** Returns a scorer for a {@linkplain VectorField#toQuery preprocessed} query vector. */
+  public abstract RowScorer scorer(VectorValue query);
+
+  /** Returns the main graph, or {@code null} if there is none. */
+  public @Nullable GraphIndex graph() {
+    return null;
+  }
+
+  /** Returns the graphs that exist: the main one and the per-payload-value one. */
+  public List<GraphIndex> graphs() {
+    return List.of();
+  }
+
+  /** Returns the vector data files by name. */
+  public abstract Map<String, AppendFile> rowFiles();
+
+  /** Returns the index files by name, or none before the index is built. */
+  public abstract Map<String, AppendFile> indexFiles();
+
+  /** Opens the index if it exists on disk. */
+  abstract void openIndex(SegmentIo place, SegmentFiles files);
+
+  /**
+   * Builds the index of a sealed segment that is not yet published.
+   *
+   * @param rows the rows that have the vector
+   * @param known the source segments' graphs, whose links may be reused
+   * @throws java.util.concurrent.CancellationException if the build is cancelled
+   */
+  abstract void buildIndex(
+      SegmentIo place,
+      VectorIndexPolicy indexing,
+      int[] rows,
+      List<ReusableGraph> known,
+      BuildWorkers workers);
+
+  /** Returns the vectors' size if they could have an on-disk index but do not, otherwise 0. */
+  public abstract long unindexedBytes(VectorIndexPolicy indexing);
+
+  /** Returns true if the index must be rebuilt to match the settings. */
+  public boolean isOutdated(VectorIndexPolicy indexing) {
+    return false;
+  }
+}

@@ -1,0 +1,77 @@
+package io.sampo.storage.vector;
+
+import io.sampo.storage.schema.Distance;
+import java.lang.foreign.MemorySegment;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Distance kernels that score one query against many rows per call. Rows are packed little-endian
+ * float32 with the query's dimension. Stateless and thread-safe.
+ *
+ * <p>Rows must be off heap. Once the Vector API has seen a heap segment, the JIT compiles all its
+ * reads for both kinds, and a graph build takes about twice as long.
+ *
+ * <p>Scores are internal similarities, where higher is better: the dot product, −Σ(a−b)² for
+ * Euclid, −Σ|a−b| for Manhattan. {@link ScoreConversion} converts them for clients.
+ */
+public interface DistanceKernels {
+  /** Scores {@code count} consecutive rows from {@code offsetBytes} into {@code scores}. */
+  void scan(
+      Distance distance,
+      float[] query,
+      MemorySegment rows,
+      long offsetBytes,
+      int count,
+      float[] scores);
+
+  /** Scores the rows numbered {@code at[0..count)} within {@code rows} into {@code scores}. */
+  void gather(
+      Distance distance, float[] query, MemorySegment rows, int[] at, int count, float[] scores);
+
+  /** Scores the row at {@code offsetBytes}. */
+  float score(Distance distance, float[] query, MemorySegment rows, long offsetBytes);
+
+  /**
+   * Scores one row against several queries of equal dimension. The last bits may differ from those
+   * of the other methods.
+   */
+  default void scoreAll(
+      Distance distance, float[][] queries, MemorySegment rows, long offsetBytes, float[] scores) {
+    for (int i = 0; i < queries.length; i++) {
+      scores[i] = score(distance, queries[i], rows, offsetBytes);
+    }
+  }
+
+  /**
+   * Scores the scattered rows {@code at[0..count)}, several at once to hide memory latency. The
+   * last bits may differ from those of the other methods.
+   */
+  void gatherApart(
+      Distance distance, float[] query, MemorySegment rows, int[] at, int count, float[] scores);
+
+  /** Returns the similarity of two stored rows. */
+  float between(
+      Distance distance, MemorySegment rows, long offsetBytes, long otherBytes, int dimension);
+
+  /** Returns the fastest implementation for this machine. */
+  static DistanceKernels best() {
+    return Holder.BEST;
+  }
+
+  /** Lazy initialization holder. */
+  final class Holder {
+    private static final Logger LOG = LoggerFactory.getLogger(DistanceKernels.class);
+    private static final DistanceKernels BEST = choose();
+
+    private Holder() {}
+
+    private static DistanceKernels choose() {
+      if (!VectorApiAvailability.isUsable()) {
+        return new ScalarKernels();
+      }
+      LOG.info("vectors are compared by {} numbers at a time", VectorApiKernels.LANES);
+      return new JitWarmupKernels(new VectorApiKernels(), VectorApiKernels.LANES, System::nanoTime);
+    }
+  }
+}

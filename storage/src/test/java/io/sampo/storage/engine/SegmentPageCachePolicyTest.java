@@ -1,0 +1,208 @@
+package io.sampo.storage.engine;
+
+import static io.sampo.storage.engine.SegmentedShardTest.point;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.Memory;
+import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.VectorParams;
+import io.sampo.storage.schema.VectorsConfig;
+import io.sampo.storage.segment.DenseFieldStorage;
+import io.sampo.storage.segment.Segment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the memory residency of segment files, as reported by the kernel. */
+@EnabledOnOs(OS.LINUX)
+class SegmentPageCachePolicyTest {
+  private static final int POINTS = 2_000;
+  private static final int DIMENSIONS = 64;
+  private static final long VECTORS_KB = POINTS * DIMENSIONS * 4 / 1024;
+
+  /** {@code VmFlags} values of a memory mapping. */
+  private static final String READ_AT_RANDOM = "rr";
+
+  private static final String LOCKED = "lo";
+
+  private static final Pattern RANGE = Pattern.compile("([0-9a-f]+)-([0-9a-f]+) ");
+
+  @TempDir Path folder;
+
+  private static CollectionConfig config(
+      @Nullable Memory vectors, @Nullable Boolean onDisk, @Nullable Memory graph) {
+    var params =
+        new VectorParams(DIMENSIONS, Distance.DOT, null, null, onDisk, vectors, null, false);
+    var soon = new OptimizersConfig(null, null, null, null, null, 100L, null, null, null);
+    var plain = EngineHarness.config(VectorsConfig.unnamed(params), soon);
+    return new CollectionConfig(
+        plain.params(),
+        // No inline storage, so the graph is the same in every memory tier.
+        new HnswConfig(4L, 10L, null, null, null, null, false, graph).over(HnswConfig.DEFAULTS),
+        soon,
+        plain.wal(),
+        null,
+        null,
+        null);
+  }
+
+  /**
+   * A memory mapping of a file.
+   *
+   * @param resident resident set size in KB
+   */
+  private record Mapping(long resident, List<String> flags) {}
+
+  private static Segment largest(EngineHarness rig) {
+    return rig.engine().view().segments().stream()
+        .max((a, b) -> Integer.compare(a.bound(), b.bound()))
+        .orElseThrow()
+        .segment();
+  }
+
+  private static Mapping vectors(EngineHarness rig) throws IOException {
+    return mapping(((DenseFieldStorage) largest(rig).vectors(0)).rows().file());
+  }
+
+  private static Mapping graph(EngineHarness rig) throws IOException {
+    return mapping(requireNonNull(largest(rig).vectors(0).graph()).file());
+  }
+
+  /**
+   * Finds a file's mapping by address, because older mappings of the file remain until garbage
+   * collection.
+   */
+  private static Mapping mapping(AppendFile file) throws IOException {
+    long address = file.whole().address();
+    boolean isIt = false;
+    long resident = 0;
+    for (var line : Files.readAllLines(Path.of("/proc/self/smaps"))) {
+      var range = RANGE.matcher(line);
+      if (range.lookingAt()) {
+        isIt =
+            Long.parseUnsignedLong(range.group(1), 16) <= address
+                && address < Long.parseUnsignedLong(range.group(2), 16);
+      } else if (isIt && line.startsWith("Rss:")) {
+        resident = Long.parseLong(line.replaceAll("\\D", ""));
+      } else if (isIt && line.startsWith("VmFlags:")) {
+        return new Mapping(
+            resident, List.of(line.substring("VmFlags:".length()).strip().split(" ")));
+      }
+    }
+    throw new AssertionError("nothing is mapped at " + Long.toHexString(address));
+  }
+
+  private EngineHarness indexed(CollectionConfig config) {
+    var rig = new EngineHarness(folder, config, LocalDisk.INSTANCE, 1 << 24);
+    var random = new Random(3);
+    var points = new ArrayList<Point>();
+    for (int id = 0; id < POINTS; id++) {
+      var vector = new float[DIMENSIONS];
+      for (int i = 0; i < DIMENSIONS; i++) {
+        vector[i] = (float) random.nextGaussian();
+      }
+      points.add(point(id, vector));
+    }
+    rig.apply(new UpdateOperation.Upsert(points));
+    rig.runBackground();
+    rig.flush();
+    return rig;
+  }
+
+  @Test
+  void coldFilesAreNotReadAhead() throws IOException {
+    try (var rig = indexed(config(null, true, Memory.COLD))) {
+      assertThat(vectors(rig).flags()).contains(READ_AT_RANDOM);
+      rig.reopen();
+      rig.runBackground();
+      assertThat(vectors(rig).flags()).contains(READ_AT_RANDOM);
+      assertThat(vectors(rig).resident()).isZero();
+      assertThat(graph(rig).flags()).contains(READ_AT_RANDOM);
+    }
+  }
+
+  @Test
+  void cachedFilesArePreloadedByDefault() throws IOException {
+    try (var rig = indexed(config(null, null, null))) {
+      rig.reopen();
+      assertThat(vectors(rig).resident()).isLessThan(VECTORS_KB);
+      rig.runBackground();
+      assertThat(vectors(rig).resident()).isEqualTo(VECTORS_KB);
+      assertThat(vectors(rig).flags()).doesNotContain(READ_AT_RANDOM, LOCKED);
+      assertThat(graph(rig).resident()).isPositive();
+    }
+  }
+
+  @Test
+  void filesGoWhereChangedSettingsWantThem() throws IOException {
+    try (var rig = indexed(config(Memory.CACHED, true, Memory.PINNED))) {
+      assertThat(vectors(rig).flags()).doesNotContain(READ_AT_RANDOM);
+      // 600 KB is below the mlock limit of any system.
+      assertThat(graph(rig).flags()).contains(LOCKED);
+
+      rig.engine().configure(config(Memory.COLD, false, Memory.COLD));
+      rig.runBackground();
+      assertThat(vectors(rig).flags()).contains(READ_AT_RANDOM);
+      assertThat(graph(rig).flags()).contains(READ_AT_RANDOM).doesNotContain(LOCKED);
+
+      rig.engine().configure(config(null, null, null));
+      rig.runBackground();
+      assertThat(vectors(rig).flags()).doesNotContain(READ_AT_RANDOM);
+      assertThat(graph(rig).flags()).doesNotContain(READ_AT_RANDOM, LOCKED);
+    }
+  }
+
+  private static CollectionConfig withPayloads(boolean onDisk, @Nullable Memory payloads) {
+    var all = config(null, null, null);
+    var params = all.params();
+    return new CollectionConfig(
+        new CollectionParams(
+            params.vectors(), Map.of(), 1, null, 1, 1, null, null, onDisk, payloads),
+        all.hnsw(),
+        all.optimizers(),
+        all.wal(),
+        null,
+        null,
+        null);
+  }
+
+  @Test
+  void payloadsAreReadInWhereThatIsAskedFor() throws IOException {
+    try (var rig = indexed(withPayloads(true, null))) {
+      rig.reopen();
+      rig.runBackground();
+      assertThat(payloads(rig).resident()).isZero();
+
+      rig.engine().configure(withPayloads(false, null));
+      rig.runBackground();
+      assertThat(payloads(rig).resident()).isPositive();
+
+      rig.engine().configure(withPayloads(false, Memory.COLD));
+      rig.runBackground();
+      assertThat(payloads(rig).flags()).contains(READ_AT_RANDOM);
+    }
+  }
+
+  private static Mapping payloads(EngineHarness rig) throws IOException {
+    return mapping(largest(rig).payloads().file());
+  }
+}

@@ -1,0 +1,96 @@
+package io.sampo.storage.io;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ResumableDownloadTest {
+  private static final int LENGTH = 2 * ChecksummedLength.BLOCK + 1000;
+
+  @TempDir Path folder;
+
+  private final byte[] content = new byte[LENGTH];
+  private ChecksummedLength extent = ChecksummedLength.EMPTY;
+  private Path path = Path.of("");
+
+  @BeforeEach
+  void content() {
+    new Random(7).nextBytes(content);
+    var checksums = new Checksums();
+    checksums.update(ByteBuffer.wrap(content));
+    extent = new ChecksummedLength(LENGTH, checksums.values());
+    path = folder.resolve("file");
+  }
+
+  private ResumableDownload open() {
+    return ResumableDownload.open(LocalDisk.INSTANCE, path, extent);
+  }
+
+  private ByteBuffer bytes(long from, long to) {
+    return ByteBuffer.wrap(content, (int) from, (int) (to - from)).slice();
+  }
+
+  private boolean isWhole() {
+    return ResumableDownload.isComplete(LocalDisk.INSTANCE, path, extent);
+  }
+
+  @Test
+  void hasItsNameOnceItIsWhole() {
+    try (var file = open()) {
+      assertThat(file.append(bytes(0, LENGTH - 1))).isFalse();
+      assertThat(isWhole()).isFalse();
+      assertThat(file.append(bytes(LENGTH - 1, LENGTH))).isTrue();
+    }
+    assertThat(isWhole()).isTrue();
+    assertThat(LocalDisk.INSTANCE.read(path)).isEqualTo(content);
+  }
+
+  @Test
+  void goesOnBehindTheLastWholeBlockThatIsRight() {
+    try (var file = open()) {
+      file.append(bytes(0, 2 * ChecksummedLength.BLOCK + 10));
+    }
+    try (var file = open()) {
+      assertThat(file.lengthBytes()).isEqualTo(2 * ChecksummedLength.BLOCK);
+    }
+    var unfinished = folder.resolve("file.part");
+    try (var damaged = LocalDisk.INSTANCE.open(unfinished)) {
+      damaged.write(ByteBuffer.wrap(new byte[100]), ChecksummedLength.BLOCK + 5);
+    }
+    try (var file = open()) {
+      assertThat(file.lengthBytes()).isEqualTo(ChecksummedLength.BLOCK);
+      assertThat(file.append(bytes(ChecksummedLength.BLOCK, LENGTH))).isTrue();
+    }
+    assertThat(isWhole()).isTrue();
+  }
+
+  @Test
+  void wantsADamagedBlockAgain() {
+    try (var file = open()) {
+      file.append(bytes(0, ChecksummedLength.BLOCK + 1));
+      assertThatThrownBy(() -> file.append(ByteBuffer.allocate(ChecksummedLength.BLOCK)))
+          .isInstanceOf(StorageException.class);
+      assertThat(file.lengthBytes()).isEqualTo(ChecksummedLength.BLOCK);
+      file.append(bytes(ChecksummedLength.BLOCK, 2 * ChecksummedLength.BLOCK));
+      assertThatThrownBy(() -> file.append(ByteBuffer.allocate(1000)))
+          .hasMessageContaining("last block");
+      assertThat(file.lengthBytes()).isEqualTo(2 * ChecksummedLength.BLOCK);
+      assertThat(file.append(bytes(2 * ChecksummedLength.BLOCK, LENGTH))).isTrue();
+    }
+    assertThat(isWhole()).isTrue();
+  }
+
+  @Test
+  void takesNoMoreThanThereIs() {
+    try (var file = open()) {
+      assertThatThrownBy(() -> file.append(ByteBuffer.allocate(LENGTH + 1)))
+          .hasMessageContaining("more came");
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package io.sampo.transfer.files;
+
+import io.sampo.storage.engine.ShardDownload.Chunk;
+import io.sampo.storage.model.PeerId;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.Queue;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+
+/**
+ * A sliding window of in-flight chunk requests, each with an off-heap buffer. Blocking, not
+ * thread-safe, and unusable after a failure.
+ */
+final class ChunkRequestWindow {
+  /** Maximum number of in-flight requests. Several keep the disk and the network busy at once. */
+  private static final int MAX_IN_FLIGHT = 6;
+
+  /** A chunk request's timeout, sized for a slow link. Dead peers are detected sooner. */
+  private static final Duration CHUNK_TIMEOUT = Duration.ofMinutes(1);
+
+  private final RemoteFileDownloader remote;
+  private final PeerId source;
+  private final long transfer;
+  private final Queue<InFlight> inFlight = new ArrayDeque<>();
+  private final Queue<ByteBuffer> free = new ArrayDeque<>();
+
+  /**
+   * Current window size. It starts at 1 and grows with each response, because requests queued on a
+   * broken link waste bandwidth when it recovers.
+   */
+  private int width = 1;
+
+  private record InFlight(Chunk chunk, ByteBuffer place, CompletionStage<ByteBuffer> content) {}
+
+  ChunkRequestWindow(RemoteFileDownloader remote, PeerId source, long transfer) {
+    this.remote = remote;
+    this.source = source;
+    this.transfer = transfer;
+  }
+
+  boolean isEmpty() {
+    return inFlight.isEmpty();
+  }
+
+  /** Requests chunks up to the window and rate limits, and at least one if none is in flight. */
+  void fill(Iterator<Chunk> chunks) {
+    while (chunks.hasNext()
+        && inFlight.size() < width
+        && (isEmpty() || remote.throttle().isFree())) {
+      var chunk = chunks.next();
+      remote.throttle().take(chunk.lengthBytes());
+      var place = free.poll();
+      if (place == null || place.capacity() < chunk.lengthBytes()) {
+        place = ByteBuffer.allocateDirect(chunk.lengthBytes());
+      }
+      inFlight.add(
+          new InFlight(
+              chunk, place, remote.line().read(source, transfer, chunk, place, CHUNK_TIMEOUT)));
+    }
+  }
+
+  /**
+   * Waits for the oldest chunk and passes it to {@code taker}, which must not retain the buffer.
+   *
+   * @return false if the source has released the files
+   */
+  boolean take(BiConsumer<Chunk, ByteBuffer> taker) {
+    var next = inFlight.remove();
+    var content = next.content().toCompletableFuture().join();
+    if (!content.hasRemaining()) {
+      return false;
+    }
+    taker.accept(next.chunk(), content);
+    free.add(next.place());
+    width = Math.min(MAX_IN_FLIGHT, width + 1);
+    return true;
+  }
+}

@@ -1,0 +1,54 @@
+package io.sampo.transfer.files;
+
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.engine.ShardDownload.Chunk;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.ResumableDownload;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+
+/** Downloads files from other peers' replicas, within the transfer rate limit. Thread-safe. */
+public record RemoteFileDownloader(FileClient line, TransferRateLimiter throttle) {
+
+  private static final Duration FREEZE_TIMEOUT = Duration.ofSeconds(30);
+
+  /**
+   * Pins a point-in-time copy of a remote replica's files until {@link #release} is called.
+   *
+   * @param hold a unique id for the copy, at least {@code ReplicaCheckpointStore.FIRST_HOLD}
+   * @return the manifest of the pinned files
+   */
+  public CompletionStage<byte[]> freeze(PeerId peer, ReplicaId replica, long hold) {
+    return line.freeze(peer, replica, hold, FREEZE_TIMEOUT);
+  }
+
+  /** Unpins the remote files with id {@code hold}. If the request is lost, they expire anyway. */
+  public void release(PeerId peer, ReplicaId replica, long hold) {
+    line.release(peer, replica, hold, FREEZE_TIMEOUT);
+  }
+
+  /** Downloads one of the files pinned under id {@code hold} and verifies its checksums. Blocks. */
+  public void fetch(PeerId from, long hold, ShardSnapshotFileEntry file, Path to) {
+    long length = file.extent().lengthBytes();
+    if (length == 0) {
+      LocalDisk.INSTANCE.create(to).close();
+      return;
+    }
+    var window = new ChunkRequestWindow(this, from, hold);
+    var chunks = Chunk.of(file.path(), 0, length).iterator();
+    try (var received = ResumableDownload.open(LocalDisk.INSTANCE, to, file.extent())) {
+      while (received.lengthBytes() < length) {
+        window.fill(chunks);
+        if (!window.take((_, content) -> received.append(content))) {
+          throw new RejectedException(
+              new Rejection.ShardUnavailable("peer " + from + " has released the frozen files"));
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package io.sampo.transfer.files;
+
+import java.util.NavigableSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * A rate limiter that all file transfers of a peer share. Older transfers have priority, because
+ * with equal shares all would finish late.
+ */
+public final class TransferRateLimiter {
+  /** Maximum burst after an idle period, as time at the full rate. */
+  private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final long bytesPerSecond;
+  private final LongSupplier nanoTime;
+
+  /** Ids of the transfers that are downloading. Older transfers have lower ids. */
+  private final NavigableSet<Long> downloading = new ConcurrentSkipListSet<>();
+
+  /** The time at which the rate limit has covered all bytes reserved so far. */
+  private long freeNanos;
+
+  /** Creates a rate limiter; a limit of 0 disables it. */
+  public TransferRateLimiter(long bytesPerSecond, LongSupplier nanoTime) {
+    this.bytesPerSecond = bytesPerSecond;
+    this.nanoTime = nanoTime;
+    freeNanos = nanoTime.getAsLong();
+  }
+
+  /** Returns true if more bytes can be transferred without waiting. */
+  synchronized boolean isFree() {
+    return freeNanos - nanoTime.getAsLong() <= 0;
+  }
+
+  /** Runs {@code work} while {@code transfer} has priority over newer transfers. */
+  boolean during(long transfer, BooleanSupplier work) {
+    downloading.add(transfer);
+    try {
+      return work.getAsBoolean();
+    } finally {
+      downloading.remove(transfer);
+    }
+  }
+
+  /** Returns true if older transfers are using the whole rate. */
+  boolean mustYield(long transfer) {
+    return downloading.lower(transfer) != null && !isFree();
+  }
+
+  /** Blocks until {@code bytes} may be transferred. */
+  void take(long bytes) {
+    long waitNanos = reserve(bytes);
+    if (waitNanos > 0) {
+      try {
+        TimeUnit.NANOSECONDS.sleep(waitNanos);
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** Reserves {@code bytes}, and returns the nanoseconds to wait before transferring them. */
+  synchronized long reserve(long bytes) {
+    if (bytesPerSecond == 0) {
+      return 0;
+    }
+    long now = nanoTime.getAsLong();
+    if (now - BURST_NANOS - freeNanos > 0) {
+      freeNanos = now - BURST_NANOS;
+    }
+    long waitNanos = freeNanos - now;
+    freeNanos += TimeUnit.SECONDS.toNanos(1) * bytes / bytesPerSecond;
+    return waitNanos;
+  }
+}
