@@ -93,7 +93,7 @@ class CaughtUpRuleTest {
   @ParameterizedTest
   @EnumSource(
       value = CatchUpResponse.class,
-      names = {"NOT_YOU", "NOT_TAKEN", "TOO_FAR"})
+      names = {"NEEDS_RECOVERY", "LOG_FAILED", "WAL_TRUNCATED"})
   void howeverLongItTakesOneThatLacksSomethingDoesNotServe(CatchUpResponse said) {
     assertThat(decide(LONG, CatchUpResponse.CAUGHT_UP, said)).isNotEqualTo(Verdict.SERVE);
   }
@@ -132,7 +132,7 @@ class CaughtUpRuleTest {
   @ParameterizedTest
   @EnumSource(
       value = Connectivity.class,
-      names = {"MAJORITY", "TOO_FEW"})
+      names = {"MAJORITY", "NO_QUORUM"})
   void aPeerThatReceivesNoCommitsMayAlreadyBeMarkedDead(Connectivity hearing) {
     assertThat(CaughtUpRule.decide(List.of(CatchUpResponse.CAUGHT_UP), false, hearing, true, LONG))
         .isEqualTo(Verdict.ASK_AGAIN);
