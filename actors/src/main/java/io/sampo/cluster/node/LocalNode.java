@@ -190,7 +190,6 @@ public final class LocalNode {
     return loaded.minimalCompletionStage();
   }
 
-  /** Returns this peer's current catalog. */
   CatalogState catalog() {
     return context.catalog().state();
   }

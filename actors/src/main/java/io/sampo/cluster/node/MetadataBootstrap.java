@@ -111,7 +111,7 @@ final class MetadataBootstrap {
     return StandaloneMetadataPlane.start(system, settings, self, group, metadata);
   }
 
-  /** Turns a clustered peer started standalone into a single-member group, keeping metadata. */
+  /** Shrinks the Raft group to this peer if a former cluster member is started standalone. */
   private void onlyMember() {
     try (var store = LevelDbStore.open(folder)) {
       var state = new MetadataStateMachine(store, metadata);

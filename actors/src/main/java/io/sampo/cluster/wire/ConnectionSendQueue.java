@@ -49,7 +49,7 @@ final class ConnectionSendQueue {
   private enum DrainResult {
     /** The queue is empty. */
     DONE,
-    /** The event loop must continue. */
+    /** The socket is full or this thread must stop writing; the event loop sends the rest. */
     STOPPED,
     /** A write failed, and the connection is being closed. */
     FAILED
@@ -177,7 +177,7 @@ final class ConnectionSendQueue {
     channel.close();
   }
 
-  /** Drains the queue on the event loop, the only writer until the socket has accepted it all. */
+  /** Writes the queued frames on the event loop; other threads do not write until it is done. */
   private void pumpHere() {
     var last = channel.newSucceededFuture();
     if (rest != null) {

@@ -53,7 +53,7 @@ final class Handshake {
         || (stage == Stage.UNAUTHENTICATED && !isRejected());
   }
 
-  /** Returns whether authentication has failed although one of the two ends requires it. */
+  /** Returns true if authentication has failed and either end requires it. */
   boolean isRejected() {
     return stage == Stage.UNAUTHENTICATED && (otherEnforces || auth.isEnforced());
   }

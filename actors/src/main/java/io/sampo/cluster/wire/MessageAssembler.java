@@ -24,7 +24,6 @@ final class MessageAssembler {
 
   private record Key(Frame.Kind kind, long number) {}
 
-  /** The received parts of one message. */
   private static final class Parts {
     final TreeMap<Integer, byte[]> bodies = new TreeMap<>();
     final int all;

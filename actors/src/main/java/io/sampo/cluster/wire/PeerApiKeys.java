@@ -26,7 +26,7 @@ public record PeerApiKeys(List<String> keys) {
   public static final int NONCE_BYTES = 32;
   public static final int PROOF_BYTES = MAX_KEYS * MAC_BYTES;
 
-  /** A proof's context, which prevents reflection attacks. The names are in the wire format. */
+  /** The handshake role signed into an HMAC to prevent reflection. Names are wire format. */
   public enum Purpose {
     CONNECT,
     ACCEPT,

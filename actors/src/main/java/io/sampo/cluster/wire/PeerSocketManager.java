@@ -94,7 +94,6 @@ final class PeerSocketManager implements AutoCloseable {
     server = listening.channel();
   }
 
-  /** Returns the bound port. */
   int port() {
     return ((InetSocketAddress) server.localAddress()).getPort();
   }

@@ -42,7 +42,10 @@ public abstract sealed class ReplicaTransferActor extends TransferActor
     };
   }
 
-  /** Tells the active replicas about the target, and gives them the writes that only it has. */
+  /**
+   * Waits until the active replicas know of the transfer, then copies to them any writes that only
+   * the target has, which the transfer would overwrite.
+   */
   final CompletionStage<StepResult> prepare() {
     return done(
         port.awaitActiveReplicas(transfer).thenCompose(_ -> port.recoverTargetWrites(transfer)));
@@ -70,8 +73,9 @@ public abstract sealed class ReplicaTransferActor extends TransferActor
   }
 
   /**
-   * Returns the stage to start at: the switch of writes if the target is already Partial, else the
-   * first. Repeating that commit ensures that this peer's catalog has it before others are awaited.
+   * Returns the stage to resume at after a failover: {@code SWITCHING_WRITES} if the data is
+   * already copied (the target is Partial), else the first. Repeating that commit updates this
+   * peer's catalog.
    */
   final TransferStage resumeAfterCopy() {
     return targetState == ReplicaState.PARTIAL

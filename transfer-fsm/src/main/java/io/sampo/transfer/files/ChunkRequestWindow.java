@@ -65,7 +65,7 @@ final class ChunkRequestWindow {
   /**
    * Waits for the oldest chunk and passes it to {@code taker}, which must not retain the buffer.
    *
-   * @return false if the source has released the files
+   * @return false if the source peer has unpinned the files, so that the chunk is unavailable
    */
   boolean take(BiConsumer<Chunk, ByteBuffer> taker) {
     var next = inFlight.remove();

@@ -18,7 +18,7 @@ public interface FileClient {
    */
   CompletionStage<byte[]> freeze(PeerId peer, ReplicaId replica, long transfer, Duration limit);
 
-  /** Lets {@code peer} delete the point-in-time copy of files that it pinned under this id. */
+  /** Lets {@code peer} delete the point-in-time copy of files that it pinned for this transfer. */
   CompletionStage<Void> release(PeerId peer, ReplicaId replica, long transfer, Duration limit);
 
   /** Returns the progress of the file copy to the replica on {@code peer}, if one is running. */

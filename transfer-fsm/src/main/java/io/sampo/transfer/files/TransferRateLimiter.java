@@ -20,7 +20,7 @@ public final class TransferRateLimiter {
   /** Ids of the transfers that are downloading. Older transfers have lower ids. */
   private final NavigableSet<Long> downloading = new ConcurrentSkipListSet<>();
 
-  /** The time at which the rate limit has covered all bytes reserved so far. */
+  /** The {@code nanoTime} until which the bandwidth is already reserved. */
   private long freeNanos;
 
   /** Creates a rate limiter; a limit of 0 disables it. */

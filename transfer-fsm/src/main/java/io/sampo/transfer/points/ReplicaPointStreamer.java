@@ -38,10 +38,10 @@ public final class ReplicaPointStreamer {
    */
   private static final int PAGE = 250;
 
-  /** Maximum growth factor of a page that is split among shards, one write per part. */
+  /** A page of points for several target shards is sized for at most this many shards. */
   private static final int MAX_PARTS = 4;
 
-  /** Points per target shard in a split page. Smaller than a page, because the split is uneven. */
+  /** Points read per target shard and page; below {@code PAGE}, as points spread unevenly. */
   private static final int PART = 180;
 
   /** Maximum number of pages in flight, so that targets write while this peer reads. */

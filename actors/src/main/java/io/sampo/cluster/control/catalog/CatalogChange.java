@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The events and outcome of one command, applied atomically. A rejected command can still have
- * events: the alias actions before the one that failed.
+ * The catalog events and outcome of one command, applied atomically. Even a rejected command can
+ * have events: in a batch of alias actions, those before the failed one stay applied.
  */
 public record CatalogChange(UUID command, List<CatalogEvent> events, CommandOutcome outcome) {
   public CatalogChange {

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The coordinator's decision on a command: the events to commit and the result to return
- * afterwards. A rejection can still have events: the alias actions before the one that failed.
+ * The coordinator's decision on a command: the events to commit and the result to return. Even a
+ * rejection can have events: in a batch of alias actions, those before the failed one.
  */
 public record CatalogDecision(
     List<CatalogEvent> events, boolean result, Optional<Rejection> rejection) {

@@ -57,8 +57,8 @@ public record CatalogReplicaStates(Catalog catalog) implements ReplicaMetadataVi
   }
 
   /**
-   * Returns a test for points that cannot belong to the shard. During resharding it omits the added
-   * or removed shard from the hash ring, so that no moving point matches.
+   * Returns a test for points that belong to another shard. During resharding, a point that is
+   * moving to or from this shard does not match.
    */
   private static Predicate<PointId> foreign(CollectionEntry entry, ShardId shard) {
     var change = entry.resharding();

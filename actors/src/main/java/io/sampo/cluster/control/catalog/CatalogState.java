@@ -62,7 +62,6 @@ public record CatalogState(
     return new CatalogState(index + 1, changed, aliases, keys, outcomes);
   }
 
-  /** Returns a copy with these aliases and the catalog index advanced by {@code events}. */
   CatalogState withAliases(SortedMap<String, String> changed, int events) {
     return new CatalogState(index + events, collections, changed, keys, outcomes);
   }

@@ -206,7 +206,7 @@ public record CollectionEntry(
         changed == null ? lastResharding : changed.number());
   }
 
-  /** Returns true while resharding or a point copy moves points between shards. */
+  /** Returns true while resharding or {@code replicate_points} copies points between shards. */
   public boolean movesPoints() {
     return resharding != null
         || transfers.stream().anyMatch(transfer -> transfer.toShard() != null);

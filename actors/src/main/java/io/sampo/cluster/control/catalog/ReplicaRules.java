@@ -92,8 +92,8 @@ final class ReplicaRules {
   }
 
   /**
-   * Drops a replica and aborts its transfers. For compatibility with older peers, the drop is
-   * encoded as an aborted move from the peer to itself, which removes the target.
+   * Drops a replica and aborts its transfers. The drop is logged as a shard move to this replica
+   * that starts and aborts at once, since older peers already remove an aborted move's target.
    */
   static CatalogDecision drop(CatalogState state, DropReplica drop) {
     var entry = TransferRules.entry(state, drop.collection()).orElse(null);

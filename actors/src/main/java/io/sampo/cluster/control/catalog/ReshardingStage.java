@@ -60,7 +60,7 @@ public enum ReshardingStage {
     };
   }
 
-  /** Returns true if only the cleanup of points in the wrong shard remains. */
+  /** Returns true in a final stage, which only deletes points from shards that do not own them. */
   public boolean mayEnd() {
     return switch (this) {
       case WRITE_HASH_RING_COMMITTED, ABORTING -> true;

@@ -135,7 +135,7 @@ final class TransferRules {
     return CatalogDecision.reject(new Rejection.NotFound("there is no such collection any more"));
   }
 
-  /** Starts recovering a Dead replica. At the transfer limit, the first request wins. */
+  /** Starts a transfer that recovers a Dead replica; rejected if a transfer limit is reached. */
   static CatalogDecision recover(CatalogState state, RecoverReplica recover) {
     var entry = entry(state, recover.collection()).orElse(null);
     if (entry != null

@@ -228,8 +228,8 @@ final class MicroRaftInstance implements MicroRaftExecutor.TaskRunner {
   }
 
   /**
-   * Returns true if an installed snapshot is too close to the next automatic one, so that the node
-   * must be rebuilt with another snapshot interval.
+   * Returns true if the node must restart with another snapshot interval, because its next
+   * automatic snapshot would follow the last one so closely that it triggers a MicroRaft bug.
    */
   boolean needsNewSnapshotInterval() {
     return guards.contains(MicroRaftWorkaround.CLOSE_SNAPSHOTS)

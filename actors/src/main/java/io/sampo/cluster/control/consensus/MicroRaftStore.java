@@ -42,14 +42,13 @@ final class MicroRaftStore implements RaftStore {
   private KeyValueBatch collected = new KeyValueBatch();
   private @Nullable RuntimeException failure;
 
-  /** The stored or buffered index range; the log is empty if {@code last == first - 1}. */
+  /** The first log index, counting unflushed entries; {@code last + 1} if the log is empty. */
   private long first = 1;
 
   private long last;
   private final NavigableMap<Long, SnapshotChunks> snapshots = new TreeMap<>();
   private byte[] voting = {};
 
-  /** The stored or buffered chunks of one snapshot. */
   private static final class SnapshotChunks {
     final TreeMap<Integer, SnapshotChunk> chunks = new TreeMap<>();
 

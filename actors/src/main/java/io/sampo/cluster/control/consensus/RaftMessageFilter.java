@@ -149,8 +149,8 @@ final class RaftMessageFilter {
   }
 
   /**
-   * Adopts the higher term from a pre-vote that was rejected for a stale term. Such a response
-   * carries a term above the proposed one; other rejections echo the proposed term.
+   * Handles a pre-vote response. If it shows that this follower's term is outdated, adopts the
+   * responder's term, which MicroRaft fails to do.
    */
   private void preVoted(PreVoteResponse response) {
     if (needed(

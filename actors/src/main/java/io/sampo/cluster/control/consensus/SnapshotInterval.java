@@ -19,12 +19,12 @@ final class SnapshotInterval {
     return interval;
   }
 
-  /** Returns true if the next automatic snapshot is far enough from the given one. */
+  /** Returns true if the next automatic snapshot is at least a tenth of an interval away. */
   static boolean leavesNoGap(int interval, long snapshotIndex) {
     return next(interval, snapshotIndex) - kept(interval) >= snapshotIndex;
   }
 
-  /** Returns true if a snapshot at {@code another} is far enough from the previous and next. */
+  /** Returns true if log index {@code another} is far enough from both adjacent snapshots. */
   static boolean allows(int interval, long snapshotIndex, long another) {
     return another - kept(interval) >= snapshotIndex && leavesNoGap(interval, another);
   }

@@ -36,7 +36,6 @@ final class StateMachineAdapter implements StateMachine {
     this.applied = state.applied();
   }
 
-  /** Returns the index of the last applied entry. */
   long applied() {
     return applied;
   }

@@ -25,7 +25,7 @@ final class CollectionSupervisorWaker {
   /** Keep-alive messages per idle timeout, so that losing a few does not stop a busy supervisor. */
   private static final int WAKES_PER_TIMEOUT = 5;
 
-  /** The fallback delay while a resharding blocks writes; well below their timeout. */
+  /** Unresponsive supervisors are replaced locally after this long if resharding blocks writes. */
   private static final Duration BLOCKED_WRITES_DELAY = Duration.ofSeconds(2);
 
   private final ActorContext<?> context;
@@ -33,9 +33,7 @@ final class CollectionSupervisorWaker {
   private final LongSupplier nanoTime;
   private final Duration wakeInterval;
 
-  /**
-   * How long a supervisor may stay silent before a local one replaces it; it has stopped by then.
-   */
+  /** An unresponsive supervisor is replaced by a local one after this long: two idle timeouts. */
   private final Duration fallbackDelay;
 
   private Map<UUID, Contact> contacts = Map.of();

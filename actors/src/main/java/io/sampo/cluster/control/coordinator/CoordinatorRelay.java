@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * deduplicated by id. Thread-safe.
  */
 public final class CoordinatorRelay implements CoordinatorLocator {
-  /** How long a relaying peer waits for the coordinator; as long as the sender waits. */
+  /** Timeout for a request that this peer forwards to the coordinator for another peer. */
   private static final Duration RELAY_TIMEOUT = Duration.ofMillis(400);
 
   private final PeerNetwork network;

@@ -359,9 +359,9 @@ public final class ControlPlane<T> implements AutoCloseable {
   }
 
   /**
-   * Removes a member that is Down but still counts as reachable, which blocks new joins. This
-   * happens if the peer that downed it has failed, or if its quarantine missed because the member
-   * had restarted.
+   * Makes Pekko remove a member that is Down but still counts as reachable, which blocks new joins,
+   * by publishing a quarantine event for it. This is needed if the peer that downed it has failed,
+   * or if the member restarted before it was quarantined.
    */
   private void forget(Incarnation<T> now, Member member) {
     var gone = member.uniqueAddress();

@@ -9,7 +9,7 @@ import java.util.Set;
 final class DowningRule {
   private DowningRule() {}
 
-  /** How long a Pekko member that no heartbeat has named may be unreachable until downed. */
+  /** An unreachable Pekko member that belongs to no known peer is downed after this long. */
   private static final Duration UNKNOWN_UNREACHABLE = Duration.ofSeconds(4);
 
   /**

@@ -23,8 +23,8 @@ public final class RaftJournalExtension implements Extension {
   private static final Duration LIMIT = Duration.ofSeconds(6);
 
   /**
-   * Fenced attempts after which the coordinator acquires the journal unconditionally. Attempts are
-   * about a second apart, and a replaced control plane stops within three.
+   * After this many fencing rejections, the coordinator takes the journal over by force. Attempts
+   * are about a second apart, and a replaced coordinator stops within three.
    */
   private static final int MAX_FENCED_ATTEMPTS = 8;
 
@@ -65,8 +65,8 @@ public final class RaftJournalExtension implements Extension {
   }
 
   /**
-   * Drops the fencing epoch, so that the next attempt to own the journal fences any other owner. A
-   * new coordinator may do that; a restarted one may not.
+   * Clears the fencing epoch, so that the next acquisition takes the journal from any owner. Called
+   * for a newly elected coordinator, but not for one that restarts after a failure.
    */
   public void forget() {
     held = null;
@@ -97,8 +97,8 @@ public final class RaftJournalExtension implements Extension {
   }
 
   /**
-   * Counts a fenced attempt. A replaced coordinator is stopped soon, so one that survives was
-   * fenced by a departing coordinator and may acquire the journal again.
+   * Counts a fencing rejection, and at the limit lets this coordinator take the journal by force:
+   * had it really been replaced, it would have been stopped by then.
    */
   private synchronized void rejected() {
     if (++rejections >= MAX_FENCED_ATTEMPTS) {

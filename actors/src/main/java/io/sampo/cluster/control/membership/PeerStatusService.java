@@ -42,7 +42,6 @@ public final class PeerStatusService {
 
   private final Dependencies dependencies;
 
-  /** The collaborators of the status service. */
   public record Dependencies(
       RaftGroup group,
       ClusterStateHolder metadata,
@@ -139,12 +138,10 @@ public final class PeerStatusService {
     return uses;
   }
 
-  /** Returns this peer's status. */
   StatusReport own(int detailsLevel) {
     return respond(new StatusRequest(dependencies.group().view().self().value(), detailsLevel));
   }
 
-  /** Returns the local Raft status. */
   RaftInfo raft() {
     var view = dependencies.group().view();
     boolean ran = view.term() > 0;
@@ -157,7 +154,6 @@ public final class PeerStatusService {
         view.votes());
   }
 
-  /** Returns the status of the local consensus thread. */
   ConsensusThread thread() {
     var view = dependencies.group().view();
     return switch (view.condition()) {

@@ -173,7 +173,7 @@ public final class ReadinessCheck {
         .orElse(true);
   }
 
-  /** Resharding replicas serve no reads, but the migration needs them open and caught up. */
+  /** Returns true if the replica is corrupt, searchable or, if it serves no reads, caught up. */
   private static boolean isSettled(ReplicaHandle replica, ReplicaState state) {
     return replica.damage().isPresent()
         || (state.servesReads()
