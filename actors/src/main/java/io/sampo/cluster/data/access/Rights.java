@@ -112,7 +112,7 @@ public sealed interface Rights {
   /** Returns true if the client may read the collection. */
   boolean sees(String collection);
 
-  /** Returns true if the client may list the alias: it needs access to name and collection. */
+  /** Returns true if the client may read both the alias name and its target collection. */
   boolean sees(Alias alias);
 
   /** Returns true if the rights cover the whole node rather than specific collections. */

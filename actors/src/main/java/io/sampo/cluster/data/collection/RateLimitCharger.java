@@ -54,7 +54,7 @@ record RateLimitCharger(PointsApi points, RateLimits rates) {
     return dense == null || dense.multivector();
   }
 
-  /** Fetches a vector referenced by point id; returns its rate limit cost minus the token paid. */
+  /** Fetches a vector by point id; returns its rate limit cost beyond the one token prepaid. */
   private CompletionStage<Long> extra(
       CollectionEntry entry, StoredVector vector, QueryRequest query, ReadOptions options) {
     var lookup =

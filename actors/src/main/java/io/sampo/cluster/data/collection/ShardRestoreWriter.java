@@ -154,7 +154,6 @@ public final class ShardRestoreWriter {
     } while (next != null);
   }
 
-  /** Builds a scroll of one page plus one more point; ids only, unless {@code whole}. */
   private static ShardRead.Scroll page(@Nullable PointId from, boolean whole) {
     return new ShardRead.Scroll(
         from,

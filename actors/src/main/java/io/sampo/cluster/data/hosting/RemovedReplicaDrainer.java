@@ -89,10 +89,10 @@ public final class RemovedReplicaDrainer {
   }
 
   /**
-   * Returns the departing replicas that must stay open in addition to the assigned ones.
+   * Returns the moved or dropped replicas that must stay open until their writes are copied.
    *
    * @param onDisk called once at startup; returns the unassigned replicas found on disk
-   * @param over called when a departing replica can be removed
+   * @param over called when such a replica can be deleted
    */
   synchronized List<DesiredReplica> beside(
       List<DesiredReplica> assigned,

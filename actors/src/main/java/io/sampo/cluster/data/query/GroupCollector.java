@@ -123,7 +123,7 @@ public final class GroupCollector {
     }
   }
 
-  /** Returns a group's hits, creating it if needed, or null if enough better groups exist. */
+  /** Returns a group's hits, adding the group if new; null if the group limit is reached. */
   private @Nullable Map<PointId, ScoredPoint> group(PointGroup.Id id) {
     if (groups.size() < wanted && !groups.containsKey(id)) {
       memory.grow(

@@ -59,7 +59,7 @@ public final class QueryPlan {
   }
 
   /**
-   * Rewrites a grouped query into one of the plain queries that collect its hits.
+   * Builds the ungrouped query that fetches the hits for one round of a grouped query.
    *
    * @param filter an additional filter
    * @param groupSize the factor applied to prefetch limits

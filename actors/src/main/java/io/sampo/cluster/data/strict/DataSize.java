@@ -12,7 +12,7 @@ import java.util.function.LongUnaryOperator;
 public record DataSize(long points, long vectorBytes, long payloadBytes) {
   public static final DataSize NONE = new DataSize(0, 0, 0);
 
-  /** The byte estimate for a payload update by filter (point count unknown); above any limit. */
+  /** Stands for the unknown bytes that a payload update by filter adds; exceeds any limit. */
   private static final long ANY_NUMBER = 1L << 50;
 
   public DataSize plus(DataSize other) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** The payload index types that can serve a condition. Any one of them suffices. */
 record IndexRequirement(List<Kind> kinds) {
-  /** A formula variable only reads the number, which any integer index can supply. */
+  /** The index types that can serve a numeric payload field used in a score formula. */
   static final IndexRequirement VARIABLE = new IndexRequirement(Kind.FLOAT, Kind.INTEGER);
 
   static final IndexRequirement DATETIME = new IndexRequirement(Kind.DATETIME);

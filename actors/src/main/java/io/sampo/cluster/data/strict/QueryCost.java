@@ -94,7 +94,6 @@ public final class QueryCost {
     };
   }
 
-  /** Returns true for an average-vector recommendation, which costs a single search. */
   private static boolean isAverage(@Nullable Query query) {
     return query instanceof Query.Recommend recommend
         && recommend.strategy() == Query.Strategy.AVERAGE_VECTOR;

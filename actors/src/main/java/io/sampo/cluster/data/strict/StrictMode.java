@@ -278,7 +278,7 @@ public final class StrictMode {
     filters.check(filter, limits.unindexedFilteringUpdate());
   }
 
-  /** Checks only an update condition's size: it applies to listed points and needs no index. */
+  /** Checks the size of a conditional update's filter, which needs no payload index. */
   private void guarded(@Nullable Filter filter) {
     if (filter != null) {
       filters.checkSize(filter);

@@ -31,7 +31,7 @@ import java.util.function.LongSupplier;
  * the transfer ends, any other when it is released. Thread-safe.
  */
 public final class ReplicaCheckpointStore {
-  /** The lowest id of a copy without a transfer. Transfer ids (catalog indexes) are lower. */
+  /** The first checkpoint id for backups and other non-transfer uses; transfer ids are lower. */
   public static final long FIRST_HOLD = 1L << 62;
 
   /** Age at which an unreleased copy is deleted, because its requester must have failed. */
@@ -129,10 +129,7 @@ public final class ReplicaCheckpointStore {
     return turns.take(transfer, () -> CompletableFuture.runAsync(() -> remove(transfer), executor));
   }
 
-  /**
-   * Returns the ids of obsolete copies. A transfer id above the catalog's index is not applied here
-   * yet, so its copy stays.
-   */
+  /** Returns the ids of checkpoints that have expired or whose transfer is known to have ended. */
   private Set<Long> over(CatalogState state) {
     long now = nanoTime.getAsLong();
     var over = new HashSet<Long>();

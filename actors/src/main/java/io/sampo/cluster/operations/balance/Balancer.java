@@ -62,7 +62,7 @@ public final class Balancer {
   private final Dependencies dependencies;
   private final PeerUptimeTracker presence;
 
-  /** Collections with a changed replication factor whose replica targets are not committed. */
+  /** New replication factors by collection, until they are stored in the cluster metadata. */
   private final Map<UUID, Integer> changed = new ConcurrentHashMap<>();
 
   /** The last cluster state that needed no action, used to skip planning. */
@@ -197,7 +197,7 @@ public final class Balancer {
     return now.balancerState().auto().orElse(dependencies.settings().auto());
   }
 
-  /** Returns the state changes to commit before any step, so that a successor can resume. */
+  /** Returns commands that persist target replica counts, so they survive a failover. */
   private List<CatalogCommand> orders(ClusterObservation now) {
     var commands = new ArrayList<CatalogCommand>(now.balancerState().staleKeys(now.known()));
     now.completedTargets().forEach(name -> commands.add(BalancerState.order(name, Map.of())));
@@ -217,7 +217,7 @@ public final class Balancer {
     return commands;
   }
 
-  /** Returns a command that makes the current replica count the target of a lost peer's shards. */
+  /** Returns the command that stores target replica counts for a lost peer's shards, if unset. */
   private static Optional<CatalogCommand> replacement(ClusterObservation now, PeerId peer) {
     var held = now.heldBy(peer);
     return held.keySet().stream()

@@ -121,7 +121,7 @@ record BalancerState(
     return replicas;
   }
 
-  /** Returns a shard's pending replica target. Its collection's target takes precedence. */
+  /** Returns a shard's target replica count. A replication factor change takes precedence. */
   Optional<Integer> replicaTarget(ReplicaId shard) {
     var own = orders.getOrDefault(shard.collection().toString(), Map.of()).get(shard);
     return own != null

@@ -12,7 +12,7 @@ final class PeerUptimeTracker {
   /** How long a peer must be reachable before it gets replicas, in case its startup fails. */
   private static final Duration STEADY = Duration.ofSeconds(2);
 
-  /** The wait after a membership change: a peer that lost its disk is removed, then rejoins. */
+  /** Placement pause after a membership change, since a removed peer may be about to rejoin. */
   private static final Duration REJOINING = Duration.ofSeconds(5);
 
   private final ConditionDurationTracker<PeerId> heard;

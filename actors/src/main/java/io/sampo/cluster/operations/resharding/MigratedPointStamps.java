@@ -53,7 +53,6 @@ public final class MigratedPointStamps {
     return later;
   }
 
-  /** Shifts a stamp forward, except the initial stamp of a point with only partial updates. */
   private static Stamp later(Stamp stamp, long by) {
     return stamp.hlt() == Stamp.BEGINNING.hlt()
         ? stamp

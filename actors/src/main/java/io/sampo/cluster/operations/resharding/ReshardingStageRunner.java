@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class ReshardingStageRunner {
   private static final Logger LOG = LoggerFactory.getLogger(ReshardingStageRunner.class);
 
-  /** The handover blocks writes, so its timeout is shorter than that of a blocked write. */
+  /** Limits the final, write-blocking migration step, so it ends before blocked writes fail. */
   private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(4);
 
   private final CollectionEntry entry;

@@ -21,8 +21,8 @@ sealed interface StageFailureAction {
   Duration MAX_BACKOFF = Duration.ofSeconds(10);
 
   /**
-   * The retry interval after the ring switch. It is short because reads miss late writes from a
-   * partitioned replica until they are forwarded.
+   * The retry interval once reads use the new hash ring. It is short because reads miss late writes
+   * from a partitioned replica until they are forwarded to the new shard.
    */
   Duration FORWARDING_PAUSE = Duration.ofMillis(500);
 

@@ -148,8 +148,8 @@ record RestorePlan(String collection, Content content, int place, List<Integer> 
   }
 
   /**
-   * Returns the multi-shard keys whose shard ids differ in the target. Their points must be
-   * redistributed, because routing hashes on shard ids.
+   * Returns the shard keys with several shards whose ids differ between snapshot and collection.
+   * Their points must be redistributed, because the hash ring depends on shard ids.
    */
   List<ShardKeyEntry> renumbered(CollectionEntry entry) {
     return content.keys().stream()

@@ -71,7 +71,7 @@ public final class SnapshotUrls {
     return server(url).replaceFirst(":\\d*$", "");
   }
 
-  /** The port, or -1 if the URL has none. */
+  /** Returns the URL's port, or -1 if it has none. */
   static int port(URI url) {
     var server = SERVER.matcher(server(url));
     var port = server.matches() ? server.group("port") : null;

@@ -89,12 +89,10 @@ public final class NodeTelemetry {
     this.dependencies = dependencies;
   }
 
-  /** Returns the recorder for REST responses. */
   public ResponseRecorder rest() {
     return dependencies.rest();
   }
 
-  /** Returns the recorder for gRPC responses. */
   public ResponseRecorder grpc() {
     return dependencies.grpc();
   }

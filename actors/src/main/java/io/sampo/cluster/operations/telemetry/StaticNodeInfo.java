@@ -29,7 +29,7 @@ public record StaticNodeInfo(
     int readThreads,
     Optional<ClusterFacts> cluster) {
 
-  /** Settings of a peer that telemetry shows. */
+  /** The peer's cluster settings, as reported in telemetry. */
   public record ClusterFacts(
       Duration requestTimeout,
       int messageQueue,

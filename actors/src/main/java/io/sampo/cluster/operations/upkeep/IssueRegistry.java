@@ -39,7 +39,7 @@ public final class IssueRegistry {
   private final InstantSource clock;
   private final Duration slow;
 
-  /** The collection count when issues were last cleared; only a higher one is reported again. */
+  /** The collection count when issues were last cleared; "too many" is reported only above it. */
   private volatile int accepted;
 
   private volatile Supplier<Map<PeerId, Duration>> clockSkews = Map::of;

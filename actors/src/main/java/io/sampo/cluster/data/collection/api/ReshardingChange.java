@@ -35,7 +35,7 @@ public sealed interface ReshardingChange {
    */
   record MigratePoints(ShardId shard, ShardId to) implements ReshardingChange {}
 
-  /** The steps that Qdrant's resharding API lets clients request, in order. */
+  /** The resharding stages that a client can wait for, in order, as in Qdrant's API. */
   enum Step {
     POINTS_MIGRATED,
     READ_RING_COMMITTED,

@@ -32,7 +32,6 @@ public final class Violations {
     return "[" + String.join("; ", items) + "]";
   }
 
-  /** Adds a validation error. */
   public void add(String path, String text) {
     if (items.size() < MAX_ITEMS) {
       items.add(path + ": " + text);

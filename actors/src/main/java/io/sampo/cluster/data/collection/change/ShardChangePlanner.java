@@ -129,10 +129,8 @@ final class ShardChangePlanner {
   }
 
   /**
-   * Chooses the transfer method. Defaults to a snapshot, which also replaces a WAL delta if the
-   * target has no replica to catch up.
-   *
-   * @param exists true if the target already has a replica
+   * Returns the requested method, or snapshot if none is given or a WAL delta lacks a target
+   * replica.
    */
   private static TransferMethod method(@Nullable TransferMethod asked, boolean exists) {
     if (asked == TransferMethod.WAL_DELTA && exists) {

@@ -32,7 +32,7 @@ final class HitLoader {
   /** Hits requested for the first page. It also bounds older peers, which ignore byte limits. */
   private static final int FIRST_WINDOW = 1024;
 
-  /** Divides the number of hits requested when not even the first of them fit the byte limit. */
+  /** The factor by which a hit request shrinks if the byte limit let no hit into the page. */
   private static final int BACKOFF = 8;
 
   private final List<RankedHits> rankings;
@@ -57,7 +57,7 @@ final class HitLoader {
     this.deadlines = deadlines;
   }
 
-  /** Loads payloads and vectors for the hits' first page. Calls {@code deadlines} per page. */
+  /** Loads the first page of hits with payloads and vectors; each page gets a new deadline. */
   static CompletionStage<ResultPage<Slices>> pages(
       List<RankedHits> rankings, Supplier<Deadline> deadlines) {
     return new HitLoader(rankings, deadlines).nextPage();

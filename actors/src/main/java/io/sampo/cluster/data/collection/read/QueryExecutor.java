@@ -59,7 +59,6 @@ public final class QueryExecutor {
    */
   record Prepared(
       QueryRequest request, QueriedShards shards, QueryVectorValidator vectors, Filter without) {
-    /** Returns a prepared query for another request on the same shards. */
     Prepared of(QueryRequest other) {
       return new Prepared(other, shards, vectors, without);
     }

@@ -37,7 +37,7 @@ public record ScatterGather(List<Source> sources) {
             .toList());
   }
 
-  /** Scales the byte limit for a shard expected to hold {@code part} of {@code whole} points. */
+  /** Returns the deadline with its response byte limit scaled to one shard's share of the hits. */
   static Deadline share(Deadline deadline, int part, int whole) {
     long bytes = deadline.maxContentBytes();
     return bytes == Deadline.ALL_CONTENT || (long) SHARE_SLACK * part >= whole

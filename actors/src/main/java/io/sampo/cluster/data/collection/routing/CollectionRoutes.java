@@ -141,8 +141,8 @@ public final class CollectionRoutes {
   }
 
   /**
-   * Returns false for a shard key without an Active replica if the read names no key, so that a key
-   * being created does not block such reads.
+   * Returns false if the read names no shard key and this custom shard has no Active replica, so
+   * that a key being created does not block such reads.
    */
   private boolean isAsked(@Nullable ShardKeySelector selector, ShardId shard) {
     return selector != null || !entry.isKeyed() || entry.hasActive(shard);

@@ -75,7 +75,6 @@ final class ShardKeyResolver {
     return selector.keys().stream().distinct().toList();
   }
 
-  /** Returns true if every shard has a replica in a {@code good} state, not locally disabled. */
   private static boolean isUsable(Optional<List<ReplicaSet>> shards, Predicate<ReplicaState> good) {
     return shards
         .filter(sets -> !sets.isEmpty())
@@ -97,7 +96,6 @@ final class ShardKeyResolver {
         .anyMatch(set -> List.copyOf(set.states().values()).equals(List.of(ReplicaState.RECOVERY)));
   }
 
-  /** Returns true if all replicas are ActiveRead: they serve reads but are not Active yet. */
   private static boolean isRead(ReplicaSet set) {
     return !set.states().isEmpty()
         && set.states().values().stream().allMatch(ReplicaState.ACTIVE_READ::equals);

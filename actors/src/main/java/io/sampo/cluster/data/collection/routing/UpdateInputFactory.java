@@ -116,7 +116,7 @@ final class UpdateInputFactory {
     return new UpdateOperation.Upsert(taken);
   }
 
-  /** Skips points that fail the filter. Keeps missing points, so that the update reports them. */
+  /** Updates vectors of matching points. Unknown ids stay in, to be reported as not found. */
   private static UpdateOperation updateVectors(
       LocalShardView view, List<PointVectors> points, Filter filter) {
     var existing = existing(view, points.stream().map(PointVectors::id).toList());

@@ -212,9 +212,8 @@ final class WritePath {
   }
 
   /**
-   * Returns true if the replica has moved away and the sender should route the write again. An
-   * ordered write is held until the sender has learned of the move, or it would mark this peer as
-   * failed.
+   * Returns true if this peer's replica was removed, so the sender must reroute the write. With
+   * medium or strong ordering, first allows time for the sender to learn of the removal.
    */
   private boolean hasMovedAway() {
     return stateOf(dependencies.sets().self()) == LeaderState.REMOVED

@@ -19,7 +19,7 @@ public final class ReplicationCodec {
   private static final byte VERSION = 1;
   private static final int HEAD_BYTES = 1 + 16 + 4 + 8 + 8 + 1 + 4;
 
-  /** Replaces the operation number in a result to tell the sender that it may not lead writes. */
+  /** Sentinel operation number in a result: the sender is not allowed to lead writes. */
   private static final long OUTDATED = -1;
 
   private ReplicationCodec() {}

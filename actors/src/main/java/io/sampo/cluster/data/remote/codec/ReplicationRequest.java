@@ -73,7 +73,7 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
     }
   }
 
-  /** Copies more points from peer {@code source} over the replica's own. Resent until done. */
+  /** Overwrites the replica with the next points from peer {@code source}. Resent until done. */
   record PointCopy(long source, long transfer) implements ReplicationRequest<StepResult> {
     @Override
     public ResponseType<StepResult> responseType() {

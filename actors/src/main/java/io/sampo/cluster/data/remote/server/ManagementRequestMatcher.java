@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Recognizes requests that read no points when they start: stats, and the steps of transfers and
- * reshardings. They get their own executor, so that they do not queue behind searches.
+ * Recognizes management requests from peers: stats, replica sync, transfer and resharding steps.
+ * They get their own executor, so that they do not queue behind searches.
  */
 public final class ManagementRequestMatcher {
   private static final Set<String> KINDS =

@@ -64,9 +64,9 @@ public final class ShardServer {
       Executor executor) {}
 
   /**
-   * Starts serving.
+   * Starts serving shard requests from other peers.
    *
-   * @param management starts {@link ManagementRequestMatcher}, which must not queue behind searches
+   * @param management runs stats and transfer requests, which must not queue behind searches
    */
   public static void start(
       PeerNetwork network,

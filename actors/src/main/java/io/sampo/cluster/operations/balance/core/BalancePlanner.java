@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * lowers a sum of squares without worsening that spread.
  */
 public final class BalancePlanner {
-  /** A move's minimum {@link SimulatedLayout#gain}; below that of evening out two replicas. */
+  /** The minimum {@link SimulatedLayout#gain} (imbalance reduction) that justifies a move. */
   private static final double MIN_GAIN = 1;
 
   private final SimulatedLayout draft;

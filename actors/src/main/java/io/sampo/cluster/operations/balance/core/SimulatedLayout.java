@@ -17,7 +17,7 @@ import java.util.function.ToDoubleFunction;
 
 /** A mutable copy of the layout on which the planner simulates steps as instant successes. */
 final class SimulatedLayout {
-  /** The floor of the typical shard size, so that tiny shards weigh little even if all are. */
+  /** Lower bound for the mean shard size that normalizes sizes, so tiny shards weigh little. */
   private static final long SMALL_BYTES = 64L << 20;
 
   /** Lower bound for typical traffic in searched bytes per second: about 1% of one core. */
