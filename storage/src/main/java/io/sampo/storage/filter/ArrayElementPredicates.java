@@ -13,7 +13,7 @@ import java.util.List;
  * element, point-level conditions never match, and neither does an empty {@code should}.
  */
 final class ArrayElementPredicates {
-  /** Nested filter cost above which the read's deadline is checked for each array element. */
+  /** Cost of a nested filter above which each array element's test also checks the deadline. */
   private static final int MAX_UNCHECKED_SIZE = 64;
 
   private final FilterCompileBudget limits;

@@ -94,7 +94,7 @@ record CompiledClause(
         cardinalityOfAnd(cheapestFirst, rows));
   }
 
-  /** Returns the OR of the clauses for a segment with {@code rows} rows; none match nothing. */
+  /** Returns the OR of the clauses for a segment of {@code rows} rows; false if there are none. */
   static CompiledClause or(List<CompiledClause> parts, int rows) {
     if (parts.size() == 1) {
       return parts.getFirst();
@@ -125,7 +125,7 @@ record CompiledClause(
         cardinalityOfOr(cheapestFirst, rows));
   }
 
-  /** Compiles {@code must_not}: returns negated clauses to AND, for {@code rows} segment rows. */
+  /** Compiles {@code must_not} into clauses that all hold exactly when none of the parts does. */
   static List<CompiledClause> none(List<CompiledClause> parts, int rows) {
     var clauses = new ArrayList<CompiledClause>();
     var exact = parts.stream().filter(CompiledClause::exact).toList();
@@ -232,7 +232,6 @@ record CompiledClause(
     return parts.stream().mapToInt(CompiledClause::cost).sum();
   }
 
-  /** Estimates the cardinality of a conjunction, assuming independent clauses. */
   private static Cardinality cardinalityOfAnd(List<CompiledClause> parts, int rows) {
     long min = rows;
     long max = rows;

@@ -190,7 +190,7 @@ public final class FilterPlan {
               row -> RingHash.isIn(RingHash.of(row.id()), ranges), HASH_COST, sampled(ranges));
     }
 
-    /** Estimates from sampled ids how many rows are in the hash ranges; HNSW scales ef by it. */
+    /** Estimates the rows in these hash ring ranges by hashing a sample of the point ids. */
     private Cardinality sampled(Condition.HashIn ranges) {
       int count = Math.min(bound, HASH_SAMPLES);
       long inside = 0;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The row under test by a filter. Its payload is loaded lazily, at most once. Not thread-safe. */
 final class FilterRowCursor {
-  /** Work between two checks of the timeout, in payload bytes: a few milliseconds at most. */
+  /** Payload bytes that a filter scans between two timeout checks: a few milliseconds of work. */
   private static final long WORK_PER_CHECK = 1 << 18;
 
   private final FilterableSegment rows;

@@ -3,7 +3,10 @@ package io.sampo.storage.formula;
 import io.sampo.storage.model.Expression;
 import java.util.Objects;
 
-/** Compiles decay functions: 1 at the target, and the midpoint at distance {@code scale}. */
+/**
+ * Compiles decay functions, which fall from 1 at the target to {@code midpoint} at a distance of
+ * {@code scale}.
+ */
 final class DecayFunctions {
   private static final float DEFAULT_SCALE = 1;
   private static final float DEFAULT_MIDPOINT = 0.5f;

@@ -115,7 +115,7 @@ public final class AppendFile implements AutoCloseable {
     mapUpTo(end);
   }
 
-  /** Preloads the huge page in which an append ends, at offset {@code end}. Skips small files. */
+  /** Preloads the 2 MiB huge page that an append up to offset {@code end} newly reaches. */
   private void fetchLargePage(long end) {
     long page = end / LargePages.SIZE * LargePages.SIZE;
     if (page >= Math.max(lengthBytes, LargePages.SIZE) && page < end) {

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** A file's valid length and one CRC32C per {@link #BLOCK} bytes; the last block may be short. */
 public record ChecksummedLength(long lengthBytes, List<Integer> blockCrcs) {
-  /** Checksum blocks are small enough to localize corruption, yet add negligible overhead. */
+  /** Bytes of a file that one checksum covers: few enough to localize corruption. */
   public static final int BLOCK = 16 << 20;
 
   public static final ChecksummedLength EMPTY = new ChecksummedLength(0, List.of());

@@ -73,10 +73,10 @@ final class CommitLoop implements Runnable {
   /** Minimum interval between attempts to reopen the WAL's index after an error. */
   private static final long RESTORE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Interval at which an idle WAL checks if low disk space must evict retained events. */
+  /** Interval at which an idle WAL checks whether low disk space requires evicting old events. */
   private static final long DISK_CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Deleted but retained events evicted at once; commits pause for tens of ms meanwhile. */
+  /** Maximum old WAL events evicted in one step, which pauses commits for tens of milliseconds. */
   private static final int EVICTION_BATCH = 16_384;
 
   @Override

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Appends a commit group's requests to the WAL, after checking them against its current state. */
 final class GroupCommitAppender {
-  /** The deletion bound that drops all events of a persistence id and retains none of them. */
+  /** The sequence number that requests deletion of all events, with none retained for catch-up. */
   private static final long DELETE_ALL = Long.MAX_VALUE;
 
   private final JournalSettings settings;
@@ -93,7 +93,7 @@ final class GroupCommitAppender {
     group.responses.add(() -> request.response().complete(null));
   }
 
-  /** Returns how far a persistence id's events are deleted, counting this uncommitted group. */
+  /** Returns a persistence id's latest WAL deletion, including one pending in this commit group. */
   private IndexChange.Delete deletion(String pid, CommitGroup group) {
     var added = group.deletions.get(pid);
     if (added != null) {

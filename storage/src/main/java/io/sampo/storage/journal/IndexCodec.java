@@ -71,7 +71,7 @@ final class IndexCodec {
         .array();
   }
 
-  /** Decodes a persistence id's stored sequence numbers; {@code number} is its id in keys. */
+  /** Decodes a persistence id's state from the WAL index; {@code number} is its compact key. */
   static PersistenceIdState state(int number, byte[] saved) {
     var state = new PersistenceIdState(number);
     var fields = ByteBuffer.wrap(saved);

@@ -32,8 +32,8 @@ final class LogCleaner {
   private final Set<Integer> kept = new HashSet<>();
 
   /**
-   * Limit on the disk space that deleted but retained events pin by keeping their WAL segments, as
-   * a multiple of the configured retention size. One more segment may be pinned.
+   * Cap on the disk space of WAL segments kept only for replica catch-up, as a multiple of the
+   * configured retention size. It may be exceeded by one segment.
    */
   private static final int HELD_SPACE = 2;
 
@@ -53,7 +53,6 @@ final class LogCleaner {
     final int segment;
     final ByteBuffer file;
 
-    /** Offset of the next record to examine. */
     int offset = SegmentHeader.BYTES;
 
     Copying(LogFiles files, int segment) throws IOException {
@@ -127,8 +126,8 @@ final class LogCleaner {
   }
 
   /**
-   * Returns the oldest WAL segment with deleted but retained events if the other segments meet the
-   * configured retention size without it, otherwise 0.
+   * Returns the oldest WAL segment with events retained for replica catch-up, if newer segments
+   * already fill the retention size; otherwise 0.
    */
   int segmentToEvict(LogIndex index) {
     var space = index.space();
@@ -146,7 +145,7 @@ final class LogCleaner {
     return enough ? oldest : 0;
   }
 
-  /** Returns a closed WAL segment's size minus its live events; 0 for the active segment. */
+  /** Returns the bytes of a closed WAL segment that are not live events; 0 for the active one. */
   private long held(int segment, WalSpaceUsage space) {
     var size = log.closedSegments().get(segment);
     return size == null ? 0 : size - space.live(segment);
@@ -158,7 +157,7 @@ final class LogCleaner {
     return log.closedSegments().containsKey(oldest) ? oldest : 0;
   }
 
-  /** Deletes the WAL segment that cleanup chose, if any. Call it after the index is updated. */
+  /** Deletes the WAL segment file that {@code drop} selected, if any, after the index update. */
   void settled(LogIndex index) {
     if (dropping == 0) {
       return;

@@ -163,9 +163,9 @@ final class LogIndex implements AutoCloseable {
   }
 
   /**
-   * Recomputes space usage per WAL segment and drops stale entries that a machine crash may leave.
-   * Deleted but retained events before a gap are evicted. Reads, and thereby verifies, the whole
-   * index, which must be up to date with the log.
+   * Recomputes each WAL segment's space usage by reading, and so verifying, the whole index, which
+   * must be up to date. Removes entries that a machine crash left stale, and evicts retained events
+   * that precede a gap in sequence numbers.
    *
    * @param segments the existing segments
    */
@@ -297,8 +297,8 @@ final class LogIndex implements AutoCloseable {
   }
 
   /**
-   * Unindexes up to {@code maxEvents} WAL events below {@code keptFrom}, and returns how many. The
-   * bound is published first, so a reader that checks it after reading detects any gap.
+   * Removes up to {@code maxEvents} events below sequence number {@code keptFrom} from the WAL
+   * index and returns how many. Publishes the bound first, so concurrent readers detect the gap.
    */
   private int evictBelow(
       IndexBatch pending, PersistenceIdState state, long keptFrom, int maxEvents) {

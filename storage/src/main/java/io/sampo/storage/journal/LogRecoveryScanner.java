@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class LogRecoveryScanner {
-  /** Records per index batch. */
   private static final int BATCH = 1024;
 
   private final LogFiles files;
@@ -34,7 +33,7 @@ final class LogRecoveryScanner {
   private int lastCrc;
   private @Nullable TornTail tail;
 
-  /** Creates a scanner for a log that is known to have been durable before {@code proven}. */
+  /** Creates a scanner for a WAL that is known to have been fsynced up to {@code proven}. */
   LogRecoveryScanner(LogFiles files, LogIndex index, LogPosition proven) {
     this.files = files;
     this.index = index;

@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
  * in its event adapter instead.
  */
 public final class ReplayedEvent {
-  /** Marks a serializer whose events are decoded lazily after replay. */
+  /** Marker for serializers whose replayed events are decoded by the actor, not by the journal. */
   public interface Deferring {}
 
   private final Callable<Object> decoder;

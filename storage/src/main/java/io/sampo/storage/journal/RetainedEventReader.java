@@ -110,8 +110,8 @@ final class RetainedEventReader {
   }
 
   /**
-   * Returns the byte length of one WAL read that covers list entry {@code at} and its successors.
-   * It ends at an indexed record, because later bytes may still be rolled back.
+   * Returns how many bytes to read ahead to fetch the WAL event {@code chunk.get(at)} and the next
+   * ones at once. Stops at an indexed record's end, as later bytes may still be rolled back.
    */
   private static int together(List<LogIndex.Entry> chunk, int at) {
     var first = chunk.get(at).location();

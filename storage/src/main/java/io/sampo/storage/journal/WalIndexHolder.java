@@ -25,7 +25,7 @@ final class WalIndexHolder implements AutoCloseable {
     return current;
   }
 
-  /** Recovers the index and verifies that the log still ends at {@code end}. */
+  /** Reopens or rebuilds the WAL index, and verifies that the log still ends at {@code end}. */
   void reopen(LogPosition end) throws IOException {
     close();
     var recovered = new Recovery(files, settings).recover();

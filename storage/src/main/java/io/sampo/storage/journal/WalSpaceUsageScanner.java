@@ -5,9 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Scans the WAL index to recompute space usage and to find gaps in the retained events. */
+/** Recomputes WAL space usage from the index, removing stale index entries and finding gaps. */
 final class WalSpaceUsageScanner {
-  /** Entries deleted per batch. */
+  /** Stale WAL index entries to delete per LevelDB write batch. */
   private static final int CHUNK = 4096;
 
   private final Set<Integer> segments;
@@ -32,7 +32,7 @@ final class WalSpaceUsageScanner {
     this.pending = pending;
   }
 
-  /** Counts a WAL index entry's bytes, or deletes it if it is stale. Call it in key order. */
+  /** Adds an index entry's event to the space usage, or drops a stale entry. Call in key order. */
   void read(byte[] key, byte[] value) {
     var fields = ByteBuffer.wrap(key);
     var state = byNumber.get(fields.getInt(1));

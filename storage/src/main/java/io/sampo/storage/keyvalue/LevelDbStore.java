@@ -43,8 +43,8 @@ public final class LevelDbStore implements KeyValueStore {
   private static final int DISK_RESERVE_DIVISOR = 20;
 
   /**
-   * Divisor of the free disk space required for writes, giving the space required to open the
-   * store. A store that rejected a write can thus still be opened.
+   * Opening the store needs only 1/4 of the free disk space that writes need, so that a store that
+   * rejected a write on a full disk can still be opened.
    */
   private static final int OPENING_SHARE_OF_RESERVE = 4;
 

@@ -17,7 +17,7 @@ public final class AllocationCharger {
     this(reservation, 0);
   }
 
-  /** Creates a meter whose first {@code prepaidBytes} of allocations are already reserved. */
+  /** Creates a charger for a reservation that already covers the first {@code prepaidBytes}. */
   public AllocationCharger(Reservation reservation, long prepaidBytes) {
     this.reservation = reservation;
     this.creditBytes = prepaidBytes;

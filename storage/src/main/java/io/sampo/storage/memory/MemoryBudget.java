@@ -69,7 +69,7 @@ public final class MemoryBudget {
   /** The reserved bytes per purpose. Also the lock that guards waiters and reservations. */
   private final MemoryLedger ledger;
 
-  /** Requests waiting for memory, oldest reservation first. Server admission bounds the size. */
+  /** Requests waiting for memory, oldest first. The server's admission limit bounds this list. */
   private final List<Waiter> waiters = new ArrayList<>();
 
   public MemoryBudget(long limitBytes, Duration maxWait) {
@@ -149,7 +149,7 @@ public final class MemoryBudget {
     return true;
   }
 
-  /** Returns true if an older waiter must be served before this reservation may grow. */
+  /** Returns true if this memory request must queue behind the older waiter. */
   private static boolean holdsBack(Waiter older, Share share, long bytes) {
     return older.share.use == share.use
         && !(share.use == Use.REQUEST && MemoryLedger.isSmall(share.heldBytes + bytes));

@@ -48,9 +48,9 @@ final class MemoryLedger {
               ? used(use) + bytes <= limitBytes - sharedBytes() || totalBytes + bytes <= limitBytes
               : totalBytes + bytes <= sharedBytes();
       case BUILD -> used(use) + bytes <= capacity(use, 0) && totalBytes + bytes <= sharedBytes();
-      // A write is on the heap already, and its request is released only after this has succeeded.
+      // The write is on the heap already, so an empty backlog accepts it at any size.
       case WRITE_BACKLOG -> used(use) == 0 || used(use) + bytes <= limitBytes / 4;
-      // Requests may be waiting for the write that grows the index, so it cannot wait for them.
+      // Index growth never waits: the requests that hold the memory may be waiting for that write.
       case INDEX -> true;
     };
   }

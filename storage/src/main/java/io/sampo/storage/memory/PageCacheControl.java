@@ -17,7 +17,7 @@ public final class PageCacheControl {
 
   private PageCacheControl() {}
 
-  /** Unpins the mapping and disables read-ahead, so pages load individually on demand. */
+  /** Unlocks a mapped file from RAM and disables read-ahead, so its pages load on demand. */
   public static void cool(MemorySegment mapped) {
     if (mapped.byteSize() > 0) {
       SystemCalls.unlock(mapped);

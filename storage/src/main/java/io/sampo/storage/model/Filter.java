@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A point filter whose clauses must all hold. A {@code null} clause is absent, which inside a
- * nested filter differs from an empty {@code should}.
+ * A point filter whose clauses must all hold; {@code null} means absent. An empty {@code should}
+ * matches everything at the top level, but nothing inside a nested filter.
  */
 public record Filter(
     @Nullable List<Condition> should,

@@ -114,7 +114,7 @@ public record PointStamps(
         joined(vectors, others.vectors, exists.existence));
   }
 
-  /** Drops the payload and vector timestamps older than the hybrid logical time {@code hlt}. */
+  /** Returns a copy without the payload and vector timestamps older than {@code hlt}. */
   public PointStamps since(long hlt) {
     if (isPlain()) {
       return this;

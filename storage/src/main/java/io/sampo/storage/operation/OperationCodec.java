@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * byte order of the given buffers is ignored and unchanged.
  */
 public final class OperationCodec {
-  /** Buffer headroom above the size estimate: one eighth of it, plus a fixed minimum. */
+  /** Divisor of an operation's estimated size that gives the encode buffer's extra headroom. */
   private static final int SPARE_SHARE = 8;
 
   private static final int MIN_SPARE_BYTES = 256;

@@ -105,7 +105,7 @@ public final class OperationSize {
     return sum;
   }
 
-  /** Returns the total size of a payload that is logged once but stored with each point. */
+  /** Returns a set or overwrite operation's payload size times its number of points; else 0. */
   public static long repeatedBytes(UpdateOperation update) {
     if (update instanceof UpdateOperation.SetPayload(var ids, var payload, _)) {
       return (long) ids.size() * payload.cbor().length;

@@ -41,10 +41,10 @@ final class OperationWireCodes {
   static final int STEP_INDEX = 1;
   static final int STEP_EACH = 2;
 
-  /** The byte that marks an encoded payload index schema as having BM25 scoring. */
+  /** The marker byte in an encoded payload index schema that says BM25 scoring is enabled. */
   static final int SCORED = 2;
 
-  /** The byte that marks an encoded index schema as per array element; the array's path follows. */
+  /** The marker byte of a payload index with one entry per array element; its path follows. */
   static final int NESTED = 3;
 
   static final int NEW_DENSE = 0;

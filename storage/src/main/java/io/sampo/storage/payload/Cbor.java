@@ -84,7 +84,6 @@ public final class Cbor {
     };
   }
 
-  /** Converts an unsigned long to the nearest double, retaining the lowest bit for rounding. */
   private static double unsigned(long value) {
     return value >= 0 ? value : (double) ((value >>> 1) | (value & 1)) * 2;
   }

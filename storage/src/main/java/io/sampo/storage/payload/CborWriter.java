@@ -271,7 +271,7 @@ public final class CborWriter {
     }
   }
 
-  /** Writes a string header and reserves space, optimistically assuming ASCII. */
+  /** Writes a CBOR string header for one byte per character, and returns the content's offset. */
   private int textHead(int length) {
     reserve(HEAD_BYTES + length);
     head(TEXT, length);

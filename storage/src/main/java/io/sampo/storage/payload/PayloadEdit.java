@@ -28,8 +28,8 @@ public final class PayloadEdit {
   }
 
   /**
-   * Throws if setting {@code changes} at {@code key} would nest a payload deeper than a JSON
-   * request may. An edit never moves a value down, so repeated edits stay within the limit too.
+   * Throws if setting {@code changes} at {@code key} would exceed the payload nesting limit. Edits
+   * never move existing values deeper, so only the new ones need checking.
    */
   public static void checkDepth(Payload changes, JsonPath key) {
     int depth = key.steps().size() + depth(new CborReader(changes));

@@ -83,7 +83,7 @@ public record FieldSchema(FieldType type, boolean withParams, Params params) {
     public static final TextParams UNSET =
         new TextParams(null, null, null, null, null, null, null, null, null);
 
-    /** Returns true if BM25 scoring is on. It has no getter name, so that it is not serialized. */
+    /** Returns true if BM25 scoring is on. Not named like a getter, so serializers skip it. */
     public boolean ranks() {
       return Objects.equals(scoring, true);
     }

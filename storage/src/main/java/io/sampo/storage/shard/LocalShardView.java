@@ -9,7 +9,7 @@ public interface LocalShardView extends ShardView {
    */
   <A> A readSync(ShardRead.SingleThreaded<A> request, Deadline deadline);
 
-  /** Returns a view that includes points hidden from clients until indexed, as updates need. */
+  /** Returns a view for updates, which also sees points hidden from clients until indexed. */
   default LocalShardView stored() {
     return this;
   }

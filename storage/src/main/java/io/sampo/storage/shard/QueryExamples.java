@@ -8,7 +8,7 @@ import java.util.List;
  * into a score. Higher scores are better for every metric.
  */
 public sealed interface QueryExamples {
-  /** Scores by the closest example: positive if that is a positive example, otherwise negative. */
+  /** Scores a point by its most similar example, negatively if that is a negative example. */
   record BestScore(List<VectorValue> positive, List<VectorValue> negative)
       implements QueryExamples {}
 
@@ -19,7 +19,7 @@ public sealed interface QueryExamples {
   /** Ranks by the number of satisfied context pairs, then by similarity to the target. */
   record Discover(VectorValue target, List<Pair> pairs) implements QueryExamples {}
 
-  /** Scores by how far a point is on the wrong side of the pairs; 0 is best. */
+  /** Scores a point lower for each pair whose negative example is closer to it; 0 is best. */
   record Context(List<Pair> pairs) implements QueryExamples {}
 
   /**

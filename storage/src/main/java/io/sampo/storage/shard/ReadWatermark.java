@@ -11,7 +11,7 @@ public record ReadWatermark(long applied, long visible) {
   /** The read watermark of a replica on which all applied writes are visible. */
   public static final ReadWatermark ALL = new ReadWatermark(0, 0);
 
-  /** The read watermark when unindexed points are hidden, but it is unknown since which write. */
+  /** The watermark of a remote replica that hides unindexed points; no positions are known. */
   public static final ReadWatermark UNKNOWN = new ReadWatermark(Long.MAX_VALUE, 0);
 
   /** Returns true if everything that was applied at the time of {@code earlier} is now visible. */

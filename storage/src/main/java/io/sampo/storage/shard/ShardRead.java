@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface ShardRead<A> {
 
-  /** A read that runs on a single thread and has a response of type {@code A}. */
+  /** A shard read that is not parallelized, and whose response has type {@code A}. */
   sealed interface SingleThreaded<A> extends ShardRead<A> {}
 
   /** Fetches points by id, omitting missing ones. */

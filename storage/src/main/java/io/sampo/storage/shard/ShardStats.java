@@ -52,7 +52,6 @@ public record ShardStats(
   public record Optimizations(long count, long points, Duration total, @Nullable Instant last) {
     public static final Optimizations NONE = new Optimizations(0, 0, Duration.ZERO, null);
 
-    /** Returns the totals with one more merge added. */
     public Optimizations and(long points, Duration took, Instant ended) {
       return new Optimizations(count + 1, this.points + points, total.plus(took), ended);
     }

@@ -39,7 +39,7 @@ final class ForeignArchiveDetector {
 
   /** Returns the first decompressed block, or an empty array on failure. */
   private static byte[] inflate(byte[] block, InputStream rest) {
-    // Two blocks are enough for deflate to encode one, including its Huffman tables.
+    // Two tar blocks of gzip input suffice to decompress the first one, with its Huffman tables.
     try (var in =
         new GZIPInputStream(
             new SequenceInputStream(

@@ -36,7 +36,6 @@ public final class SnapshotReader {
   private final HashingCopier chunks = new HashingCopier();
   private final IncrementalFsync behind = new IncrementalFsync(LocalDisk.INSTANCE);
 
-  /** Checksums of the files read so far, by name. */
   private final Map<String, String> found = new LinkedHashMap<>();
 
   private final Set<String> folders = new HashSet<>();

@@ -26,7 +26,7 @@ final class Tar {
 
   /** The name and length of a file in an archive. */
   record Entry(String name, long lengthBytes) {
-    /** The number of zero bytes that fill the file's last block. */
+    /** Returns the number of zero bytes that pad the file to a whole tar block. */
     int padding() {
       return (int) (-lengthBytes & (BLOCK - 1));
     }

@@ -133,7 +133,7 @@ public final class TextAnalysis {
         });
   }
 
-  /** Adds a query word, cut to the longest prefix. Stopwords stay, as they may start a word. */
+  /** Adds a query word, truncated to the longest indexed prefix. Stopwords are not removed. */
   private void addPrefix(String word, List<String> tokens) {
     var whole = lowered(folded(word));
     int length = whole.codePointCount(0, whole.length());
