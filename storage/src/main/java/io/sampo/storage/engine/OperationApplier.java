@@ -173,7 +173,7 @@ final class OperationApplier {
     return unknown.rejection;
   }
 
-  /** Merges one timestamped payload write into each point; returns an error if any is unknown. */
+  /** Applies a payload write to each point (last writer wins); returns any not-found error. */
   private Optional<Rejection> change(
       List<PointId> ids, PointStamps stamps, Payload payload, LoggedOperation logged) {
     var unknown = new FirstUnknown();
@@ -234,7 +234,6 @@ final class OperationApplier {
     }
   }
 
-  /** Records a not-found error for the first unknown point of an operation. */
   private static final class FirstUnknown {
     private Optional<Rejection> rejection = Optional.empty();
 

@@ -76,7 +76,7 @@ public final class SegmentedShard implements ShardEngine {
     return MergeThresholds.of(config.optimizers(), Runtime.getRuntime().availableProcessors());
   }
 
-  /** Creates the indexing policy, with the maximum heap as the size limit for one graph build. */
+  /** Creates the vector index policy; a graph with inline vectors may be as big as the heap. */
   private static VectorIndexPolicy indexing(CollectionConfig config) {
     return new VectorIndexPolicy(config, Runtime.getRuntime().maxMemory());
   }
@@ -319,7 +319,7 @@ public final class SegmentedShard implements ShardEngine {
     }
   }
 
-  /** Evicts, preloads or pins sealed segments in the background; {@code isNew} at startup. */
+  /** Applies page cache settings to sealed segments, async; {@code isNew} is true at startup. */
   private void placeFiles(boolean isNew) {
     var sealed = current.segments().stream().filter(view -> view.segment().isSealed()).toList();
     if (sealed.isEmpty()) {

@@ -77,13 +77,12 @@ final class ShardOptimizer {
     void segmentsChanged();
   }
 
-  /** The state of the running merge. */
   private static final class RunningMerge {
     private final SegmentMerge merge;
     private final MergeProgress tracker;
     private final List<@Nullable GraphSettings> graphs;
 
-    /** The reason for cancellation, or {@code null}. */
+    /** The reason why the merge was cancelled, or {@code null}. */
     private volatile @Nullable String cancelled;
 
     RunningMerge(SegmentMerge merge, MergeProgress tracker, List<@Nullable GraphSettings> graphs) {
@@ -247,7 +246,7 @@ final class ShardOptimizer {
     return buildsGraph ? GRAPH_HEAP_BYTES_PER_ROW : Integer.BYTES;
   }
 
-  /** Reserves scratch memory. Fails only if it can never fit, so load cannot starve merges. */
+  /** Reserves merge memory, overdrawing a busy budget; throws only if it could never fit. */
   private static void reserve(Reservation scratch, long bytes) {
     try {
       scratch.grow(bytes);

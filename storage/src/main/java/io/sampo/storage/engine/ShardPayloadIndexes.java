@@ -162,7 +162,7 @@ final class ShardPayloadIndexes {
     tally.publish();
   }
 
-  /** Returns true if the memory budget now has room for a failed index plus a quarter. */
+  /** Returns true if an index that was denied memory would now fit, with 25% headroom. */
   private boolean mayFit(Failure failure) {
     long bytes = failure.neededBytes() + failure.neededBytes() / 4;
     if (!(failure.cause() instanceof RejectedException) || !memory.tryGrow(bytes)) {

@@ -20,7 +20,7 @@ import java.util.UUID;
  * @param path relative to the shard directory, separated by {@code /}
  * @param key a content key, derived from the checksums of the file and of its segment's rows; equal
  *     keys mean equal files
- * @param settled true if the file never grows beyond its extent
+ * @param settled true if the file is immutable, so it can be hard-linked
  */
 public record ShardSnapshotFileEntry(
     String path, String key, ChecksummedLength extent, boolean settled) {

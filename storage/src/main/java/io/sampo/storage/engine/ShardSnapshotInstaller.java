@@ -64,8 +64,8 @@ public final class ShardSnapshotInstaller {
   }
 
   /**
-   * Returns true if the snapshot records which operations it contains, as installing it requires.
-   * Snapshots of the first release do not.
+   * Returns true if the snapshot has the replication state (which operations it contains) that is
+   * needed to install it. Snapshots of the first release lack it.
    */
   public static boolean isComplete(Path frozen) {
     var file = frozen.resolve(Manifest.NAME);

@@ -46,10 +46,10 @@ final class ShardWriter {
   private volatile VectorIndexPolicy indexing;
   private int nextSegment;
 
-  /** A shard operation number minus its WAL position; nonzero after installing a snapshot. */
+  /** Offset from WAL positions to operation numbers; nonzero after installing a snapshot. */
   private long shift;
 
-  /** Lower bound on the latest write time of every tombstone, which avoids needless purge scans. */
+  /** Timestamp that no tombstone is older than; a purge up to it can skip its scan. */
   private long tombstonesFrom = Long.MIN_VALUE;
 
   /** The highest operation timestamp applied since startup. */
@@ -236,14 +236,13 @@ final class ShardWriter {
     newest = Math.max(newest, hlt);
   }
 
-  /** Returns the time before which no write will arrive, so older field timestamps can go. */
+  /** Returns the low watermark: no older write will arrive, so older timestamps can be pruned. */
   long settled() {
     return settled;
   }
 
   /**
-   * Purges tombstones last written before the hybrid logical time {@code hlt}. Others stay
-   * unchanged, as running reads may use them.
+   * Purges tombstones last written before the hybrid logical time {@code hlt}.
    *
    * @return true if any were purged
    */

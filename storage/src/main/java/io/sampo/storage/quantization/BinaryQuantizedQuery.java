@@ -13,7 +13,7 @@ public final class BinaryQuantizedQuery {
   final byte[] tables;
   final short[] sums = new short[BinaryQuantizedBlock.BLOCK];
 
-  /** Per-vector lookup table sums for dimensions that would overflow 16 bits. */
+  /** Score accumulators for 32 vectors, used when so many dimensions would overflow 16 bits. */
   final float[] longSums = new float[BinaryQuantizedBlock.BLOCK];
 
   final float[] estimates = new float[BinaryQuantizedBlock.BLOCK];
@@ -26,9 +26,9 @@ public final class BinaryQuantizedQuery {
   float offset;
 
   /**
-   * The factor for each quantized vector's additive correction: 1 for Euclid, otherwise the query's
-   * length relative to the longest vector. Any factor is unbiased; this one makes the error
-   * independent of the query's scale.
+   * The query's coefficient for the per-vector offset term in RaBitQ score estimates: 1 for Euclid,
+   * otherwise the query's length relative to the longest vector. Any value is unbiased; this one
+   * makes the error independent of the query's scale.
    */
   float weight;
 
@@ -58,7 +58,7 @@ public final class BinaryQuantizedQuery {
     return signs;
   }
 
-  /** Returns the query's distance from the weighted centroid, which scales the estimation error. */
+  /** Returns the query's distance from the centroid; quantized score errors grow with it. */
   public float centroidDistance() {
     return centroidDistance;
   }

@@ -106,8 +106,8 @@ public final class QuantizationTransform {
   }
 
   /**
-   * Returns the part of a dot product that centering removes: the centroid times {@code vector -
-   * base}, all rotated. Zero for Euclid, which is translation-invariant.
+   * Returns {@code centroid · (vector - base)}, the term that subtracting the centroid removes from
+   * a dot product. Inputs are rotated. Zero for Euclid, or if centering is off.
    */
   float shift(float[] base, float[] vector) {
     if (!isCentred || isEuclid()) {

@@ -95,7 +95,6 @@ interface QuantizedKernels {
     return Holder.BEST;
   }
 
-  /** Lazy initialization holder. */
   final class Holder {
     private static final QuantizedKernels BEST =
         VectorApiAvailability.isUsableForConversions()

@@ -9,7 +9,7 @@ import java.util.Arrays;
 public final class QuantizedQuery {
   private static final int MAX_LEVEL = 127;
 
-  /** Largest quantized query value against 1-bit vectors; the rounding adds 3% to their error. */
+  /** Queries against 1-bit vectors are rounded to integers within ±7, which adds 3% error. */
   private static final int MAX_PLANE_LEVEL = 7;
 
   /**
@@ -21,7 +21,7 @@ public final class QuantizedQuery {
   /** Minimum number of hits needed to judge whether quantized scores rank them reliably. */
   public static final int MIN_RANKED = 12;
 
-  /** Quantization standard errors that the top hits' scores must span for a recall above 0.95. */
+  /** Minimum score spread of the top hits, in quantization standard errors, for 0.95 recall. */
   private static final float MIN_SPREAD = 8;
 
   /**

@@ -75,8 +75,8 @@ public record QuantizedRows(
   }
 
   /**
-   * Returns what subtracting the centroid removed from this row's dot products. Add it for both
-   * rows to the dot product of two dequantized vectors.
+   * Returns this row's correction for centering. The original dot product of two rows is that of
+   * their dequantized (centroid-subtracted) vectors plus both corrections.
    */
   public float centringTerm(int row) {
     return space.isCentred() && !space.isEuclid()

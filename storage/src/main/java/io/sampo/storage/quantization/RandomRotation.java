@@ -11,7 +11,7 @@ public final class RandomRotation {
   /** Vectors are zero-padded to a multiple of this dimension. */
   static final int STEP = 64;
 
-  /** Mixing rounds. Each mixes at least eight values, so four cover the largest dimension. */
+  /** Rounds of permutation and Hadamard transform; four mix even the largest dimension fully. */
   private static final int ROUNDS = 4;
 
   /** Smallest stride of the Hadamard transform, so that it works on whole SIMD registers. */

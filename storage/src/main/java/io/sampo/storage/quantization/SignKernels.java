@@ -53,7 +53,6 @@ public interface SignKernels {
     return Holder.WARMING.estimatesFast() ? Holder.BEST : Holder.WARMING;
   }
 
-  /** Lazy initialization holder. */
   final class Holder {
     private static final SignKernels BEST =
         VectorApiAvailability.isUsableForConversions()

@@ -56,7 +56,6 @@ public record VectorSample(List<float[]> vectors) {
         Math.sqrt(vectors.stream().mapToDouble(VectorSample::squaredLength).max().orElseThrow());
   }
 
-  /** Returns the Euclidean distance. */
   public static double distance(float[] a, float[] b) {
     double squares = 0;
     for (int i = 0; i < a.length; i++) {

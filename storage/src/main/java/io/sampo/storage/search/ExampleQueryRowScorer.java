@@ -20,7 +20,6 @@ final class ExampleQueryRowScorer {
     bytes = view.segment().vectors(slot).averageBytes();
   }
 
-  /** Scores a row, which must have the vector. */
   float score(int row) {
     for (int vector = 0; vector < scorers.length; vector++) {
       similarities[vector] = scorers[vector].score(row);
@@ -28,12 +27,10 @@ final class ExampleQueryRowScorer {
     return score.of(similarities);
   }
 
-  /** Returns the size of one row's vector in bytes. */
   long bytes() {
     return bytes;
   }
 
-  /** Returns the number of example vectors. */
   int vectors() {
     return scorers.length;
   }

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Combines a point's similarities to several example vectors into one score.
  *
  * @param vectors the example vectors
- * @param positives number of leading vectors whose similarities bound the score from above; 0 if
- *     there is no such bound
+ * @param positives for {@code best_score}, the number of positive examples, which come first; 0 if
+ *     they do not bound the score
  * @param weights the weights if the score is a weighted sum, otherwise {@code null}
  */
 record ExampleScoreFunction(
@@ -32,7 +32,6 @@ record ExampleScoreFunction(
     this(vectors, combination, 0, null);
   }
 
-  /** Returns a score that is the weighted sum of the similarities. */
   private static ExampleScoreFunction sum(List<VectorValue> vectors, float[] weights) {
     return new ExampleScoreFunction(
         vectors, similarities -> sum(similarities, weights), 0, weights);

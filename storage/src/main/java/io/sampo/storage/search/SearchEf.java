@@ -34,7 +34,7 @@ record SearchEf(int ef, int unscaledEf, double share) {
     return (int) Math.min(width, Integer.MAX_VALUE);
   }
 
-  /** Divides ef by the filter's selectivity {@code accepted}, capped at {@code linked} nodes. */
+  /** Raises ef for a filter that passes the fraction {@code accepted}, up to the node count. */
   SearchEf among(double accepted, int linked) {
     return new SearchEf(
         (int) Math.min(ef / accepted, linked),

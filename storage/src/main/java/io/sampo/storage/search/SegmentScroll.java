@@ -112,7 +112,6 @@ final class SegmentScroll {
     return true;
   }
 
-  /** Receives a row and its segment view. */
   interface Visitor {
     void visit(SegmentView view, int row);
   }

@@ -16,10 +16,10 @@ import org.roaringbitmap.RoaringBitmap;
  * the point's last non-deferred version, if any. Not thread-safe.
  */
 public final class DeferredPoints {
-  /** The last non-deferred row of each point whose latest row is deferred. */
+  /** The row that clients still see, for each point whose latest row is hidden until indexed. */
   private final Map<PointId, Location> former = new HashMap<>();
 
-  /** Number of live deferred rows. */
+  /** Number of live rows that are hidden from clients until indexed. */
   private long count;
 
   /**
@@ -44,7 +44,8 @@ public final class DeferredPoints {
   }
 
   /**
-   * Updates which rows clients see after {@code row} is appended.
+   * Updates which version of a point clients see after {@code row} is appended, as new rows may be
+   * hidden until indexed.
    *
    * @param old the live row that it replaces, or {@code null}
    */
@@ -93,8 +94,8 @@ public final class DeferredPoints {
   }
 
   /**
-   * Returns, per segment, the superseded rows that clients still see and whose deferred
-   * replacements are outside {@code segments}. A merge of these segments must retain them.
+   * Returns, per segment, the old rows that a merge of {@code segments} must retain: clients still
+   * see them, because their newer versions in other segments are hidden until indexed.
    */
   public Map<Segment, RoaringBitmap> replacedFromOutside(
       List<Segment> segments, WritableSegmentSet group) {
@@ -112,8 +113,8 @@ public final class DeferredPoints {
   }
 
   /**
-   * Records that a merged segment replaced its sources. Their deferred rows become visible, and
-   * serve as the visible version of points that have been updated since.
+   * Reveals the rows that were hidden until indexed, once a merge has replaced their segments. If a
+   * point has a newer version that is still hidden, clients see the merged one.
    */
   void replaced(List<Segment> old, Segment rewritten, WritableSegmentSet group) {
     for (var segment : old) {
@@ -144,7 +145,7 @@ public final class DeferredPoints {
     }
   }
 
-  /** Returns the point's newest non-deferred row, or {@code null} if none remains. */
+  /** Returns the point's newest row that is not hidden awaiting indexing, or {@code null}. */
   private static @Nullable Location latestSeen(Location latest, WritableSegmentSet group) {
     var row = latest;
     while (row != null && row.isDeferred()) {
@@ -153,7 +154,7 @@ public final class DeferredPoints {
     return row;
   }
 
-  /** Makes all deferred rows visible. */
+  /** Makes all rows that were hidden until indexed visible to clients. */
   public void release(List<Segment> segments) {
     segments.forEach(segment -> segment.seen().release());
     List.copyOf(former.keySet()).forEach(this::hide);

@@ -97,7 +97,7 @@ public record FieldWriteTimestamps(PointStamps stamps, Map<String, VectorValue> 
     return new Stamp(new PeerId(in.getLong()), in.getInt(), in.getLong(), in.getLong());
   }
 
-  /** Reverses {@link #encode}; {@code existence} stamps the point's last upsert or delete. */
+  /** Decodes per-field write timestamps; {@code existence} is the last upsert's or delete's. */
   public static FieldWriteTimestamps decode(
       Stamp existence, boolean alive, byte[] cells, VectorSchema schema) {
     if (cells.length == 0) {

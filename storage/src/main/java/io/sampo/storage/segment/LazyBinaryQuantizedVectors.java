@@ -22,8 +22,8 @@ public final class LazyBinaryQuantizedVectors {
   private static final int MIN_BATCH = 64;
 
   /**
-   * A search spends at most its timeout divided by this on encoding: 60 ms by default. The limit
-   * matters before JIT compilation, when encoding is many times slower.
+   * Divisor of the search timeout that gives the time limit for quantizing: 60 ms by default. The
+   * limit matters before JIT compilation, when quantizing is many times slower.
    */
   private static final int PARTS_OF_TIME = 1000;
 
@@ -100,7 +100,6 @@ public final class LazyBinaryQuantizedVectors {
     return Arena.ofAuto().allocate(BinaryQuantizedTable.bytes(rows, space.size()), Long.BYTES);
   }
 
-  /** Returns the table, or a larger copy if it cannot hold {@code bound} vectors. */
   private static BinaryQuantizedTable room(Known old, int bound) {
     var table = old.table();
     if (BinaryQuantizedTable.bytes(bound, table.space().size()) <= table.memory().byteSize()) {

@@ -38,7 +38,7 @@ public record Manifest(
     return operation - shift;
   }
 
-  /** Returns a copy without the WAL offset, for files that are exported from the replica. */
+  /** Returns a copy for a snapshot, without the local WAL-to-operation-number offset. */
   public Manifest frozen() {
     return new Manifest(
         operation, 0, replicaState, nextSegment, schema, indexes, segments, tombstones);

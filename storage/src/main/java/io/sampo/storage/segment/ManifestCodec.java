@@ -32,7 +32,7 @@ public final class ManifestCodec {
   /** The current format version. Increment it when older releases cannot read the output. */
   private static final long FORMAT = 3;
 
-  /** The format without a WAL offset, which is written whenever the offset is 0. */
+  /** The previous format version, still written if operation numbers equal WAL positions. */
   private static final long FORMAT_WITHOUT_SHIFT = 2;
 
   /** The first format, which has neither tombstones nor per-field write timestamps. */
@@ -173,7 +173,7 @@ public final class ManifestCodec {
     }
   }
 
-  /** Decodes an untrusted manifest from another node and checks its {@link ManifestValidator}. */
+  /** Decodes an untrusted manifest from another node and runs {@link ManifestValidator} on it. */
   public static Manifest decodeCopy(Path file, byte[] content) {
     var manifest = decode(file, content);
     try {

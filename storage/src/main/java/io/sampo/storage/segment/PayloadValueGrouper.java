@@ -105,8 +105,8 @@ public final class PayloadValueGrouper {
   }
 
   /**
-   * Returns the rows of the one payload value that a filter requires, or {@code null} if there is
-   * no such value with its own graph.
+   * Returns the rows that have the payload value (such as a tenant id) that a filter requires, or
+   * {@code null} if it requires none that has its own {@code payload_m} graph.
    *
    * @param key hash of the payload field by which the graph was grouped
    */

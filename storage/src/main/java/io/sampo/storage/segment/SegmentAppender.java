@@ -28,7 +28,7 @@ public final class SegmentAppender {
   private final long[] flags;
   private final List<Payload> pending = new ArrayList<>();
 
-  /** Creates an appender at a segment's end; {@code tally} counts bytes and copied vectors. */
+  /** Creates an appender at a segment's end; {@code tally} records its I/O usage. */
   public SegmentAppender(Segment segment, UsageCounter tally) {
     this.segment = segment;
     this.tally = tally;
@@ -56,7 +56,7 @@ public final class SegmentAppender {
     return pending.isEmpty();
   }
 
-  /** Sets the pending row's vector for field index {@code slot}; {@code kept} is normalized. */
+  /** Sets the next row's vector in field {@code slot}; it must be preprocessed for storage. */
   public void vector(int slot, VectorValue kept) {
     vectors[slot].put(kept);
     RowFile.setVector(flags, slot);

@@ -13,7 +13,7 @@ import org.roaringbitmap.RoaringBitmap;
  * operation}.
  *
  * @param live the number of visible rows
- * @param former superseded rows that stay visible while their replacements are deferred, or {@code
+ * @param former superseded rows that stay visible until their replacements are indexed, or {@code
  *     null}
  */
 public record SegmentView(
@@ -31,7 +31,7 @@ public record SegmentView(
     return segment.deleted().isAlive(row, operation) || (former != null && former.contains(row));
   }
 
-  /** Returns the visible row of this id, or -1. */
+  /** Returns the row of this point id that is visible in this view, or -1. */
   public int find(PointId id) {
     var row = segment.find(id, bound);
     return row >= 0 && isAlive(row) ? row : -1;

@@ -58,7 +58,7 @@ public abstract sealed class VectorFieldStorage
     return field;
   }
 
-  /** Counts appended vectors; {@code missing} is the first row without one, or the maximum int. */
+  /** Adds to the vector count; {@code missing} is the first row that lacks one, or MAX_VALUE. */
   final void added(int vectors, int missing) {
     count.addAndGet(vectors);
     firstMissing = Math.min(firstMissing, missing);

@@ -22,7 +22,7 @@ public record VectorIndexPolicy(
     CollectionConfig config, long maxCodedBytes, FieldIndexes payloads) {
   private static final long KILO = 1024;
 
-  /** Minimum dimension for inlining binary-quantized vectors; below it they are too imprecise. */
+  /** Minimum dimension for storing 1-bit vectors with graph links; fewer are too imprecise. */
   private static final int CODED_SIZE = 64;
 
   public VectorIndexPolicy(CollectionConfig config, long maxCodedBytes) {

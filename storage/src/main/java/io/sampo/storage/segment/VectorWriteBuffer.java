@@ -87,6 +87,5 @@ abstract class VectorWriteBuffer {
   /** Appends the buffered bytes to the files. */
   abstract void append();
 
-  /** Resets the subclass's own buffers after the batch is cleared. */
   abstract void afterClear();
 }

@@ -1,6 +1,6 @@
 /**
  * Segments of a shard: their rows, vectors, payloads and indexes, and the manifest that lists them.
- * Must not know how segments are searched or which ones are written.
+ * Must not depend on how segments are searched or which ones are written.
  */
 @NullMarked
 package io.sampo.storage.segment;

@@ -20,7 +20,6 @@ final class BlockScaledEncoding implements RowEncoding {
   private static final ValueLayout.OfShort SHORT =
       ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-  /** Bits per value. */
   private final int bits;
 
   private final DistanceKernels kernels = new DecodingKernels(this);

@@ -59,7 +59,6 @@ public interface DistanceKernels {
     return Holder.BEST;
   }
 
-  /** Lazy initialization holder. */
   final class Holder {
     private static final Logger LOG = LoggerFactory.getLogger(DistanceKernels.class);
     private static final DistanceKernels BEST = choose();

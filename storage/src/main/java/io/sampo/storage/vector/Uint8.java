@@ -28,7 +28,7 @@ record Uint8() implements RowEncoding {
     }
   }
 
-  /** Returns true, because a normalized vector would truncate to zeros. */
+  /** Returns true: cosine vectors are stored unnormalized, as unit vectors would truncate to 0. */
   @Override
   public boolean keepsLengths() {
     return true;

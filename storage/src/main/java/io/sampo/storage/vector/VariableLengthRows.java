@@ -65,7 +65,6 @@ public record VariableLengthRows(AppendFile content, AppendFile ends) {
     return row == 0 ? 0 : end(row - 1);
   }
 
-  /** Returns the size of a row. */
   public long lengthBytes(int row) {
     return end(row) - begin(row);
   }

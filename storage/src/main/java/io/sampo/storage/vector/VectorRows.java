@@ -23,7 +23,6 @@ public record VectorRows(
     this(memory, dimension, distance, Float32.INSTANCE);
   }
 
-  /** Returns the size of a float32 vector of this dimension. */
   public static long plainBytes(int dimension) {
     return Float32.INSTANCE.bytes(dimension);
   }
@@ -42,7 +41,6 @@ public record VectorRows(
     return encoding instanceof Float32 ? DistanceKernels.best() : encoding.kernels();
   }
 
-  /** Returns the number of vectors. */
   public int count() {
     return (int) (memory.byteSize() / strideBytes());
   }

@@ -1,4 +1,4 @@
-/** Vector storage, encodings and distance kernels. Must not know points, filters or segments. */
+/** Vector storage, encodings and distance kernels. Independent of points, filters and segments. */
 @NullMarked
 package io.sampo.storage.vector;
 

@@ -241,9 +241,9 @@ public final class FieldIndexes {
   }
 
   /**
-   * Returns the index schemas needed to test a condition if any of those indexes is unloaded,
-   * otherwise none. A schema affects matching: a text index defines the tokenizer, and an integer
-   * index ignores fractions.
+   * Returns the schemas of the payload indexes that a condition uses, if any of them is not in
+   * memory; otherwise an empty map. Testing a payload without its index still needs the schema, for
+   * example for the tokenizer.
    */
   public Map<JsonPath, FieldSchema> unloadedFor(Condition condition) {
     var all = slots;

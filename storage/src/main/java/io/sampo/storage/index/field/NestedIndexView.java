@@ -12,7 +12,6 @@ public final class NestedIndexView {
   private final FieldIndex any;
   private final int bound;
 
-  /** Creates the view; {@code any} is an arbitrary one of the array's nested indexes. */
   NestedIndexView(FieldIndexes indexes, JsonPath array, FieldIndex any, int bound) {
     this.indexes = indexes;
     this.array = array;

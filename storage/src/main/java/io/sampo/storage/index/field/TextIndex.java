@@ -128,10 +128,7 @@ final class TextIndex implements ValueIndex {
     return any.toBitmap();
   }
 
-  /**
-   * Returns the rows that contain the phrase, or none if phrase matching is disabled. A single
-   * token matches even if it has no position.
-   */
+  /** Returns the rows that contain the phrase, or none if phrase matching is disabled. */
   private RoaringBitmap withPhrase(List<String> tokens) {
     if (phrases != null && tokens.size() == 1) {
       return withAll(tokens);

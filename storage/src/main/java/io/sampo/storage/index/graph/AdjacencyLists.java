@@ -22,7 +22,7 @@ record AdjacencyLists(MemorySegment memory, int places, int size, long ownBytes)
     return (places + BinaryQuantizedBlock.BLOCK - 1) / BinaryQuantizedBlock.BLOCK;
   }
 
-  /** Returns the bytes of a list of {@code places} links with {@code size}-bit neighbor vectors. */
+  /** Returns the bytes of a list of {@code places} neighbors, each with a {@code size}-bit code. */
   static long linkBytes(int places, int size) {
     return blocks(places) * blockBytes(size);
   }
@@ -59,7 +59,7 @@ record AdjacencyLists(MemorySegment memory, int places, int size, long ownBytes)
     return row * strideBytes();
   }
 
-  /** Returns the offset of the quantized vectors in the 32-link block at offset {@code block}. */
+  /** Returns where the neighbors' 1-bit vectors start in a block of 32 adjacency list slots. */
   static long codes(long block) {
     return block + ROWS;
   }

@@ -83,7 +83,7 @@ record DuplicateVectors(MemorySegment memory) {
         .allMatch(row -> row >= 0 && row < rows);
   }
 
-  /** Returns a function that maps rows with equal vectors to their one graph node, once each. */
+  /** Returns a function that replaces duplicate-vector rows by their graph node, deduplicated. */
   UnaryOperator<int[]> toOriginals(int rowCount) {
     if (count() == 0) {
       return UnaryOperator.identity();

@@ -12,7 +12,7 @@ final class EntryPointSelector {
   private EntryPointSelector() {}
 
   /**
-   * Starts the candidate list {@code beam}, of capacity {@code most}, with the best entry points.
+   * Seeds the candidate list {@code beam}, of capacity {@code most}, with the best entry points.
    *
    * @param query {@code vector}, prepared for scoring against binary-quantized vectors
    */
@@ -30,7 +30,7 @@ final class EntryPointSelector {
     }
   }
 
-  /** Starts {@code beam} with the graph's own entry points of the best estimated scores. */
+  /** Seeds the candidate list with the graph's entry points that score best by 1-bit estimate. */
   static void choose(Graph graph, BinaryQuantizedQuery query, int most, BeamCandidateList beam) {
     var codes = SignKernels.forWalk();
     var entries = graph.entries();
@@ -51,7 +51,7 @@ final class EntryPointSelector {
     beam.widen(most);
   }
 
-  /** Starts {@code beam} with the entry points in {@code first} of the best exact scores. */
+  /** Seeds the candidate list with the rows in {@code first} that score best against the query. */
   private static void choose(
       VectorRows rows, float[] vector, int[] first, int most, BeamCandidateList beam) {
     var scores = new float[first.length];

@@ -6,14 +6,14 @@ import org.jspecify.annotations.Nullable;
 
 /** One thread's worker in a graph build: finds neighbors and writes links. */
 final class GraphBuildLinker {
-  /** Relaxed HNSW pruning factor for extra links that use up spare link capacity. */
+  /** Relaxed factor for HNSW neighbor pruning, used when adding links to poorly connected rows. */
   private static final float NEARER = 0.85f;
 
   private final Graph graph;
   private final GraphSettings settings;
   private final InsertionBatch batch;
 
-  /** The 8-bit vectors from which links' 1-bit vectors are computed, or null if links have none. */
+  /** The 8-bit vectors used to binary-quantize neighbors; null if links are plain row numbers. */
   private final @Nullable QuantizedRows codes;
 
   private final GraphTraversal walk;
@@ -22,7 +22,7 @@ final class GraphBuildLinker {
   private final NeighborSelector codedChoice;
   private final NeighborSelector exactChoice;
 
-  /** Per row, true if quantized scores cannot rank its neighbors. Shared; one writer per row. */
+  /** Per row, true if its neighbors are too close to rank when quantized. One writer per row. */
   private final boolean[] isCrowded;
 
   private final BeamCandidateList candidates = new BeamCandidateList();
@@ -67,7 +67,7 @@ final class GraphBuildLinker {
     }
   }
 
-  /** Finds a row's {@code count} nearest rows; returns an exact selector if they need one. */
+  /** Searches a row's link candidates; returns the selector (quantized or exact) to prune them. */
   private NeighborSelector search(int row, int count, int width, GraphSearchFilter scope) {
     graph.rows().read(row, vector);
     if (!isCrowded[row]) {
@@ -166,7 +166,7 @@ final class GraphBuildLinker {
     }
   }
 
-  /** Adds reverse links to the batch from target rows {@code [from, to)} with spare capacity. */
+  /** Adds reverse links from existing rows {@code [from, to)} to batch rows, in free slots only. */
   void linkBack(int from, int to) {
     var links = graph.links();
     for (int old = from; old < to; old++) {

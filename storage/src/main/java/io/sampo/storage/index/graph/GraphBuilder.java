@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds a graph in off-heap memory. The result is deterministic for any number of threads. */
 final class GraphBuilder {
-  /** A batch holds at most one in this many rows, as its rows cannot link to each other. */
+  /** Caps an insertion batch at 1/50 of all rows, as rows of a batch cannot link to each other. */
   private static final int BATCH_SHARE = 50;
 
   private static final int MIN_BATCH = 32;
@@ -202,7 +202,7 @@ final class GraphBuilder {
     inBatches(order, GraphBuildLinker::findOneWay);
   }
 
-  /** Adds the incoming links that {@code find} proposes, to rows with spare link capacity. */
+  /** Runs {@code find} to propose incoming links for each row; adds those that fit free slots. */
   private void inBatches(int[] order, BuildWorkers.Work<GraphBuildLinker> find) {
     for (int done = 0; done < order.length; done += InsertionBatch.MAX_ROWS) {
       int size = Math.min(InsertionBatch.MAX_ROWS, order.length - done);
@@ -245,7 +245,7 @@ final class GraphBuilder {
     return table;
   }
 
-  /** Stores each row's quantized vector after its links, if the layout has room for one. */
+  /** Writes each row's quantized vector after its neighbor list, if the layout reserves space. */
   private void putOwn() {
     var own = InlineQuantizedVectors.all(graph);
     if (own != null) {
@@ -283,7 +283,6 @@ final class GraphBuilder {
     return compact;
   }
 
-  /** Consumes one row's vector. */
   private interface Reader {
     void take(int row, float[] vector);
   }

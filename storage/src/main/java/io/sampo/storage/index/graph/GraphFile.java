@@ -68,7 +68,7 @@ final class GraphFile {
 
   private static final int GROUP_AT = 44;
 
-  /** Header offset of a flag: 1 if the next three fields are set, 0 in files of older releases. */
+  /** Header offset of a flag: 1 if centering, max length and duplicate count follow; else 0. */
   private static final int FITTED_AT = 48;
 
   private static final int CENTRED_AT = 52;

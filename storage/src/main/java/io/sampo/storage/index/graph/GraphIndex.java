@@ -49,7 +49,6 @@ public final class GraphIndex {
                 graph, () -> graph.newWalk(new QuantizedQueryScorer(compact)));
   }
 
-  /** Receives the results of a search. */
   public interface Hits {
     void take(int row, float score);
   }
@@ -180,7 +179,7 @@ public final class GraphIndex {
   }
 
   /**
-   * Searches by a caller-supplied similarity. The graph must not store quantized neighbor vectors.
+   * Searches by a caller-supplied similarity. Requires a graph whose links are plain row numbers.
    *
    * @param near a preprocessed vector that selects the entry points
    */

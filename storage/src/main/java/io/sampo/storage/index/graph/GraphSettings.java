@@ -32,7 +32,7 @@ public record GraphSettings(int m, int ef, boolean coded, int bits, int group) {
     this(m, ef, coded, 0);
   }
 
-  /** Returns the beam width for {@code ef}: doubled if quantized estimates guide the search. */
+  /** Returns the candidate list size: {@code ef}, doubled if 1-bit scores guide the search. */
   int width(int ef) {
     return coded ? (int) Math.min(2L * ef, Integer.MAX_VALUE) : ef;
   }

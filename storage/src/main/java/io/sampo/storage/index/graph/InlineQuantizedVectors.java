@@ -5,9 +5,10 @@ import io.sampo.storage.vector.VectorRows;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locates each row's quantized vector, stored after its links. If the links carry quantized
- * neighbors, it has 8 bits per dimension and replaces the original, so a visit reads one memory
- * region instead of two. Otherwise it has 1 bit, for {@link BinaryQuantizedPrefilter}.
+ * Locates the quantized copy of each row's vector, which the graph file stores right after the
+ * row's neighbor list so that a search reads both together. The copy has 8 bits per dimension and
+ * is used for scoring if the list also holds the neighbors' 1-bit vectors; otherwise it has 1 bit,
+ * for {@link BinaryQuantizedPrefilter}.
  */
 final class InlineQuantizedVectors {
   private static final int CACHE_LINE = 64;

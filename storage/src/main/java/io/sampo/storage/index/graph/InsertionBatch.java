@@ -98,9 +98,9 @@ final class InsertionBatch {
   }
 
   /**
-   * Returns where the {@code index}-th link to target {@code old} goes in the new row's neighbor
-   * list. Positions 16 apart share bytes that two threads must not write, so only 0-15, 32-47 and
-   * so on are used.
+   * Returns the slot, in a new row's neighbor list, of the {@code index}-th link to existing row
+   * {@code old}. Uses only slots 0-15, 32-47 and so on: slots 16 apart share bytes, so writes would
+   * race.
    */
   int place(int old, int index) {
     int number = link(old, index) % m;

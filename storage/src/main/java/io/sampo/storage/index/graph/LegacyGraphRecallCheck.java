@@ -17,7 +17,7 @@ final class LegacyGraphRecallCheck {
   /** Number of rows sampled when a graph is opened. */
   private static final int SAMPLE = 128;
 
-  /** Sampled rows, and links per row, checked for neighbors too close to rank when quantized. */
+  /** Number of rows, and of neighbors per row, sampled to detect clusters too tight to quantize. */
   private static final int ROWS = 32;
 
   private static final int LINKS = 4;

@@ -13,7 +13,7 @@ final class LinkRepair {
   private final Graph graph;
   private final ReusableGraph inheritance;
 
-  /** The source for re-encoding link codes if either space is centered; otherwise null. */
+  /** Vectors for requantizing copied links' neighbors; null unless either graph is centered. */
   private final @Nullable QuantizedRows recodeFrom;
 
   private final LinkWriter writer;

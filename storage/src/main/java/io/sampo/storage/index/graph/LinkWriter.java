@@ -17,8 +17,9 @@ final class LinkWriter {
   }
 
   /**
-   * Sets neighbor number {@code place} of {@code row} to {@code linked}. {@code middle} and {@code
-   * rotated} are their rotated vectors, read only if links store quantized vectors.
+   * Sets neighbor number {@code place} of {@code row} to {@code linked}. If the graph inlines 1-bit
+   * neighbor vectors, also quantizes {@code rotated} (the neighbor) relative to {@code middle} (the
+   * row).
    */
   void put(int row, int place, int linked, float[] middle, float[] rotated) {
     links.set(row, place, linked);

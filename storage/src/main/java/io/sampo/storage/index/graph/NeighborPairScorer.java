@@ -7,7 +7,6 @@ import java.lang.foreign.ValueLayout;
 
 /** Scores a candidate against the neighbors selected so far. Not thread-safe. */
 interface NeighborPairScorer {
-  /** Sets the current candidate. */
   void set(int row);
 
   /** Stores the current candidate as selected neighbor {@code number}, replacing any other. */

@@ -53,7 +53,6 @@ final class NeighborSelector {
         graph, NeighborPairScorer.exact(graph, graph.links().places()), lengths);
   }
 
-  /** Returns the number of selected neighbors. */
   int count() {
     return count;
   }

@@ -81,9 +81,7 @@ final class PlainBeamSearch implements GraphTraversal {
     return comparison.canRank(found, count);
   }
 
-  /**
-   * Adds a filtered-out row's matching neighbors to the {@code count} queued; returns the total.
-   */
+  /** Queues a filtered-out row's unvisited matching neighbors (ACORN); returns the queue size. */
   private int skip(AdjacencyLists links, int row, GraphSearchFilter scope, int count) {
     int all = count;
     for (int place = 0; place < links.places(); place++) {

@@ -4,7 +4,10 @@ import io.sampo.storage.quantization.QuantizationTransform;
 import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
 
-/** An older graph whose links a build can reuse, with its old-to-new row mapping. Immutable. */
+/**
+ * The graph of a merge's source segment, with its old-to-new row mapping, so that the merged
+ * segment's graph can copy its links. Immutable.
+ */
 public final class ReusableGraph {
   private static final int GONE = -1;
 

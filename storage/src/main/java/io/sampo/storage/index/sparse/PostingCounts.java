@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 final class PostingCounts {
   private static final int INITIAL = 1 << 10;
 
-  /** Largest hash table that reserves no memory, so that typical merges work on a full budget. */
+  /** Table size up to which the memory budget is bypassed, so small merges are never denied. */
   private static final int MAX_UNRESERVED_PLACES = 1 << 18;
 
   /** Heap bytes per hash table entry, including the postings writer's arrays. */
@@ -71,7 +71,6 @@ final class PostingCounts {
     return place;
   }
 
-  /** Returns the size of the hash table. */
   int capacity() {
     return counts.length;
   }

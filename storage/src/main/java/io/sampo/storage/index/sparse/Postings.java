@@ -5,7 +5,6 @@ package io.sampo.storage.index.sparse;
  * reader's bound. Thread-safe.
  */
 public interface Postings {
-  /** Returns the number of postings. */
   int count();
 
   /** Returns the row at a position below {@link #count}. */

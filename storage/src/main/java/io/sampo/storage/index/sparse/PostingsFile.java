@@ -32,7 +32,6 @@ public final class PostingsFile implements InvertedIndex {
   private final int rows;
   private final long directory;
 
-  /** Wraps a sealed file. */
   PostingsFile(AppendFile file) {
     this.file = file;
     memory = file.whole();

@@ -26,7 +26,7 @@ public final class PostingsWriter {
   private final long bufferBytes;
   private final PostingCounts counts;
 
-  /** Per dimension's hash table position, its next buffer offset, or -1 if not in this pass. */
+  /** Buffer write offset per dimension (by hash slot), or -1 if another pass handles it. */
   private long[] next = {};
 
   /** Number of rows with a non-empty vector. */
