@@ -190,7 +190,7 @@ public final class FilterPlan {
               row -> RingHash.isIn(RingHash.of(row.id()), ranges), HASH_COST, sampled(ranges));
     }
 
-    /** Estimates the rows in these hash ring ranges by hashing a sample of the point ids. */
+    /** Estimates the rows in these hash ring ranges from sampled ids, for sizing HNSW's ef. */
     private Cardinality sampled(Condition.HashIn ranges) {
       int count = Math.min(bound, HASH_SAMPLES);
       long inside = 0;

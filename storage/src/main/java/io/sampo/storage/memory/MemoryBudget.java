@@ -69,7 +69,7 @@ public final class MemoryBudget {
   /** The reserved bytes per purpose. Also the lock that guards waiters and reservations. */
   private final MemoryLedger ledger;
 
-  /** Requests waiting for memory, oldest first. The server's admission limit bounds this list. */
+  /** Memory waiters, oldest reservation first. The server's admission limit bounds the list. */
   private final List<Waiter> waiters = new ArrayList<>();
 
   public MemoryBudget(long limitBytes, Duration maxWait) {

@@ -48,7 +48,7 @@ final class MemoryLedger {
               ? used(use) + bytes <= limitBytes - sharedBytes() || totalBytes + bytes <= limitBytes
               : totalBytes + bytes <= sharedBytes();
       case BUILD -> used(use) + bytes <= capacity(use, 0) && totalBytes + bytes <= sharedBytes();
-      // The write is on the heap already, so an empty backlog accepts it at any size.
+      // An empty backlog accepts a large write: it is on the heap already, pinned by its request.
       case WRITE_BACKLOG -> used(use) == 0 || used(use) + bytes <= limitBytes / 4;
       // Index growth never waits: the requests that hold the memory may be waiting for that write.
       case INDEX -> true;
