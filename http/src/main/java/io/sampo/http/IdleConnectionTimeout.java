@@ -31,7 +31,7 @@ final class IdleConnectionTimeout
   private final Duration limit;
   private final BooleanSupplier kept;
 
-  /** Creates the timeout; {@code kept} tells if connections stay open for further requests. */
+  /** Creates the idle timeout stage; {@code kept} turns false when keep-alive must end. */
   IdleConnectionTimeout(Duration limit, BooleanSupplier kept) {
     this.limit = limit;
     this.kept = kept;

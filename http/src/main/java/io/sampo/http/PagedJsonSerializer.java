@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class PagedJsonSerializer {
   private static final Logger LOG = LoggerFactory.getLogger(PagedJsonSerializer.class);
 
-  /** The size of a chunk on the wire. The first one of a page needs no reservation. */
+  /** Size of an HTTP response chunk. A page's first chunk is not charged to the memory budget. */
   private static final int CHUNK_BYTES = 128 << 10;
 
   /** Memory for the JSON of a typical page, reserved before the HTTP status is sent. */

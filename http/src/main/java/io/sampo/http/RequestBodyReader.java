@@ -84,9 +84,9 @@ final class RequestBodyReader {
   }
 
   /**
-   * Reads and drops a body that is not needed. An earlier response would close the connection, and
-   * a client that is still writing would not see it. That is accepted for a huge body, and for
-   * chunks that {@code memory} has no room for.
+   * Drains an unneeded request body, so that a client that is still sending sees the response.
+   * Skips this for a huge body, or a chunked one that {@code memory} has no room for; the
+   * connection is then closed.
    */
   CompletionStage<?> discard(HttpRequest request, Reservation memory) {
     var entity = request.entity();

@@ -111,7 +111,7 @@ final class SnapshotDownloadResponder {
                 StreamConverters.fromInputStream(open::get, CHUNK_BYTES)));
   }
 
-  /** Quotes a file name for a header, replacing non-ASCII; the client knows the real name. */
+  /** Quotes a file name for a header, replacing non-ASCII and unsafe characters with "_". */
   private static String quoted(String name) {
     return '"' + name.replaceAll("[^ -~]|[\"\\\\]", "_") + '"';
   }

@@ -174,7 +174,7 @@ public final class AotTrainingRun {
     return Stream.of("Dead", "Recovery", "Partial").anyMatch(replicas::contains);
   }
 
-  /** Waits until the peer is a Raft voter, which has the log and will join the control cluster. */
+  /** Waits until the peer has been promoted from Raft learner to voter. */
   private void awaitVote(Server peer) throws Exception {
     await(peer, "/cluster", response -> response.contains("\"is_voter\":true"));
     request(peer, "GET", "/readyz", "");

@@ -42,7 +42,7 @@ final class Node {
   /** Grace period for in-flight requests at shutdown, after which their connections are closed. */
   private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(5);
 
-  /** Time between unbinding the ports and closing idle connections. */
+  /** Shutdown delay between unbinding the ports and closing idle connections. */
   private static final Duration LAST_REQUESTS = Duration.ofMillis(200);
 
   /** Timeout of each shutdown step, shorter than the usual grace period before SIGKILL. */

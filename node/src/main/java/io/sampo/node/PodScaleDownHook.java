@@ -91,7 +91,7 @@ final class PodScaleDownHook {
     }
   }
 
-  /** Waits until the node knows it was removed, so that it can rejoin with the same volume. */
+  /** Waits until the node has seen its removal from the cluster, so its volume can rejoin later. */
   private void awaitRemoval() throws IOException, InterruptedException {
     var status = "consensus_thread_status";
     for (int i = 0; i < MAX_FAILURES; i++) {

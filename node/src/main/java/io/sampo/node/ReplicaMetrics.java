@@ -9,8 +9,8 @@ import kamon.tag.TagSet;
 /** Gauges for the state of each replica and for shards that have too few active replicas. */
 final class ReplicaMetrics {
   /**
-   * Stands for a backslash until the text is formatted. Kamon does not escape line feeds and quotes
-   * in labels, and would double a backslash. A collection name cannot contain this character.
+   * Placeholder for the backslash of label escapes, replaced after formatting because Kamon would
+   * double a real one. Collection names cannot contain it.
    */
   static final char ESCAPE = '\0';
 

@@ -21,7 +21,7 @@ final class FrameReceiver {
   /** Pekko's HTTP/2 stream window: what a client can send while its call waits for memory. */
   private static final int WINDOW_BYTES = 512 << 10;
 
-  /** Heap per frame byte. It covers the frame and the parsed request if that is mostly vectors. */
+  /** Heap bytes reserved per request byte: enough for the frame and parsed vectors. */
   private static final int RESERVED_PER_BYTE = 4;
 
   private final int maxBytes;

@@ -44,7 +44,7 @@ final class RequestHeapEstimator {
   private final CodedInputStream in;
   private long bytes;
 
-  /** The longest tokenized text. Texts are tokenized one at a time, so only this one counts. */
+  /** Size of the longest full-text string. Only one is tokenized at a time, so it sets the peak. */
   private long maxTextBytes;
 
   private RequestHeapEstimator(CodedInputStream in) {

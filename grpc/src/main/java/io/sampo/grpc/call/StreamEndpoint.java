@@ -23,7 +23,7 @@ import org.apache.pekko.util.ByteString;
 
 /** The HTTP/2 handler of a streaming method. */
 final class StreamEndpoint<Q, A extends MessageLite> implements Endpoint {
-  /** Request size limit of streams. Only health and reflection stream, and send just a name. */
+  /** Request size limit of the streaming methods (health, reflection), which carry only a name. */
   private static final int MAX_MESSAGE_BYTES = RequiredAccess.MAX_OPEN_REQUEST_BYTES;
 
   private final GrpcMethod.Streaming<Q, A> method;

@@ -103,7 +103,6 @@ public final class CollectionRequestMapper {
     return metadata.isEmpty() ? null : JsonValueMapper.toJava(metadata);
   }
 
-  /** Maps an optional uint32, capped at {@code Integer.MAX_VALUE}. */
   private static @Nullable Integer count(boolean given, int unsigned) {
     return given ? RequestOptionsMapper.count(Integer.toUnsignedLong(unsigned)) : null;
   }

@@ -32,7 +32,7 @@ public final class ResponseHeapEstimator {
   private static final long LIST_BYTES = 200;
   private static final long STRUCT_BYTES = 320;
 
-  /** Up to this total size, dense vectors use both {@linkplain VectorOutputFormat fields}. */
+  /** Size up to which a response sends dense vectors twice, in the new and the deprecated field. */
   private static final long MAX_DOUBLED_BYTES = 4 << 20;
 
   private ResponseHeapEstimator() {}

@@ -66,7 +66,7 @@ public final class UpsertDecoder {
 
   private static final int MAX_OTHER_BYTES = 1024;
 
-  /** Largest point that the fast path decodes, because its scratch memory is not reserved. */
+  /** Size limit of a point on the fast path, which bounds its unaccounted scratch memory. */
   private static final int MAX_POINT_BYTES = 64 << 10;
 
   private static final int MAX_DEPTH = 8;
@@ -75,7 +75,7 @@ public final class UpsertDecoder {
   private final ByteBuffer message;
   private final CodedInputStream in;
 
-  /** A stack of the key hashes of the open objects, to detect duplicate keys. */
+  /** Key hashes of the nested payload objects being decoded, to detect duplicate keys. */
   private final int[] keyHashes = new int[MAX_OPEN_KEYS];
 
   private int keyCount;
@@ -185,7 +185,7 @@ public final class UpsertDecoder {
     return values;
   }
 
-  /** Transcodes a map entry to CBOR; {@code firstKey} is its object's start in the key stack. */
+  /** Transcodes a payload field to CBOR. Its siblings' key hashes start at {@code firstKey}. */
   private void member(CborWriter out, int firstKey, int depth) throws IOException {
     int outer = enter();
     require(in.readTag() == MAP_KEY && keyCount < MAX_OPEN_KEYS);

@@ -26,7 +26,7 @@ public enum VectorOutputFormat {
 
   private static final int FLOAT_BYTES = 4;
 
-  /** Matches official clients' user agents up to 1.16, whose servers filled the flat field. */
+  /** Matches user agents of official clients up to 1.16, which read the deprecated vector field. */
   private static final Pattern FLAT_READERS =
       Pattern.compile("(^|\\s)[a-z]+-client/1\\.(\\d|1[0-6])\\..*");
 

@@ -91,7 +91,7 @@ final class DecimalParser {
     return Math.abs(extra - MIDPOINT) > MARGIN ? (float) estimate : Float.NaN;
   }
 
-  /** Parses the exponent after the {@code e}, clamped to ±1,000,000 to avoid overflow. */
+  /** Parses a JSON number's exponent, clamped to ±1,000,000 to avoid overflow. */
   private static int exponent(byte[] bytes, int start, int end) {
     boolean negative = bytes[start] == '-';
     int value = 0;

@@ -20,7 +20,7 @@ public interface JsonPageWriter {
     };
   }
 
-  /** Appends the pages of {@code rest}; its first page is written with the last of these. */
+  /** Concatenates two paged values; the first page of {@code rest} joins the last page of this. */
   default JsonPageWriter then(JsonPageWriter rest) {
     return out -> {
       var next = write(out);

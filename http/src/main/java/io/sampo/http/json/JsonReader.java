@@ -269,7 +269,9 @@ public final class JsonReader {
     };
   }
 
-  /** Parses the next value as a tree, converts it, and refunds 3/4 of the tree's memory charge. */
+  /**
+   * Parses the next value as a tree and converts it; releases 3/4 of the tree's reserved memory.
+   */
   public <T> T convert(Function<Json, T> conversion) {
     long before = memory.chargedBytes();
     var result = conversion.apply(value());

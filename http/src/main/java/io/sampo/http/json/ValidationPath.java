@@ -45,7 +45,7 @@ public final class ValidationPath {
     found.violations.add(path(), text);
   }
 
-  /** Records a validation error for which Qdrant returns a message without details. */
+  /** Records a custom validation error, whose response omits the details, as in Qdrant. */
   public void reportCustom(String message) {
     found.violations.custom(path(), message);
   }
@@ -58,7 +58,7 @@ public final class ValidationPath {
     return value;
   }
 
-  /** Records an error to return if the body passes validation. Only the first error is kept. */
+  /** Records a non-validation error, returned only if the body is otherwise valid. First wins. */
   public void reject(Rejection rejection) {
     if (found.rejection == null) {
       found.rejection = rejection;

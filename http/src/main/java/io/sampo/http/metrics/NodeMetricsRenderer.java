@@ -106,7 +106,6 @@ public final class NodeMetricsRenderer {
     ofEach("collection_points", "points on this peer", local -> local.info().points());
   }
 
-  /** Sums the counts of the local replicas for each named vector. */
   private static Map<String, Long> byName(
       CollectionTelemetry collection, Function<ShardStats, SortedMap<String, Long>> counts) {
     var all = new TreeMap<String, Long>();

@@ -10,7 +10,7 @@ import javax.net.ssl.SSLSession;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import scala.Option;
 
-/** Gives Pekko remoting engines that run the API key challenge, then TLS or plain TCP. */
+/** Supplies Pekko remoting with SSL engines that check the API key before TLS or plain TCP. */
 record ApiKeySslEngineProvider(PeerAuth auth, Optional<PeerTlsEngines> tls)
     implements SSLEngineProvider {
   @Override

@@ -18,7 +18,7 @@ record ConfigKey(
     boolean secret,
     Support use) {
 
-  /** Returns true if an empty string is a real value of this key, unlike omitting it. */
+  /** Returns true if an empty string sets this key to "" instead of being treated as absent. */
   boolean mayBeEmpty() {
     return nullable
         && !secret

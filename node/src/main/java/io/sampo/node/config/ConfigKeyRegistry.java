@@ -391,7 +391,6 @@ final class ConfigKeyRegistry {
     return Optional.ofNullable(nearest);
   }
 
-  /** Returns the Levenshtein distance between two strings. */
   private static int distance(String one, String other) {
     var row = new int[other.length() + 1];
     for (var j = 0; j <= other.length(); j++) {
@@ -436,7 +435,6 @@ final class ConfigKeyRegistry {
     optional(section + "turbo.bits", oneOf(QuantizationConfig.Bits.values()), EFFECTIVE);
   }
 
-  /** Adds the keys for the default strict mode limits. */
   private static void strictMode(String section) {
     for (var flag :
         List.of(

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** The result of loading the configuration. */
 public sealed interface ConfigLoadResult {
-  /** A valid configuration. Its {@code errors} are logged but do not prevent the start. */
+  /** A usable configuration. Its {@code errors} are non-fatal: they are only logged at startup. */
   record Valid(
       NodeSettings settings, List<String> notes, List<String> warnings, List<String> errors)
       implements ConfigLoadResult {}

@@ -20,7 +20,7 @@ final class MergedConfig {
   private final List<String> unknown = new ArrayList<>();
   private final TreeSet<String> withoutEffect = new TreeSet<>();
 
-  /** The sections that a file mentions, even without any keys. */
+  /** The config sections that appear in a YAML file, even without any keys. */
   private final Set<String> sections = new HashSet<>();
 
   private MergedConfig() {}

@@ -42,13 +42,13 @@ public final class PekkoConfig {
    */
   private static final String HEARTBEAT = "2s";
 
-  /** Equals the scheduler's tick. A finer one would make Pekko Cluster start a second scheduler. */
+  /** Pekko Cluster's timer tick. A finer one than the main scheduler's would start a second one. */
   private static final String CLUSTER_TIMERS = "50ms";
 
   /** Reconnect interval; short, so that peers that start together find each other quickly. */
   private static final String RECONNECT_INTERVAL = "200ms";
 
-  /** The Artery handshake interval can be long: a restarted peer starts its own handshake. */
+  /** Interval of Artery's repeated handshakes. It is long, as a restarted peer sends its own. */
   private static final String HANDSHAKE_INTERVAL = "10s";
 
   /** Connection limit of the control plane's port; a member needs about six. */
@@ -84,8 +84,8 @@ public final class PekkoConfig {
   private PekkoConfig() {}
 
   /**
-   * Returns the setup of a control plane with this configuration, which requires the network's API
-   * keys from other peers.
+   * Returns the control plane's actor system setup. If API keys are configured, remoting
+   * authenticates peers with them.
    */
   public static ActorSystemSetup setup(Config control, NetworkSettings network) {
     if (network.auth().keys().isEmpty()) {

@@ -73,7 +73,9 @@ record S3Config(MergedConfig from, Map<String, String> environment) {
     return value("endpoint_url").flatMap(SnapshotUrls::parse).filter(SnapshotUrls::isHttp);
   }
 
-  /** Returns {@code AWS_SESSION_TOKEN}, unless the configuration overrides its access key. */
+  /**
+   * Returns {@code AWS_SESSION_TOKEN}, unless a different access key than its own is configured.
+   */
   private Optional<String> sessionToken() {
     var owner = variable("AWS_ACCESS_KEY_ID");
     return variable("AWS_SESSION_TOKEN")

@@ -49,7 +49,7 @@ final class FlushScheduler {
     this.flushed = ReplicaStateCodec.read(replica.engine().replicaState());
   }
 
-  /** Forgets a flush that was running when the actor restarted, so that a new one can start. */
+  /** Clears the in-progress flag after an actor restart, so that a new flush can start. */
   void begin() {
     flushing = false;
   }
@@ -69,11 +69,10 @@ final class FlushScheduler {
   }
 
   /**
-   * Starts a flush, unless one is running or nothing has changed.
+   * Queues a flush behind the pending operations, unless one is running or nothing has changed.
    *
-   * <p>When the worker reaches the flush, the engine has applied exactly the events of this state.
-   * The WAL can therefore be truncated up to the state's last event, even if that event is not an
-   * engine operation.
+   * <p>The flushed segments then match {@code state} exactly, so the WAL can be truncated up to the
+   * state's last event.
    */
   void flush(ReplicaFsmState state) {
     if (flushing || state.lastOperation() == flushed.lastOperation()) {

@@ -62,7 +62,7 @@ final class GroupCommitBatch {
     return List.copyOf(events);
   }
 
-  /** Estimates the group's WAL size, including rejected updates. */
+  /** Estimates the WAL bytes of this group commit, including rejected updates. */
   long bytes() {
     return bytes;
   }

@@ -98,7 +98,7 @@ final class HostedReplica {
 
   /**
    * Returns true if the damaged data may be deleted because a transfer will refill the replica.
-   * This is allowed once, until the replica has been in sync again.
+   * Returns false after one deletion, until the replica is back in sync.
    */
   boolean mayClear() {
     return !cleared
@@ -116,7 +116,7 @@ final class HostedReplica {
     return cleared;
   }
 
-  /** Returns true if the replica may start empty despite a WAL, as a transfer will refill it. */
+  /** Returns true if the replica may start without its segments, as a transfer will refill it. */
   boolean mayRestartEmpty() {
     return !desired.state().isUpdateTruth() && desired.state() != ReplicaState.INITIALIZING;
   }
@@ -156,12 +156,12 @@ final class HostedReplica {
     return taken;
   }
 
-  /** Makes later callers wait until the replica has been reopened on its new files. */
+  /** Renews the readiness future, so that callers wait for the reopening on replaced files. */
   void begin() {
     settled = new CompletableFuture<>();
   }
 
-  /** After a failed attempt to open the replica, makes later callers wait for the next one. */
+  /** Renews a failed readiness future, so that callers wait for the next attempt to open. */
   void retry() {
     if (settled.isCompletedExceptionally()) {
       settled = new CompletableFuture<>();

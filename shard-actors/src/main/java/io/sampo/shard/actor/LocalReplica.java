@@ -189,7 +189,7 @@ final class LocalReplica implements ReplicaHandle {
         : arrived.minimalCompletionStage();
   }
 
-  /** Returns a new, higher id for the logical clock with which a starting actor stamps writes. */
+  /** Returns a new, higher epoch id, under which a starting actor numbers its writes. */
   int nextClock(int atLeast) {
     lastClock = Math.max(lastClock + 1, atLeast);
     return lastClock;

@@ -47,7 +47,7 @@ final class ReplicaClock {
     clock = new Clock(self, next.applyAsInt(Math.max(used + 1, byTime)));
   }
 
-  /** Wraps an update in an append command, with a new timestamp unless a peer assigned one. */
+  /** Turns an update into a WAL append command, and timestamps it unless its leader already has. */
   ReplicaCommand.Append take(ReplicaFsmState state, UnloggedUpdate draft) {
     long now = shardTime.forWrites(state.latestHlt(), time.millis());
     return switch (draft) {

@@ -68,7 +68,7 @@ final class ReplicaCommandHandler {
   /** The group being persisted. It survives a restart of the actor, so that it can be failed. */
   private @Nullable GroupCommitBatch persisting;
 
-  /** The latest state change. Its sender does not retry, so each flush does until it is logged. */
+  /** The latest Raft-committed replica state change. Retried at each flush until it is logged. */
   private Command.@Nullable Become becoming;
 
   private boolean live;

@@ -31,7 +31,7 @@ record ReplicaFileSwapRequest(Path frozen, BooleanSupplier wanted, CompletableFu
     }
   }
 
-  /** Completes this request like {@code settled}, which tracks the reopening of the replica. */
+  /** Completes the file swap request with the outcome of reopening the replica. */
   void end(CompletionStage<Void> settled) {
     settled.whenComplete(
         (_, failure) -> {

@@ -28,9 +28,8 @@ public interface ReplicaHandle {
   Optional<LocalShardView> view();
 
   /**
-   * Completes when the replica can serve reads, or never will. It is pending only for a new
-   * replica: other peers may see it as Active, and send it reads, before it has applied that
-   * change.
+   * Completes when a new replica can serve reads, or never will. Other peers may learn that it is
+   * Active, and send it reads, before this peer has applied that metadata change.
    */
   default CompletionStage<Void> arrival() {
     return CompletableFuture.completedStage(null);
@@ -110,8 +109,8 @@ public interface ReplicaHandle {
   CompletionStage<WalDelta> missing(VersionVector known, long maxBytes);
 
   /**
-   * Returns the operations logged after sequence number {@code operation}, including repairs, up to
-   * about {@code maxBytes}. Reports a truncated WAL if the replica's state has changed since.
+   * Returns the operations logged after sequence number {@code operation}, up to about {@code
+   * maxBytes}. Returns {@code Truncated} if the replica's state has changed since.
    */
   CompletionStage<WalDelta> loggedAfter(long operation, long maxBytes);
 

@@ -61,7 +61,7 @@ public final class ReplicaStateCodec {
     }
   }
 
-  /** Computes the encoded FSM state of a replica whose points are replaced by {@code other}'s. */
+  /** Returns the encoded replica state after its data is replaced by a copy of {@code other}. */
   static byte[] adopted(byte[] own, byte[] other) {
     return write(read(own).adopting(read(other)));
   }

@@ -68,7 +68,7 @@ final class UpdateBatcher {
     return withSpace(group.size() == 1 ? List.of(firstChunk(group.getFirst())) : group);
   }
 
-  /** Returns the first chunk of an oversized update. A group of updates is never oversized. */
+  /** Splits an oversized update and returns its first chunk; returns a small one unchanged. */
   private PendingUpdate firstChunk(PendingUpdate update) {
     return chunks.begin(update, UpdateQueue.MAX_GROUP_BYTES);
   }
@@ -89,7 +89,7 @@ final class UpdateBatcher {
         });
   }
 
-  /** Returns the update whose target points are now known or, if that failed, the next ones. */
+  /** Returns the update by filter with its point ids resolved, or on failure the next updates. */
   List<PendingUpdate> resolved(Resolution resolution) {
     if (resolution.update().applied().isDone()) {
       return next(); // an earlier incarnation of the actor failed it

@@ -89,8 +89,8 @@ final class UpdateChunkQueue {
   }
 
   /**
-   * Combines the progress of the chunks for each replica that was sent all of them. Other replicas
-   * joined or left the replica set in between.
+   * Merges the per-chunk replication progress into one entry per remote replica. Replicas that were
+   * not sent every chunk are omitted.
    */
   private static List<RemoteWrite> copies(List<PendingUpdate> chunks) {
     var sent =
@@ -121,7 +121,6 @@ final class UpdateChunkQueue {
     return all(chunks.stream().map(chunk -> stage.apply(chunk).toCompletableFuture()).toList());
   }
 
-  /** Completes when all chunks have, with the last result or the first failure. */
   private static CompletableFuture<Long> all(List<CompletableFuture<Long>> chunks) {
     return chunks.stream()
         .reduce((before, next) -> before.thenCombine(next, (_, last) -> last))

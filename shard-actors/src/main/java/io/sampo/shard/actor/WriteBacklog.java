@@ -29,7 +29,7 @@ public final class WriteBacklog {
   /** Longest delay of an ack for backpressure: half of the sender's replication timeout. */
   static final Duration MAX_ACKNOWLEDGEMENT_DELAY = Duration.ofSeconds(30);
 
-  /** Upper bound of the backlog limit. More would only delay the visibility of writes. */
+  /** Cap on the bytes of unapplied writes. A larger backlog only delays their visibility. */
   private static final long MAX_LIMIT_BYTES = 256L << 20;
 
   private static final CompletionStage<Void> ROOM = CompletableFuture.completedFuture(null);
@@ -82,7 +82,7 @@ public final class WriteBacklog {
                 scheduler.within(MAX_ACKNOWLEDGEMENT_DELAY, room).handle((_, _) -> operation));
   }
 
-  /** Returns true if the backlog exceeds the whole budget despite delayed acknowledgements. */
+  /** Returns true if unapplied writes exceed the node's whole memory budget. */
   synchronized boolean isExhausted() {
     return totalBytes > budget.limitBytes();
   }
@@ -123,8 +123,8 @@ public final class WriteBacklog {
   }
 
   /**
-   * Returns true if the collection's writes must wait. One collection may use half of the limit;
-   * one without a backlog is admitted up to twice the limit, so that slow ones rarely block it.
+   * Returns true if the collection's writes must wait: its unapplied bytes exceed half the limit,
+   * or the node's exceed the limit (twice the limit if this collection has none).
    */
   private boolean isFull(UUID collection) {
     long own = bytesByCollection.getOrDefault(collection, 0L);

@@ -106,8 +106,8 @@ public final class ReplicaSetRules {
   }
 
   /**
-   * Returns true if that peer's replica is the shard's only Active one or, if none is Active, may
-   * hold the only data.
+   * Returns true if that peer holds the shard's only in-sync replica or, if none is in sync, an
+   * Initializing or Listener replica, which may have the only copy of the data.
    */
   public static boolean isLastSource(ReplicaSet set, PeerId peer) {
     var active =

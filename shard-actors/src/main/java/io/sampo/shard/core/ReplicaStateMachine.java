@@ -81,8 +81,8 @@ public final class ReplicaStateMachine {
   }
 
   /**
-   * Returns the latest timestamp among merged points. New writes must be later, although the
-   * source's clock may be ahead.
+   * Returns the largest hybrid logical timestamp of an operation and the points that it copies from
+   * another replica, whose clock may be ahead.
    */
   private static long latestHlt(Stamp stamp, List<ReplicatedPoint> points) {
     return points.stream()

@@ -3,14 +3,14 @@ package io.sampo.shard.core;
 import java.time.Duration;
 
 /**
- * The physical time in a shard's timestamps: the wall clock, plus a shift if the shard holds a
- * timestamp from the far future. Not thread-safe.
+ * The physical-time source of a shard's hybrid logical clock (HLC): the wall clock plus an offset.
+ * Not thread-safe.
  *
- * <p>New timestamps must exceed all that the replica has seen. Above one from the future they would
- * be a mere counter, so that of two separated replicas the one with more writes would win, and no
- * tombstone would expire. The shift is the least multiple of {@link #ERA_MILLIS} that lifts the
- * clock above that timestamp. All replicas derive the same one from their data, without agreement
- * and across restarts, and their timestamps follow the clock again.
+ * <p>The offset is 0 unless the shard holds a timestamp from the far future. That would reduce the
+ * HLC to a mere counter: after a partition the replica with more writes would win, and no tombstone
+ * would expire. The offset is then the least multiple of {@link #ERA_MILLIS} that lifts the clock
+ * above that timestamp. Every replica derives the same offset from its data, without coordination
+ * and across restarts.
  */
 public final class ShardWallClock {
   /**
@@ -56,7 +56,9 @@ public final class ShardWallClock {
     return nowMillis + shiftMillis;
   }
 
-  /** Returns the time by which tombstones expire. It follows a forward clock jump with a delay. */
+  /**
+   * Returns the time for tombstone expiry, which adopts a raised clock offset only after a delay.
+   */
   public long forTombstones(long latestHlt, long nowMillis) {
     follow(latestHlt, nowMillis);
     if (nowMillis - raisedAtMillis >= SETTLING.toMillis()) {

@@ -19,8 +19,8 @@ public record ReplicaFsmState(
       new ReplicaFsmState(ReplicaState.INITIALIZING, VersionVector.NONE, 0, 0, WalCheckpoints.NONE);
 
   /**
-   * Returns the state after this replica's points are replaced by those of {@code other}. It then
-   * has that replica's operations, but none of them in its own WAL.
+   * Returns the state after this replica's data is replaced by a copy of {@code other}: it takes
+   * over that version vector, although its own WAL lacks those operations.
    */
   public ReplicaFsmState adopting(ReplicaFsmState other) {
     return new ReplicaFsmState(

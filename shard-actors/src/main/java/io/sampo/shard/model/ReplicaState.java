@@ -19,7 +19,7 @@ public enum ReplicaState {
   RESHARDING_SCALE_DOWN("ReshardingScaleDown", 10),
   ACTIVE_READ("ActiveRead", 11);
 
-  /** When a replica accepts a write: always, or only if the write is marked as forced. */
+  /** Whether a replica accepts all writes, or only forced ones (replication and repair). */
   public enum Acceptance {
     ALWAYS,
     FORCED_BY_CALLER,

@@ -4,17 +4,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An immutable set of ticks, the sequence numbers that one writer gave its operations: a contiguous
- * prefix from 1, plus later ranges.
+ * An immutable set of the sequence numbers (ticks) that one writer gave its operations: a
+ * contiguous prefix from 1, plus later ranges.
  *
- * @param upTo the last tick before the first gap, or 0
+ * @param upTo the last number before the first gap, or 0
  * @param beyond ranges after the first gap, ascending and not adjacent to each other or to {@code
  *     upTo}
  */
 public record SequenceNumberSet(long upTo, List<Run> beyond) {
   public static final SequenceNumberSet NONE = new SequenceNumberSet(0, List.of());
 
-  /** A range of ticks, with both ends included. */
+  /** A range of sequence numbers, with both ends included. */
   public record Run(long from, long to) {
     public Run {
       if (from < 1 || to < from) {
@@ -27,7 +27,7 @@ public record SequenceNumberSet(long upTo, List<Run> beyond) {
     beyond = List.copyOf(beyond);
   }
 
-  /** Returns the set of ticks from 1 to {@code last}. */
+  /** Returns the set of sequence numbers from 1 to {@code last}. */
   public static SequenceNumberSet upTo(long last) {
     return new SequenceNumberSet(last, List.of());
   }
@@ -47,7 +47,7 @@ public record SequenceNumberSet(long upTo, List<Run> beyond) {
     return false;
   }
 
-  /** Returns this set with the tick added. */
+  /** Returns this set with the sequence number added. */
   public SequenceNumberSet with(long tick) {
     return tick == upTo + 1 && beyond.isEmpty() ? upTo(tick) : with(new Run(tick, tick));
   }
@@ -100,7 +100,7 @@ public record SequenceNumberSet(long upTo, List<Run> beyond) {
         || (wanted.from() <= upTo && coversRun(new Run(upTo + 1, wanted.to())));
   }
 
-  /** Returns the largest tick, or 0 if the set is empty. */
+  /** Returns the largest sequence number, or 0 if the set is empty. */
   public long last() {
     return beyond.isEmpty() ? upTo : beyond.getLast().to();
   }

@@ -16,8 +16,8 @@ public record VersionVector(Map<Clock, SequenceNumberSet> clocks) {
   public static final VersionVector NONE = new VersionVector(Map.of());
 
   /**
-   * A peer's logical clock. A replica starts a new one at each start, because its last ticks before
-   * a crash may have reached other replicas but not its own WAL.
+   * One writer incarnation, like a Kafka producer epoch. A replica takes a new one at each start,
+   * because its last writes before a crash may have reached other replicas but not its own WAL.
    */
   public record Clock(PeerId peer, int number) {
     static Clock of(Stamp stamp) {
@@ -29,7 +29,9 @@ public record VersionVector(Map<Clock, SequenceNumberSet> clocks) {
     clocks = Map.copyOf(clocks);
   }
 
-  /** Returns true if the operation with this stamp is included; never for unreplicated ones. */
+  /**
+   * Returns true if this vector includes the stamped operation; false for local-only operations.
+   */
   public boolean has(Stamp stamp) {
     return !stamp.isLocal() && of(Clock.of(stamp)).has(stamp.tick());
   }

@@ -15,7 +15,7 @@ public record WalCheckpoints(List<Checkpoint> marks, VersionVector merged) {
   /** WAL events between the newest checkpoints. Reading this many extra events is cheap. */
   private static final long STEP = 256;
 
-  /** Thins out old checkpoints: their distance is at most their age in events divided by this. */
+  /** Spacing of old checkpoints: the gap between two is at most 1/8 of their age in events. */
   private static final long PER_AGE = 8;
 
   public static final WalCheckpoints NONE =
@@ -49,7 +49,7 @@ public record WalCheckpoints(List<Checkpoint> marks, VersionVector merged) {
     return new WalCheckpoints(kept, merged);
   }
 
-  /** Returns a copy that records operations received as merged points, which the WAL lacks. */
+  /** Returns a copy that records operations received by point copy, which this WAL cannot serve. */
   public WalCheckpoints merged(VersionVector more) {
     return new WalCheckpoints(marks, merged.with(more));
   }
@@ -61,8 +61,8 @@ public record WalCheckpoints(List<Checkpoint> marks, VersionVector merged) {
   }
 
   /**
-   * Returns the event after which the WAL holds every operation missing from {@code known}, or -1
-   * if some may have been truncated.
+   * Returns the WAL position from which a replica with version vector {@code known} can catch up
+   * (exclusive), or -1 if this WAL may lack some of its missing operations.
    *
    * @param firstKept the oldest event that can still be read
    */

@@ -165,8 +165,8 @@ public final class CaughtUpCheck {
   }
 
   /**
-   * Classifies a catch-up from a replica that this peer believes to be out of sync. If this peer's
-   * metadata is stale, the local replica may be the one that is out of sync.
+   * Classifies the result of a catch-up from a source replica that is listed as out of sync. The
+   * source's view of the local replica counts too, as this peer's metadata may be stale.
    */
   private CatchUpResponse incomplete(WalCatchUp.Result result) {
     return switch (result) {
@@ -265,7 +265,7 @@ public final class CaughtUpCheck {
     }
   }
 
-  /** Catches up again, while still serving, as long as this peer receives no metadata updates. */
+  /** Repeats a serving replica's catch-up; used while this peer gets no Raft metadata updates. */
   private void recheck(ReplicaId id) {
     if (replicas.find(id).filter(ReplicaHandle::isCaughtUp).isPresent()
         && staleSince.putIfAbsent(id, nanoTime.getAsLong() - CaughtUpRule.STARTUP_TIMEOUT.toNanos())

@@ -22,11 +22,11 @@ final class CaughtUpRule {
   enum CatchUpResponse {
     /** This replica now has all operations of the other. */
     CAUGHT_UP,
-    /** The other peer considers this replica out of sync and in need of recovery. */
+    /** The responding peer considers the requesting replica out of sync and in need of recovery. */
     NEEDS_RECOVERY,
-    /** This replica is further behind than the other's WAL reaches. */
+    /** The responder's WAL no longer holds the operations that the requester is missing. */
     WAL_TRUNCATED,
-    /** This peer cannot log the other's operations. */
+    /** The requesting peer cannot write the fetched operations to its WAL. */
     LOG_FAILED,
     /** The other peer is alive, but its replica is not open yet. */
     NOT_OPEN,
@@ -40,7 +40,7 @@ final class CaughtUpRule {
   enum Connectivity {
     /** This peer receives committed metadata changes. */
     FOLLOWS_LOG,
-    /** This peer reaches a majority but gets no metadata, so its replica may be Dead unnoticed. */
+    /** This peer reaches a quorum but gets no Raft updates, so it may miss being marked Dead. */
     MAJORITY,
     /** This peer reaches fewer peers than a quorum. */
     NO_QUORUM
@@ -66,8 +66,8 @@ final class CaughtUpRule {
   }
 
   /**
-   * Returns true if the responses prove that operations are missing. Being considered out of sync
-   * proves nothing, because the other peer may not know of a new replica yet.
+   * Returns true if the catch-up responses prove that the local replica misses operations. {@code
+   * NEEDS_RECOVERY} does not, because the responder may not know of a new replica yet.
    */
   static boolean provesBehind(List<CatchUpResponse> responses) {
     return responses.contains(CatchUpResponse.LOG_FAILED)

@@ -30,7 +30,7 @@ public interface ClusterMembershipView {
   /** Returns the current time on this peer's clock. */
   Instant now();
 
-  /** Limits a local clock reading by the clocks of other peers, for use in write timestamps. */
+  /** Clamps a local clock reading to the other peers' clocks, for use in write timestamps. */
   default Instant bounded(Instant local) {
     return local;
   }

@@ -39,7 +39,7 @@ public final class DigestAntiEntropy {
   /** Delay before a difference is checked again, so that in-flight writes can arrive. */
   private static final Duration SETTLING = Duration.ofSeconds(2);
 
-  /** After comparing digests, which reads every point, pauses for this many times as long. */
+  /** Throttle: after a digest scan, the next one waits this multiple of the scan's duration. */
   private static final int REST = 20;
 
   private static final Duration DIGEST_TIMEOUT = Duration.ofMinutes(10);
@@ -139,7 +139,7 @@ public final class DigestAntiEntropy {
     return dependencies.nanoTime().getAsLong();
   }
 
-  /** Returns the other Active replicas if this peer has the lowest id of them all, else none. */
+  /** Returns the peers to compare digests with; none unless this is the lowest Active peer id. */
   private List<PeerId> others(ReplicaId id) {
     var set = dependencies.sets().of(id);
     var complete =
@@ -184,9 +184,7 @@ public final class DigestAntiEntropy {
   /** The digests of two replicas, taken at about the same time. */
   private record DigestPair(Digest own, Digest other) {}
 
-  /** The version vectors of two replicas. */
   private record VersionVectorPair(VersionVector own, VersionVector other) {
-    /** Returns true if each replica now has all operations that the other had before. */
     boolean covers(VersionVectorPair before) {
       return own.covers(before.other()) && other.covers(before.own());
     }

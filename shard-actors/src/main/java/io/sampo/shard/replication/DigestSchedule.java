@@ -22,7 +22,7 @@ final class DigestSchedule {
 
   private long comparedNanos;
 
-  /** The last time at which no comparison was pending. */
+  /** The last time at which the replica needed no digest comparison. */
   private long settledNanos;
 
   DigestSchedule(long nowNanos) {

@@ -34,7 +34,7 @@ public final class PartitionHealing {
 
   /** Whether this peer can reach a quorum. */
   private enum QuorumState {
-    /** The peer has just started, and its replicas are checked before they serve anyway. */
+    /** No quorum has been reached since this peer started. */
     NOT_YET,
     /** This peer cannot reach a quorum, although some replicas may still serve reads. */
     ALONE,

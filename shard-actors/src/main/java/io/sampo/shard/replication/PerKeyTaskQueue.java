@@ -29,7 +29,6 @@ public final class PerKeyTaskQueue<K> {
     return mine;
   }
 
-  /** Returns the number of keys with a running task. */
   int size() {
     return last.size();
   }

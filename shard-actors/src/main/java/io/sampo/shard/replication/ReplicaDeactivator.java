@@ -124,7 +124,7 @@ public final class ReplicaDeactivator {
     return done;
   }
 
-  /** Returns true if this peer has disabled the replica but other peers may still use it. */
+  /** Returns true if this peer has disabled the replica, but Raft has not yet marked it Dead. */
   private boolean isOpen(ReplicaId replica, PeerId peer) {
     var set = sets.of(replica);
     var state = set.states().get(peer);

@@ -19,7 +19,7 @@ public interface ReplicaMetadataView {
   /** Returns the shard's metadata, or empty if it does not exist. */
   Optional<CommittedShardMetadata> shard(ReplicaId id);
 
-  /** Returns a test for ids that the shard does not own, before or after a running resharding. */
+  /** Returns a test for point ids that hash to other shards, both before and after resharding. */
   Predicate<PointId> foreign(ReplicaId id);
 
   /** Returns the peers that have a replica of this collection awaiting recovery. */

@@ -78,7 +78,7 @@ public final class ReplicaSetTracker {
     return committed.shard(id).filter(CommittedShardMetadata::movesPoints).isPresent();
   }
 
-  /** Returns a test for ids that the shard does not own, before or after a running resharding. */
+  /** Returns a test for point ids that hash to other shards, both before and after resharding. */
   Predicate<PointId> foreign(ReplicaId id) {
     return committed.foreign(id);
   }

@@ -126,8 +126,8 @@ public final class WalCatchUp {
   }
 
   /**
-   * Returns true if an out-of-sync source offers points that now belong to other shards. Resharding
-   * does not wait for such a replica, so applying them would duplicate points that have moved.
+   * Returns true if operations from an out-of-sync replica would create points that resharding has
+   * moved to other shards. Applying them would duplicate those points.
    */
   private boolean hasForeignPoints(PeerId source, ReplicaId id, WalDelta.Operations lacking) {
     var state = sets.of(id).states().get(source);

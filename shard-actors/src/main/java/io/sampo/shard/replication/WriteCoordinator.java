@@ -255,8 +255,8 @@ public final class WriteCoordinator {
     }
 
     /**
-     * Responds when deactivations cannot be committed. The first write that a replica misses fails;
-     * later ones succeed if the remaining replicas satisfy the write consistency factor.
+     * Responds to a write when Raft cannot mark failed replicas Dead. It fails if a replica newly
+     * failed; otherwise it succeeds if the remaining replicas meet the write consistency factor.
      */
     private CompletionStage<UpdateResult> uncommitted(
         ReplicatedWriteResult verdict, boolean needsAll) {

@@ -122,7 +122,6 @@ public final class LegacySearchReader {
 
   record NamedVector(String name, VectorInput input) {}
 
-  /** Reads a plain dense vector, or an object with a name and a dense or sparse vector. */
   private static NamedVector namedVector(Json json, ValidationPath at) {
     return JsonValueConverters.variant(
         JsonValueConverters.noVariantOf("NamedVectorStruct"),

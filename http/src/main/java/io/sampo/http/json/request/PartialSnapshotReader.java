@@ -26,7 +26,7 @@ public final class PartialSnapshotReader {
         fields.optional("indexes", JsonValueConverters::text));
   }
 
-  /** Reads the server from which a shard is to be updated. */
+  /** Reads the URL and API key of the server from which to fetch a partial snapshot. */
   public static Source source(Json json) {
     var fields = JsonObjectAccessor.of(json, "PartialSnapshotRecoverFrom");
     return new Source(

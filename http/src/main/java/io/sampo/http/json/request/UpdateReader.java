@@ -194,7 +194,6 @@ public final class UpdateReader {
         });
   }
 
-  /** Reads the target points: the ids if present, otherwise the filter. */
   private static PointSelector points(JsonObjectAccessor fields, ValidationPath at) {
     List<PointId> ids = fields.optional("points", IdReader::list);
     var filter = filter(fields, at);

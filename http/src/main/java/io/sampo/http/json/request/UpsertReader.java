@@ -181,10 +181,6 @@ final class UpsertReader {
     return new PointVectors(given(id, "id"), given(named, "vector"));
   }
 
-  /**
-   * Reads the vectors of a vector update. An empty array or object is reported as missing vectors,
-   * not as an empty vector.
-   */
   private Map<String, VectorValue> newVectors(ValidationPath place) {
     var start = in.mark();
     boolean none =
@@ -249,9 +245,8 @@ final class UpsertReader {
   }
 
   /**
-   * Returns true if the range contains the byte 0xFF, which is invalid in UTF-8. Jackson pads
-   * cached field names with that byte, so it would confuse a name that starts with it with another
-   * name.
+   * Returns true if the range contains the byte 0xFF, which is invalid in UTF-8. Jackson's field
+   * name cache uses that byte as padding, so such input could match the wrong cached name.
    */
   private static boolean hasFillers(byte[] text, int from, int to) {
     for (int i = from; i < to; i++) {

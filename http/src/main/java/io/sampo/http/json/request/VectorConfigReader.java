@@ -39,7 +39,7 @@ final class VectorConfigReader {
                     false, JsonValueConverters.map(value, each -> params(each, at.member("?")))));
   }
 
-  /** Tells a single vector's {@code size} field from a vector named "size", which is an object. */
+  /** Returns true if the object configures one unnamed vector, not a vector named "size". */
   private static boolean isOneVector(Map<String, Json> members) {
     return members.containsKey("size") && !(members.get("size") instanceof Json.Obj);
   }

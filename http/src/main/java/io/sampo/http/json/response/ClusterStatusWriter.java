@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the status of the cluster and of its replicas as JSON. */
 public final class ClusterStatusWriter {
-  /** Below this detail level, telemetry lists only the names of collections. */
+  /** Lowest telemetry detail level that includes shards; below it, only collection names. */
   private static final int SHARDS_LEVEL = 3;
 
   private ClusterStatusWriter() {}

@@ -157,7 +157,6 @@ public final class PagedResultWriter {
         .then(JsonPageWriter.of(JsonGenerator::writeEndArray));
   }
 
-  /** Wraps the elements in an object with a single array field. */
   private static JsonPageWriter list(String name, JsonPageWriter elements) {
     return JsonPageWriter.of(out -> startList(name, out))
         .then(elements)

@@ -17,7 +17,7 @@ import java.util.Optional;
 public final class ShardBalancerJson {
   private ShardBalancerJson() {}
 
-  /** Reads the balancer mode. Empty means that each peer's configuration applies. */
+  /** Reads the shard balancer's mode; empty means that each peer uses its configured default. */
   public static Optional<BalanceMode> auto(Json json, ValidationPath at) {
     var fields = JsonObjectAccessor.of(json, "Balance").only("auto");
     if (!fields.has("auto")) {
