@@ -6,7 +6,7 @@ import io.sampo.cluster.data.access.ValueExistsLookup;
 import io.sampo.cluster.node.DistributedModeSettings;
 import io.sampo.cluster.node.LocalNode;
 import io.sampo.cluster.node.NodeMetrics;
-import io.sampo.cluster.node.NodeMode;
+import io.sampo.cluster.node.NodeRoleAndLimits;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
@@ -26,11 +26,11 @@ import io.sampo.node.config.PeerUri;
 import io.sampo.node.config.PekkoConfig;
 import io.sampo.node.config.ServiceSettings;
 import io.sampo.node.config.StorageSettings;
-import io.sampo.node.telemetry.HostStatus;
+import io.sampo.node.telemetry.HostTelemetryReader;
 import io.sampo.node.telemetry.MemoryAndDiskUsageMeter;
-import io.sampo.node.telemetry.ProcessStatus;
+import io.sampo.node.telemetry.ProcessTelemetryReader;
 import io.sampo.node.tls.ApiTlsEngineFactory;
-import io.sampo.node.tls.PeerTls;
+import io.sampo.node.tls.MutualTlsEngineFactory;
 import io.sampo.storage.memory.MemoryBudget;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -83,7 +83,7 @@ final class ModuleSettingsFactory {
         () -> peerId.orElseGet(() -> new SecureRandom().nextLong(1, PEER_ID_BOUND)),
         CollectionConfigWriter::bytes,
         System::nanoTime,
-        new NodeMode(
+        new NodeRoleAndLimits(
             storage.listener(),
             storage.recoveryMode(),
             storage.updatesAtOnce(),
@@ -139,8 +139,8 @@ final class ModuleSettingsFactory {
 
   private static PeerTlsEngines security(ClusterSettings.Tls tls) throws StartFailure {
     try {
-      return new PeerTls(
-          new PeerTls.Files(tls.certificate(), tls.key(), tls.authority()),
+      return new MutualTlsEngineFactory(
+          new MutualTlsEngineFactory.Files(tls.certificate(), tls.key(), tls.authority()),
           tls.reload(),
           System::nanoTime);
     } catch (IOException | GeneralSecurityException e) {
@@ -259,8 +259,8 @@ final class ModuleSettingsFactory {
             node.cluster(),
             new ResponseRecorder(clock),
             new ResponseRecorder(clock),
-            new ProcessStatus(),
-            new HostStatus(storage.storagePath()),
+            new ProcessTelemetryReader(),
+            new HostTelemetryReader(storage.storagePath()),
             node.upkeep().quotas()::status,
             audit::bytes,
             metrics::text));

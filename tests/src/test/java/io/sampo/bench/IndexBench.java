@@ -1,6 +1,6 @@
 package io.sampo.bench;
 
-import io.sampo.storage.index.graph.BuildWorkers;
+import io.sampo.storage.index.graph.GraphBuildParallelLoop;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.GraphSearchFilter;
 import io.sampo.storage.index.graph.GraphSettings;
@@ -33,7 +33,7 @@ final class IndexBench {
                       rows,
                       IntStream.range(0, rows.count()).toArray(),
                       new GraphSettings(16, 100, true),
-                      new BuildWorkers(Runnable::run, 1, () -> false)));
+                      new GraphBuildParallelLoop(Runnable::run, 1, () -> false)));
       System.out.printf(
           "graph of %,d vectors: %,d MB beside %,d MB%n",
           rows.count(), built.index().file().lengthBytes() >> 20, rows.memory().byteSize() >> 20);

@@ -1,10 +1,10 @@
 package io.sampo.bench;
 
-import io.sampo.storage.index.graph.BuildWorkers;
+import io.sampo.storage.index.graph.GraphBuildParallelLoop;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.GraphSearchFilter;
 import io.sampo.storage.index.graph.GraphSettings;
-import io.sampo.storage.index.graph.ReusableGraph;
+import io.sampo.storage.index.graph.MergeSourceGraph;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.vector.VectorRows;
 import io.sampo.truth.DataSet;
@@ -79,8 +79,9 @@ final class QuantizationBench {
         all,
         List.of(all),
         settings,
-        Optional.ofNullable(known).map(graph -> new ReusableGraph(graph, rows.count(), row -> row)),
-        new BuildWorkers(Runnable::run, 1, () -> false));
+        Optional.ofNullable(known)
+            .map(graph -> new MergeSourceGraph(graph, rows.count(), row -> row)),
+        new GraphBuildParallelLoop(Runnable::run, 1, () -> false));
   }
 
   /** Searches using the quantized codes stored next to the links, for any quantization method. */

@@ -2,7 +2,7 @@ package io.sampo.truth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.storage.index.graph.BuildWorkers;
+import io.sampo.storage.index.graph.GraphBuildParallelLoop;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.GraphSearchFilter;
 import io.sampo.storage.index.graph.GraphSettings;
@@ -103,6 +103,6 @@ class SubsetRecallTest {
         new VectorRows(memory, columns, distance),
         IntStream.range(0, data.size()).toArray(),
         new GraphSettings(16, 100, distance != Distance.MANHATTAN),
-        new BuildWorkers(Runnable::run, 1, () -> false));
+        new GraphBuildParallelLoop(Runnable::run, 1, () -> false));
   }
 }

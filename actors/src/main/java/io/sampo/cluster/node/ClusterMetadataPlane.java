@@ -3,7 +3,7 @@ package io.sampo.cluster.node;
 import io.sampo.cluster.control.consensus.ConsensusException;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.RaftGroup;
-import io.sampo.cluster.control.consensus.RaftView;
+import io.sampo.cluster.control.consensus.RaftMemberStatus;
 import io.sampo.cluster.control.coordinator.Coordinator;
 import io.sampo.cluster.control.coordinator.CoordinatorRelay;
 import io.sampo.cluster.control.coordinator.CoordinatorRequest;
@@ -23,11 +23,11 @@ import io.sampo.cluster.control.membership.ReadinessCheck;
 import io.sampo.cluster.control.membership.SelfRemovalDetector;
 import io.sampo.cluster.control.membership.TransferProgressTracker;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.control.metadata.LogOperation;
 import io.sampo.cluster.control.metadata.PeerRaftTransport;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.PeerRemovalMarker;
 import io.sampo.cluster.control.metadata.ProposalForwarding;
+import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
 import io.sampo.cluster.data.remote.client.PeerFileClient;
@@ -196,7 +196,7 @@ final class ClusterMetadataPlane implements MetadataPlane {
 
   /** Registers this peer in the log, retrying until it is committed. */
   void announce(PeerRegistry.Peer peer) {
-    log.submit(new LogOperation.Announce(peer), PROPOSAL_TIMEOUT)
+    log.submit(new RaftLogOperation.Announce(peer), PROPOSAL_TIMEOUT)
         .whenComplete(
             (_, failure) -> {
               if (failure != null) {
@@ -247,7 +247,7 @@ final class ClusterMetadataPlane implements MetadataPlane {
             remote,
             client(self, executors.gathers()),
             throttle,
-            new DivergenceReporter(self, issues, settings.metrics()::foundDifference),
+            new ReplicaDivergenceReporter(self, issues, settings.metrics()::foundDifference),
             settings.nanoTime(),
             settings.memory())
         .start(replicas, replication, files, updates, executors);
@@ -258,7 +258,7 @@ final class ClusterMetadataPlane implements MetadataPlane {
             liveness.isAwake(settings.nanoTime().getAsLong()) || !replication.sets().hasOthers(id));
     group.listen(
         view -> {
-          if (view.condition() instanceof RaftView.Condition.Failed) {
+          if (view.condition() instanceof RaftMemberStatus.Condition.Failed) {
             replication.caughtUp().markAllStale();
           }
         });
@@ -324,7 +324,7 @@ final class ClusterMetadataPlane implements MetadataPlane {
         view.self(),
         settings.clock().instant().toEpochMilli(),
         TimeUnit.NANOSECONDS.toMillis(settings.nanoTime().getAsLong() - view.tickNanos()),
-        view.condition() instanceof RaftView.Condition.Working && view.leader().isPresent(),
+        view.condition() instanceof RaftMemberStatus.Condition.Working && view.leader().isPresent(),
         metadata.catalog().state().index(),
         control.announced(),
         care.opensNothing());

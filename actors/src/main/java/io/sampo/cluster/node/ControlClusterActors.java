@@ -4,7 +4,7 @@ import io.sampo.cluster.control.coordinator.CollectionSupervisor;
 import io.sampo.cluster.control.coordinator.Coordinator;
 import io.sampo.cluster.control.coordinator.MetadataGateway;
 import io.sampo.cluster.control.coordinator.PeerProtocolCheck;
-import io.sampo.cluster.control.coordinator.SupervisorRegion;
+import io.sampo.cluster.control.coordinator.SupervisorShardRegion;
 import io.sampo.cluster.control.journal.RaftJournalExtension;
 import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
@@ -47,7 +47,7 @@ record ControlClusterActors(
     RaftJournalExtension.of(system).connect(log, metadata, settings.uuids().get());
     var transfers = new PeerTransferClient(others, metadata.catalog(), gateway, peers);
     var supervisors =
-        new SupervisorRegion(
+        new SupervisorShardRegion(
             system,
             new CollectionSupervisor.Dependencies(
                 metadata.catalog(),

@@ -2,7 +2,7 @@ package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.RaftGroup;
-import io.sampo.cluster.control.consensus.RaftView;
+import io.sampo.cluster.control.consensus.RaftMemberStatus;
 import io.sampo.cluster.control.formation.Heartbeat;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
@@ -108,7 +108,7 @@ record HeartbeatPeerView(
 
   @Override
   public boolean isInformed() {
-    return group.view().condition() instanceof RaftView.Condition.Working;
+    return group.view().condition() instanceof RaftMemberStatus.Condition.Working;
   }
 
   @Override

@@ -72,7 +72,7 @@ public final class LocalNode {
       LongSupplier peerIds,
       Function<CollectionConfig, byte[]> configJson,
       LongSupplier nanoTime,
-      NodeMode mode,
+      NodeRoleAndLimits mode,
       NodeMetrics metrics,
       MemoryBudget memory,
       Optional<DistributedModeSettings> cluster) {}

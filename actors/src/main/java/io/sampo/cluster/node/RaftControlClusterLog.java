@@ -6,8 +6,8 @@ import io.sampo.cluster.control.formation.ControlClusterLog;
 import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.ControlClusterGeneration;
-import io.sampo.cluster.control.metadata.LogOperation;
-import io.sampo.cluster.control.metadata.LogResult;
+import io.sampo.cluster.control.metadata.RaftLogOperation;
+import io.sampo.cluster.control.metadata.RaftLogResult;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
@@ -22,12 +22,12 @@ record RaftControlClusterLog(RaftGroup group, ClusterStateHolder metadata, RaftP
   @Override
   public CompletionStage<Boolean> form(long number, Duration limit) {
     var formation = new ControlClusterGeneration(number, group.view().self().value());
-    return log.submit(new LogOperation.Form(formation), limit)
-        .thenApply(logged -> logged.response() instanceof LogResult.Done);
+    return log.submit(new RaftLogOperation.Form(formation), limit)
+        .thenApply(logged -> logged.response() instanceof RaftLogResult.Done);
   }
 
   @Override
   public CompletionStage<Void> lost(MemberId member, Duration limit) {
-    return log.submit(new LogOperation.Lost(member.value()), limit).thenApply(_ -> null);
+    return log.submit(new RaftLogOperation.Lost(member.value()), limit).thenApply(_ -> null);
   }
 }

@@ -2,7 +2,7 @@ package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.coordinator.Coordinator;
-import io.sampo.cluster.control.coordinator.CoordinatorLocator;
+import io.sampo.cluster.control.coordinator.CoordinatorClient;
 import io.sampo.cluster.control.coordinator.CoordinatorRequest;
 import io.sampo.cluster.control.coordinator.MetadataGateway;
 import io.sampo.cluster.control.coordinator.PeerProtocolCheck;
@@ -67,7 +67,7 @@ record StandaloneMetadataPlane(
                 settings.maxCollections()),
             "coordinator",
             Props.empty());
-    CoordinatorLocator locator = new LocalCoordinator(system, coordinator);
+    CoordinatorClient locator = new LocalCoordinator(system, coordinator);
     return new StandaloneMetadataPlane(
         group,
         metadata,
@@ -148,7 +148,7 @@ record StandaloneMetadataPlane(
 
   /** Reaches the coordinator in the local actor system. */
   private record LocalCoordinator(ActorSystem<?> system, ActorRef<Coordinator.Command> coordinator)
-      implements CoordinatorLocator {
+      implements CoordinatorClient {
     @Override
     public CompletionStage<Coordinator.Response> ask(CoordinatorRequest request, Duration limit) {
       return request.ask(coordinator, system, limit);

@@ -46,7 +46,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     /** Reports that a frame has arrived from a trusted peer. */
     void recordActivity(PeerAddress peer);
 
-    /** Reports the {@link Protocol} version that a peer has announced. */
+    /** Reports the {@link PeerProtocolVersions} version that a peer has announced. */
     void onProtocol(PeerAddress peer, int protocol);
 
     /** Delivers a reassembled message: the header of its {@code last} frame, and the whole body. */
@@ -166,7 +166,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     return new Frame(
         Frame.Kind.GREETING,
         FRAME_VERSION,
-        Protocol.CURRENT,
+        PeerProtocolVersions.CURRENT,
         0,
         1,
         self.toString().getBytes(UTF_8));
@@ -186,7 +186,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     if (frame.kind() == Frame.Kind.GREETING || frame.kind() == Frame.Kind.ECHO) {
       protocol = frame.number();
     }
-    if (protocol < Protocol.MIN_SUPPORTED && frame.kind() != Frame.Kind.PROBE) {
+    if (protocol < PeerProtocolVersions.MIN_SUPPORTED && frame.kind() != Frame.Kind.PROBE) {
       rejectOutdated(sender);
       return;
     }
@@ -209,7 +209,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     auth.warn(
         ("Peer %1$s runs a release older than %2$s and is rejected. Upgrade all peers to %2$s"
                 + " first, then to this release")
-            .formatted(sender, Protocol.MIN_SUPPORTED_RELEASE));
+            .formatted(sender, PeerProtocolVersions.MIN_SUPPORTED_RELEASE));
     close();
   }
 

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
  * @param service the code of the {@link PeerRpcService}; in a greeting, the version of the frame
  *     layout
  * @param number the correlation id, which the response and all parts repeat; in a greeting and its
- *     reply, the sender's {@link Protocol} version
+ *     reply, the sender's {@link PeerProtocolVersions} version
  * @param part the zero-based index of this part
  * @param content the body, whose position must not be changed; may be a mapped file
  */
@@ -99,7 +99,7 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
 
   /** Returns the reply to a connection's first frame, with an authentication challenge. */
   static Frame echo(byte[] challenge) {
-    return new Frame(Kind.ECHO, (byte) 0, Protocol.CURRENT, 0, 1, challenge);
+    return new Frame(Kind.ECHO, (byte) 0, PeerProtocolVersions.CURRENT, 0, 1, challenge);
   }
 
   static Frame proof(byte[] body) {

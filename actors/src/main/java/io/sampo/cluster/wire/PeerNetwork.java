@@ -87,11 +87,14 @@ public final class PeerNetwork implements AutoCloseable {
     return known != null ? known : addresses.computeIfAbsent(uri, PeerAddress::of);
   }
 
-  /** Returns a peer's {@link Protocol} version; the oldest supported one until it connects. */
+  /**
+   * Returns a peer's {@link PeerProtocolVersions} version; the oldest supported one until it
+   * connects.
+   */
   public int protocolOf(PeerAddress peer) {
     return peer.equals(self)
-        ? Protocol.CURRENT
-        : protocols.getOrDefault(peer, Protocol.MIN_SUPPORTED);
+        ? PeerProtocolVersions.CURRENT
+        : protocols.getOrDefault(peer, PeerProtocolVersions.MIN_SUPPORTED);
   }
 
   /** Registers a service's one-way receiver, which runs serially per lane and must not block. */
@@ -298,7 +301,7 @@ public final class PeerNetwork implements AutoCloseable {
             "Peer {} uses protocol version {}; this peer uses {}",
             peer,
             protocol,
-            Protocol.CURRENT);
+            PeerProtocolVersions.CURRENT);
       }
     }
 

@@ -7,12 +7,12 @@ import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.LogCodec;
-import io.sampo.cluster.control.metadata.LogOperation.Announce;
 import io.sampo.cluster.control.metadata.MemoryStore;
 import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.control.metadata.RaftLogOperation.Announce;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRpcService;
-import io.sampo.cluster.wire.Protocol;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -46,16 +46,16 @@ class AnnouncedProtocolCheckTest {
   @Test
   void aPeerReadsAllOnlyWhenItHasSaidSo() throws Exception {
     announce(1, member(1), here.uri());
-    assertThat(readers.unsupportedBy(Protocol.CURRENT)).isEmpty();
+    assertThat(readers.unsupportedBy(PeerProtocolVersions.CURRENT)).isEmpty();
 
     announce(2, member(2), there.uri());
-    assertThat(readers.unsupportedBy(Protocol.CURRENT)).contains("2 at " + there.uri());
+    assertThat(readers.unsupportedBy(PeerProtocolVersions.CURRENT)).contains("2 at " + there.uri());
 
     there.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
     here.network()
         .ask(there.network().address(), PeerRpcService.JOIN, new byte[0], PATIENCE)
         .toCompletableFuture()
         .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-    assertThat(readers.unsupportedBy(Protocol.CURRENT)).isEmpty();
+    assertThat(readers.unsupportedBy(PeerProtocolVersions.CURRENT)).isEmpty();
   }
 }

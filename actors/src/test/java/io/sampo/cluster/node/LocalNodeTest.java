@@ -110,7 +110,7 @@ class LocalNodeTest {
                     () -> 4711,
                     config -> config.toString().getBytes(StandardCharsets.UTF_8),
                     System::nanoTime,
-                    NodeMode.NORMAL,
+                    NodeRoleAndLimits.NORMAL,
                     new NodeMetrics(instruments),
                     MemoryBudget.unlimited(),
                     Optional.empty())));

@@ -124,7 +124,7 @@ class LocalSnapshotsTest {
                     () -> 4711,
                     config -> config.toString().getBytes(StandardCharsets.UTF_8),
                     System::nanoTime,
-                    NodeMode.NORMAL,
+                    NodeRoleAndLimits.NORMAL,
                     new NodeMetrics(new TestInstruments()),
                     MemoryBudget.unlimited(),
                     Optional.empty())));

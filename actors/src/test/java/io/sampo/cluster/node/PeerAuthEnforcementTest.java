@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.LogCodec;
-import io.sampo.cluster.control.metadata.LogOperation;
 import io.sampo.cluster.control.metadata.MemoryStore;
 import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.wire.PeerApiKeys;
 import io.sampo.cluster.wire.PeerAuth;
 import io.sampo.storage.io.LocalDisk;
@@ -35,7 +35,7 @@ class PeerAuthEnforcementTest {
     for (long member : members) {
       var peer =
           new PeerRegistry.Peer(member, "http://peer-" + member + ":6335", "1", new UUID(0, 0));
-      state.apply(state.applied() + 1, LogCodec.write(new LogOperation.Announce(peer)));
+      state.apply(state.applied() + 1, LogCodec.write(new RaftLogOperation.Announce(peer)));
     }
     return auth;
   }

@@ -3,7 +3,7 @@ package io.sampo.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.sampo.cluster.control.coordinator.SupervisorRegion;
+import io.sampo.cluster.control.coordinator.SupervisorShardRegion;
 import io.sampo.cluster.control.membership.ClusterStatus;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
 import io.sampo.cluster.operations.balance.BalanceSettings;
@@ -89,7 +89,7 @@ class SolePeerTest {
                     SELF::value,
                     _ -> new byte[0],
                     System::nanoTime,
-                    NodeMode.NORMAL,
+                    NodeRoleAndLimits.NORMAL,
                     new NodeMetrics(new TestInstruments()),
                     MemoryBudget.unlimited(),
                     Optional.of(setup))));
@@ -109,7 +109,7 @@ class SolePeerTest {
                     "pekko.cluster.jmx.enabled",
                     "off"))
             .withFallback(TestPeer.remoting(0))
-            .withFallback(ConfigFactory.load().getConfig(SupervisorRegion.CONFIG_PATH))
+            .withFallback(ConfigFactory.load().getConfig(SupervisorShardRegion.CONFIG_PATH))
             .withFallback(ConfigFactory.load()));
   }
 

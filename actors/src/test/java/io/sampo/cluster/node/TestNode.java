@@ -140,7 +140,7 @@ record TestNode(
                     () -> id,
                     _ -> new byte[0],
                     System::nanoTime,
-                    NodeMode.NORMAL,
+                    NodeRoleAndLimits.NORMAL,
                     new NodeMetrics(new TestInstruments()),
                     memory,
                     Optional.of(setup))));

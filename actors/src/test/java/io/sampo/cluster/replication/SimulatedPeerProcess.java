@@ -28,7 +28,7 @@ import io.sampo.shard.actor.SimulatedReplicas;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.port.RemoteWrite;
+import io.sampo.shard.port.RemoteWriteProgress;
 import io.sampo.shard.port.Replicator;
 import io.sampo.shard.port.TombstonePolicy;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -413,7 +413,7 @@ final class SimulatedPeerProcess {
     }
 
     @Override
-    public List<List<RemoteWrite>> send(
+    public List<List<RemoteWriteProgress>> send(
         ReplicaId replica, List<OperationLogged> operations, boolean await) {
       operations.forEach(taken -> cluster.stamped(replica, taken));
       return copying.send(replica, operations, await);

@@ -82,7 +82,8 @@ class PeerAuthTest {
 
     assertTalk(peer("old").enforcing(), both);
     assertTalk(both, rotated);
-    assertThat(both.network().protocolOf(rotated.network().address())).isEqualTo(Protocol.CURRENT);
+    assertThat(both.network().protocolOf(rotated.network().address()))
+        .isEqualTo(PeerProtocolVersions.CURRENT);
   }
 
   @Test
@@ -93,7 +94,7 @@ class PeerAuthTest {
       assertRejected(other, member);
       assertRejected(member, other);
       assertThat(member.network().protocolOf(other.network().address()))
-          .isEqualTo(Protocol.MIN_SUPPORTED);
+          .isEqualTo(PeerProtocolVersions.MIN_SUPPORTED);
     }
   }
 

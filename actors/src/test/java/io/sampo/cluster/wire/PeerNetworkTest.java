@@ -352,14 +352,15 @@ class PeerNetworkTest {
   @Test
   void peersLearnWhatTheOtherUnderstandsWhicheverOfThemConnects() throws Exception {
     other.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
-    assertThat(one.network().protocolOf(other.address())).isEqualTo(Protocol.MIN_SUPPORTED);
+    assertThat(one.network().protocolOf(other.address()))
+        .isEqualTo(PeerProtocolVersions.MIN_SUPPORTED);
 
     // The handshake response arrives before the response to this request.
     get(ask(PeerRpcService.JOIN, new byte[0], PATIENCE));
 
-    assertThat(one.network().protocolOf(other.address())).isEqualTo(Protocol.CURRENT);
-    assertThat(other.network().protocolOf(one.address())).isEqualTo(Protocol.CURRENT);
-    assertThat(one.network().protocolOf(one.address())).isEqualTo(Protocol.CURRENT);
+    assertThat(one.network().protocolOf(other.address())).isEqualTo(PeerProtocolVersions.CURRENT);
+    assertThat(other.network().protocolOf(one.address())).isEqualTo(PeerProtocolVersions.CURRENT);
+    assertThat(one.network().protocolOf(one.address())).isEqualTo(PeerProtocolVersions.CURRENT);
   }
 
   /** Sends a greeting with that protocol version and a request, byte for byte as releases do. */

@@ -138,9 +138,9 @@ public final class AggregationMapper {
     return given
         ? new WithLookup(
             lookup.getCollection(),
-            SelectorMapper.payload(
+            PointAndFieldSelectorMapper.payload(
                 lookup.hasWithPayload(), lookup.getWithPayload(), PayloadSelector.ALL),
-            SelectorMapper.vectors(lookup.hasWithVectors(), lookup.getWithVectors()))
+            PointAndFieldSelectorMapper.vectors(lookup.hasWithVectors(), lookup.getWithVectors()))
         : null;
   }
 

@@ -1,7 +1,7 @@
 package io.sampo.grpc.mapping;
 
 import io.sampo.cluster.data.collection.api.RequestLimits;
-import io.sampo.cluster.data.collection.api.Violations;
+import io.sampo.cluster.data.collection.api.ValidationErrors;
 import io.sampo.proto.Collections;
 import io.sampo.proto.Points;
 import io.sampo.storage.schema.Memory;
@@ -12,7 +12,7 @@ public final class CollectionRequestValidator {
   private CollectionRequestValidator() {}
 
   public static void create(Collections.CreateCollection create) {
-    var v = new Violations();
+    var v = new ValidationErrors();
     v.newCollectionName("collection_name", create.getCollectionName());
     hnsw(v, "hnsw_config", create.getHnswConfig());
     wal(v, "wal_config", create.getWalConfig());
@@ -35,7 +35,7 @@ public final class CollectionRequestValidator {
   }
 
   public static void update(Collections.UpdateCollection update) {
-    var v = new Violations();
+    var v = new ValidationErrors();
     v.collectionName("collection_name", update.getCollectionName());
     if (update.hasTimeout()) {
       v.atLeast("timeout", update.getTimeout(), 1);
@@ -59,7 +59,7 @@ public final class CollectionRequestValidator {
   }
 
   public static void createFieldIndex(Points.CreateFieldIndexCollection create) {
-    var v = new Violations();
+    var v = new ValidationErrors();
     v.collectionName("collection_name", create.getCollectionName());
     var params = create.getFieldIndexParams().getIntegerIndexParams();
     if (params.hasLookup() && !params.getLookup() && params.hasRange() && !params.getRange()) {
@@ -69,7 +69,7 @@ public final class CollectionRequestValidator {
   }
 
   public static void createVectorName(Points.CreateVectorNameRequest create) {
-    var v = new Violations();
+    var v = new ValidationErrors();
     v.collectionName("collection_name", create.getCollectionName());
     if (create.hasDenseConfig()) {
       RequestLimits.VECTOR_SIZE.check(
@@ -78,19 +78,19 @@ public final class CollectionRequestValidator {
     PointRequestValidator.enforce(v);
   }
 
-  private static void positive(Violations v, String path, boolean given, int value) {
+  private static void positive(ValidationErrors v, String path, boolean given, int value) {
     if (given) {
       v.atLeast(path, Integer.toUnsignedLong(value), 1);
     }
   }
 
-  private static void positive(Violations v, String path, boolean given, long value) {
+  private static void positive(ValidationErrors v, String path, boolean given, long value) {
     if (given) {
       v.atLeast(path, value, 1);
     }
   }
 
-  private static void vectors(Violations v, Collections.VectorsConfig vectors) {
+  private static void vectors(ValidationErrors v, Collections.VectorsConfig vectors) {
     if (vectors.hasParams()) {
       vector(v, "vectors_config.config", vectors.getParams());
     }
@@ -99,7 +99,7 @@ public final class CollectionRequestValidator {
     }
   }
 
-  private static void vector(Violations v, String path, Collections.VectorParams params) {
+  private static void vector(ValidationErrors v, String path, Collections.VectorParams params) {
     RequestLimits.VECTOR_SIZE.check(v, path + ".size", params.getSize());
     hnsw(v, path + ".hnsw_config", params.getHnswConfig());
     quantization(v, path + ".quantization_config.quantization", params.getQuantizationConfig());
@@ -108,7 +108,7 @@ public final class CollectionRequestValidator {
     }
   }
 
-  private static void sparse(Violations v, Collections.SparseVectorConfig sparse) {
+  private static void sparse(ValidationErrors v, Collections.SparseVectorConfig sparse) {
     for (var params : sparse.getMapMap().values()) {
       var datatype = VectorConfigMapper.datatype(params.getIndex().getDatatypeValue());
       if (datatype != null) {
@@ -118,7 +118,7 @@ public final class CollectionRequestValidator {
     }
   }
 
-  private static void hnsw(Violations v, String path, Collections.HnswConfigDiff hnsw) {
+  private static void hnsw(ValidationErrors v, String path, Collections.HnswConfigDiff hnsw) {
     if (hnsw.hasEfConstruct()) {
       RequestLimits.EF_CONSTRUCT.check(v, path + ".ef_construct", hnsw.getEfConstruct());
     }
@@ -128,13 +128,13 @@ public final class CollectionRequestValidator {
     }
   }
 
-  private static void wal(Violations v, String path, Collections.WalConfigDiff wal) {
+  private static void wal(ValidationErrors v, String path, Collections.WalConfigDiff wal) {
     positive(v, path + ".wal_capacity_mb", wal.hasWalCapacityMb(), wal.getWalCapacityMb());
     positive(v, path + ".wal_retain_closed", wal.hasWalRetainClosed(), wal.getWalRetainClosed());
   }
 
   private static void optimizers(
-      Violations v, String path, Collections.OptimizersConfigDiff optimizers) {
+      ValidationErrors v, String path, Collections.OptimizersConfigDiff optimizers) {
     if (optimizers.hasDeletedThreshold()) {
       RequestLimits.FRACTION.check(
           v, path + ".deleted_threshold", optimizers.getDeletedThreshold());
@@ -151,14 +151,14 @@ public final class CollectionRequestValidator {
   }
 
   private static void quantization(
-      Violations v, String path, Collections.QuantizationConfig quantization) {
+      ValidationErrors v, String path, Collections.QuantizationConfig quantization) {
     if (quantization.getScalar().hasQuantile()) {
       RequestLimits.QUANTILE.check(
           v, path + ".quantile", (double) quantization.getScalar().getQuantile());
     }
   }
 
-  private static void strictMode(Violations v, Collections.StrictModeConfig strict) {
+  private static void strictMode(ValidationErrors v, Collections.StrictModeConfig strict) {
     String path = "strict_mode_config.";
     positive(v, path + "max_query_limit", strict.hasMaxQueryLimit(), strict.getMaxQueryLimit());
     positive(v, path + "max_timeout", strict.hasMaxTimeout(), strict.getMaxTimeout());

@@ -34,8 +34,9 @@ public final class LegacyQueryMapper {
         m.hasScoreThreshold() ? m.getScoreThreshold() : null,
         RequestOptionsMapper.count(m.getLimit()),
         RequestOptionsMapper.count(m.getOffset()),
-        SelectorMapper.payload(m.hasWithPayload(), m.getWithPayload(), PayloadSelector.NONE),
-        SelectorMapper.vectors(m.hasWithVectors(), m.getWithVectors()),
+        PointAndFieldSelectorMapper.payload(
+            m.hasWithPayload(), m.getWithPayload(), PayloadSelector.NONE),
+        PointAndFieldSelectorMapper.vectors(m.hasWithVectors(), m.getWithVectors()),
         m.hasLookupFrom() ? QueryMapper.lookup(m.getLookupFrom()) : null,
         m.hasShardKeySelector() ? ShardKeyMapper.selector(m.getShardKeySelector()) : null);
   }
@@ -67,8 +68,9 @@ public final class LegacyQueryMapper {
         null,
         RequestOptionsMapper.count(m.getLimit()),
         RequestOptionsMapper.count(m.getOffset()),
-        SelectorMapper.payload(m.hasWithPayload(), m.getWithPayload(), PayloadSelector.NONE),
-        SelectorMapper.vectors(m.hasWithVectors(), m.getWithVectors()),
+        PointAndFieldSelectorMapper.payload(
+            m.hasWithPayload(), m.getWithPayload(), PayloadSelector.NONE),
+        PointAndFieldSelectorMapper.vectors(m.hasWithVectors(), m.getWithVectors()),
         m.hasLookupFrom() ? QueryMapper.lookup(m.getLookupFrom()) : null,
         m.hasShardKeySelector() ? ShardKeyMapper.selector(m.getShardKeySelector()) : null);
   }

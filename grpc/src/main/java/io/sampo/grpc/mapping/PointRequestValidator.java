@@ -1,7 +1,7 @@
 package io.sampo.grpc.mapping;
 
 import io.sampo.cluster.data.collection.api.RequestLimits;
-import io.sampo.cluster.data.collection.api.Violations;
+import io.sampo.cluster.data.collection.api.ValidationErrors;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Common;
 import io.sampo.proto.Points;
@@ -16,7 +16,7 @@ public final class PointRequestValidator {
   private PointRequestValidator() {}
 
   /** Fails the call if there are violations. */
-  public static void enforce(Violations violations) {
+  public static void enforce(ValidationErrors violations) {
     if (!violations.isEmpty()) {
       throw new InvalidArgumentException("Validation error in body: " + violations);
     }
@@ -24,7 +24,7 @@ public final class PointRequestValidator {
 
   /** Returns the error for a single violation that was found during mapping. */
   static InvalidArgumentException violation(String path, String text) {
-    var violations = new Violations();
+    var violations = new ValidationErrors();
     violations.add(path, text);
     return new InvalidArgumentException("Validation error in body: " + violations);
   }
@@ -34,8 +34,8 @@ public final class PointRequestValidator {
     enforce(of(collection));
   }
 
-  static Violations of(String collection) {
-    var violations = new Violations();
+  static ValidationErrors of(String collection) {
+    var violations = new ValidationErrors();
     violations.collectionName("collection_name", collection);
     return violations;
   }
@@ -86,7 +86,8 @@ public final class PointRequestValidator {
     enforce(v);
   }
 
-  private static void operation(Violations v, String path, Points.PointsUpdateOperation operation) {
+  private static void operation(
+      ValidationErrors v, String path, Points.PointsUpdateOperation operation) {
     switch (operation.getOperationCase()) {
       case UPSERT -> filter(v, path + ".update_filter", operation.getUpsert().getUpdateFilter());
       case DELETE_POINTS -> selector(v, path + ".points", operation.getDeletePoints().getPoints());
@@ -116,7 +117,7 @@ public final class PointRequestValidator {
     }
   }
 
-  private static void selector(Violations v, String path, Points.PointsSelector selector) {
+  private static void selector(ValidationErrors v, String path, Points.PointsSelector selector) {
     if (selector.hasFilter()) {
       filter(v, path + ".points_selector_one_of.filter", selector.getFilter());
     }
@@ -160,7 +161,7 @@ public final class PointRequestValidator {
     enforce(v);
   }
 
-  private static void search(Violations v, String prefix, Points.SearchPoints search) {
+  private static void search(ValidationErrors v, String prefix, Points.SearchPoints search) {
     v.atLeast(prefix + "limit", search.getLimit(), 1);
     readTimeout(v, prefix + "timeout", search.hasTimeout(), search.getTimeout());
     filter(v, prefix + "filter", search.getFilter());
@@ -182,7 +183,7 @@ public final class PointRequestValidator {
     enforce(v);
   }
 
-  private static void query(Violations v, String prefix, Points.QueryPoints query) {
+  private static void query(ValidationErrors v, String prefix, Points.QueryPoints query) {
     prefetches(v, prefix, query.getPrefetchList());
     if (query.hasQuery()) {
       query(v, prefix + "query.variant", query.getQuery());
@@ -195,7 +196,7 @@ public final class PointRequestValidator {
     params(v, prefix + "params", query.getParams());
   }
 
-  static void prefetches(Violations v, String prefix, List<Points.PrefetchQuery> prefetches) {
+  static void prefetches(ValidationErrors v, String prefix, List<Points.PrefetchQuery> prefetches) {
     for (int i = 0; i < prefetches.size(); i++) {
       var prefetch = prefetches.get(i);
       String inner = prefix + "prefetch[" + i + "].";
@@ -211,7 +212,7 @@ public final class PointRequestValidator {
     }
   }
 
-  static void query(Violations v, String path, Points.Query query) {
+  static void query(ValidationErrors v, String path, Points.Query query) {
     switch (query.getVariantCase()) {
       case NEAREST_WITH_MMR -> {
         var mmr = query.getNearestWithMmr().getMmr();
@@ -252,7 +253,7 @@ public final class PointRequestValidator {
     }
   }
 
-  static void params(Violations v, String path, Points.SearchParams params) {
+  static void params(ValidationErrors v, String path, Points.SearchParams params) {
     if (params.hasHnswEf()) {
       v.atLeast(path + ".hnsw_ef", params.getHnswEf(), 1);
     }
@@ -267,14 +268,14 @@ public final class PointRequestValidator {
   }
 
   /** Records a violation for the field {@code path} if the request sets a timeout of zero. */
-  static void readTimeout(Violations v, String path, boolean given, long seconds) {
+  static void readTimeout(ValidationErrors v, String path, boolean given, long seconds) {
     if (given) {
       v.atLeast(path, seconds, 1);
     }
   }
 
   /** Validates a filter. An absent filter reads as an empty one, which is valid. */
-  static void filter(Violations v, String path, Common.Filter filter) {
+  static void filter(ValidationErrors v, String path, Common.Filter filter) {
     conditions(v, path + ".should", filter.getShouldList());
     conditions(v, path + ".must", filter.getMustList());
     conditions(v, path + ".must_not", filter.getMustNotList());
@@ -285,13 +286,14 @@ public final class PointRequestValidator {
     }
   }
 
-  private static void conditions(Violations v, String path, List<Common.Condition> conditions) {
+  private static void conditions(
+      ValidationErrors v, String path, List<Common.Condition> conditions) {
     for (int i = 0; i < conditions.size(); i++) {
       condition(v, path + "[" + i + "].condition_one_of", conditions.get(i));
     }
   }
 
-  private static void condition(Violations v, String path, Common.Condition condition) {
+  private static void condition(ValidationErrors v, String path, Common.Condition condition) {
     switch (condition.getConditionOneOfCase()) {
       case FIELD -> field(v, path, condition.getField());
       case FILTER -> filter(v, path, condition.getFilter());
@@ -303,7 +305,7 @@ public final class PointRequestValidator {
     }
   }
 
-  private static void slice(Violations v, String path, Common.SliceCondition slice) {
+  private static void slice(ValidationErrors v, String path, Common.SliceCondition slice) {
     if (slice.getTotal() == 0) {
       v.atLeast(path + ".total", 0L, 1);
     } else if (Integer.compareUnsigned(slice.getIndex(), slice.getTotal()) >= 0) {
@@ -311,7 +313,7 @@ public final class PointRequestValidator {
     }
   }
 
-  private static void field(Violations v, String path, Common.FieldCondition field) {
+  private static void field(ValidationErrors v, String path, Common.FieldCondition field) {
     boolean any =
         field.hasMatch()
             || field.hasRange()
@@ -335,7 +337,7 @@ public final class PointRequestValidator {
     }
   }
 
-  private static void ring(Violations v, String path, List<Common.GeoPoint> points) {
+  private static void ring(ValidationErrors v, String path, List<Common.GeoPoint> points) {
     if (points.size() < RequestLimits.MIN_RING_POINTS) {
       v.add(
           path + ".points",

@@ -35,9 +35,9 @@ public final class QueryMapper {
             ? RequestOptionsMapper.count(query.getLimit())
             : RequestLimits.DEFAULT_LIMIT,
         RequestOptionsMapper.count(query.getOffset()),
-        SelectorMapper.payload(
+        PointAndFieldSelectorMapper.payload(
             query.hasWithPayload(), query.getWithPayload(), PayloadSelector.NONE),
-        SelectorMapper.vectors(query.hasWithVectors(), query.getWithVectors()),
+        PointAndFieldSelectorMapper.vectors(query.hasWithVectors(), query.getWithVectors()),
         query.hasLookupFrom() ? lookup(query.getLookupFrom()) : null,
         query.hasShardKeySelector() ? ShardKeyMapper.selector(query.getShardKeySelector()) : null);
   }
@@ -53,9 +53,9 @@ public final class QueryMapper {
         search.hasScoreThreshold() ? search.getScoreThreshold() : null,
         RequestOptionsMapper.count(search.getLimit()),
         RequestOptionsMapper.count(search.getOffset()),
-        SelectorMapper.payload(
+        PointAndFieldSelectorMapper.payload(
             search.hasWithPayload(), search.getWithPayload(), PayloadSelector.NONE),
-        SelectorMapper.vectors(search.hasWithVectors(), search.getWithVectors()),
+        PointAndFieldSelectorMapper.vectors(search.hasWithVectors(), search.getWithVectors()),
         null,
         search.hasShardKeySelector()
             ? ShardKeyMapper.selector(search.getShardKeySelector())

@@ -11,8 +11,9 @@ public final class ReadRequestMapper {
   public static ReadRequest.Retrieve retrieve(Points.GetPoints get) {
     return new ReadRequest.Retrieve(
         PointIdMapper.ids(get.getIdsList()),
-        SelectorMapper.payload(get.hasWithPayload(), get.getWithPayload(), PayloadSelector.NONE),
-        SelectorMapper.vectors(get.hasWithVectors(), get.getWithVectors()),
+        PointAndFieldSelectorMapper.payload(
+            get.hasWithPayload(), get.getWithPayload(), PayloadSelector.NONE),
+        PointAndFieldSelectorMapper.vectors(get.hasWithVectors(), get.getWithVectors()),
         get.hasShardKeySelector() ? ShardKeyMapper.selector(get.getShardKeySelector()) : null);
   }
 
@@ -23,9 +24,9 @@ public final class ReadRequestMapper {
             ? RequestOptionsMapper.count(Integer.toUnsignedLong(scroll.getLimit()))
             : null,
         FilterMapper.filter(scroll.hasFilter(), scroll.getFilter()),
-        SelectorMapper.payload(
+        PointAndFieldSelectorMapper.payload(
             scroll.hasWithPayload(), scroll.getWithPayload(), PayloadSelector.ALL),
-        SelectorMapper.vectors(scroll.hasWithVectors(), scroll.getWithVectors()),
+        PointAndFieldSelectorMapper.vectors(scroll.hasWithVectors(), scroll.getWithVectors()),
         scroll.hasOrderBy() ? QueryMapper.orderBy(scroll.getOrderBy()) : null,
         scroll.hasShardKeySelector()
             ? ShardKeyMapper.selector(scroll.getShardKeySelector())

@@ -1,7 +1,7 @@
 package io.sampo.grpc.mapping;
 
 import io.sampo.cluster.data.collection.api.RequestLimits;
-import io.sampo.cluster.data.collection.api.Violations;
+import io.sampo.cluster.data.collection.api.ValidationErrors;
 import io.sampo.proto.Common;
 import io.sampo.proto.Points;
 
@@ -82,7 +82,7 @@ public final class SearchRequestValidator {
     PointRequestValidator.enforce(v);
   }
 
-  private static void recommend(Violations v, String prefix, Points.RecommendPoints m) {
+  private static void recommend(ValidationErrors v, String prefix, Points.RecommendPoints m) {
     v.atLeast(prefix + "limit", m.getLimit(), 1);
     read(v, prefix, m.hasTimeout(), m.getTimeout(), m.getFilter(), m.getParams());
   }
@@ -102,13 +102,13 @@ public final class SearchRequestValidator {
     PointRequestValidator.enforce(v);
   }
 
-  private static void discover(Violations v, String prefix, Points.DiscoverPoints m) {
+  private static void discover(ValidationErrors v, String prefix, Points.DiscoverPoints m) {
     v.atLeast(prefix + "limit", m.getLimit(), 1);
     read(v, prefix, m.hasTimeout(), m.getTimeout(), m.getFilter(), m.getParams());
   }
 
   private static void read(
-      Violations v,
+      ValidationErrors v,
       String prefix,
       boolean limited,
       long seconds,

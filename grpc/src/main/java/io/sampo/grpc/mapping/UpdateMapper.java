@@ -93,7 +93,7 @@ public final class UpdateMapper {
       throw new RejectedException(new Rejection.BadRequest("No filter or points provided"));
     }
     var names = List.copyOf(vectors.getNamesList());
-    return switch (SelectorMapper.points(selector)) {
+    return switch (PointAndFieldSelectorMapper.points(selector)) {
       case PointSelector.Ids(var ids) ->
           new UpdateRequest.DeleteVectors(ids, null, names, shardKey);
       case PointSelector.Matching(var filter) ->
@@ -147,7 +147,8 @@ public final class UpdateMapper {
             shardKey(upsert.hasShardKeySelector(), upsert.getShardKeySelector()));
       }
       case DELETE_DEPRECATED ->
-          new UpdateRequest.Delete(SelectorMapper.points(operation.getDeleteDeprecated()), null);
+          new UpdateRequest.Delete(
+              PointAndFieldSelectorMapper.points(operation.getDeleteDeprecated()), null);
       case DELETE_POINTS -> {
         var delete = operation.getDeletePoints();
         yield new UpdateRequest.Delete(
@@ -178,7 +179,7 @@ public final class UpdateMapper {
       }
       case CLEAR_PAYLOAD_DEPRECATED ->
           new UpdateRequest.ClearPayload(
-              SelectorMapper.points(operation.getClearPayloadDeprecated()), null);
+              PointAndFieldSelectorMapper.points(operation.getClearPayloadDeprecated()), null);
       case CLEAR_PAYLOAD -> {
         var clear = operation.getClearPayload();
         yield new UpdateRequest.ClearPayload(
@@ -213,7 +214,7 @@ public final class UpdateMapper {
     if (!given) {
       throw new InvalidArgumentException(otherwise);
     }
-    return SelectorMapper.points(selector);
+    return PointAndFieldSelectorMapper.points(selector);
   }
 
   private static @Nullable ShardKeySelector shardKey(

@@ -1,7 +1,7 @@
 package io.sampo.http.error;
 
 import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.data.collection.api.Violations;
+import io.sampo.cluster.data.collection.api.ValidationErrors;
 
 /** An error in an HTTP request that is detected before any data is accessed. */
 public sealed interface RequestError {
@@ -33,7 +33,7 @@ public sealed interface RequestError {
   }
 
   /** The request part is well-formed, but fails validation. */
-  record Invalid(Part part, Violations violations) implements RequestError {
+  record Invalid(Part part, ValidationErrors violations) implements RequestError {
     @Override
     public String text() {
       return "Validation error in " + part.name + ": " + violations;

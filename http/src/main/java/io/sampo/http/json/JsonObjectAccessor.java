@@ -1,6 +1,6 @@
 package io.sampo.http.json;
 
-import io.sampo.cluster.data.collection.api.Rule;
+import io.sampo.cluster.data.collection.api.ValidationRule;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +60,10 @@ public final class JsonObjectAccessor {
 
   /** Reads a field that may be absent or null, and records rule violations under {@code at}. */
   public <T> @Nullable T optional(
-      String name, JsonValueConverters.Converter<T> reader, ValidationPath at, Rule<T> rule) {
+      String name,
+      JsonValueConverters.Converter<T> reader,
+      ValidationPath at,
+      ValidationRule<T> rule) {
     return at.check(optional(name, reader), name, rule);
   }
 

@@ -1,7 +1,7 @@
 package io.sampo.http.json;
 
-import io.sampo.cluster.data.collection.api.Rule;
-import io.sampo.cluster.data.collection.api.Violations;
+import io.sampo.cluster.data.collection.api.ValidationErrors;
+import io.sampo.cluster.data.collection.api.ValidationRule;
 import io.sampo.storage.model.Rejection;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ public final class ValidationPath {
   private final String step;
 
   private static final class Found {
-    private final Violations violations = new Violations();
+    private final ValidationErrors violations = new ValidationErrors();
     private @Nullable Rejection rejection;
   }
 
@@ -51,7 +51,7 @@ public final class ValidationPath {
   }
 
   /** Validates the value of a field, if it is present, and returns it. */
-  public <T> @Nullable T check(@Nullable T value, String name, Rule<T> rule) {
+  public <T> @Nullable T check(@Nullable T value, String name, ValidationRule<T> rule) {
     if (value != null) {
       rule.check(found.violations, member(name).path(), value);
     }
@@ -66,7 +66,7 @@ public final class ValidationPath {
   }
 
   /** Returns the recorded validation errors. */
-  public Violations violations() {
+  public ValidationErrors violations() {
     return found.violations;
   }
 

@@ -1,6 +1,6 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.data.collection.api.Violations;
+import io.sampo.cluster.data.collection.api.ValidationErrors;
 import io.sampo.cluster.operations.snapshot.RestoreOptions;
 import io.sampo.http.error.RequestError;
 import io.sampo.http.error.RequestError.Part;
@@ -32,7 +32,7 @@ final class RequestParamParser {
   /** Returns the validated collection name from the path. */
   static String collection(RestCall call) {
     var name = call.variable("collection_name");
-    var violations = new Violations();
+    var violations = new ValidationErrors();
     violations.collectionName("collection_name", name);
     reject(Part.PATH, violations);
     return name;
@@ -41,7 +41,7 @@ final class RequestParamParser {
   /** Returns the collection name from the path, validated by the rules for new collections. */
   static String newCollection(RestCall call) {
     var name = call.variable("collection_name");
-    var violations = new Violations();
+    var violations = new ValidationErrors();
     violations.newCollectionName("collection_name", name);
     reject(Part.PATH, violations);
     return name;
@@ -50,7 +50,7 @@ final class RequestParamParser {
   /** Returns the validated vector name from the path. */
   static String vectorName(RestCall call) {
     var name = call.variable("vector_name");
-    var violations = new Violations();
+    var violations = new ValidationErrors();
     violations.vectorName("vector_name", name);
     reject(Part.PATH, violations);
     return name;
@@ -95,7 +95,7 @@ final class RequestParamParser {
   /** Returns the timeout of a collection operation. Zero is a validation error. */
   static @Nullable Duration timeout(RestCall call) {
     var seconds = seconds(call);
-    var violations = new Violations();
+    var violations = new ValidationErrors();
     violations.atLeast("timeout", seconds, 1);
     reject(Part.QUERY, violations);
     return seconds == null ? null : Duration.ofSeconds(seconds);
@@ -209,7 +209,7 @@ final class RequestParamParser {
   }
 
   /** Throws if there are validation errors. */
-  static void reject(Part part, Violations violations) {
+  static void reject(Part part, ValidationErrors violations) {
     if (!violations.isEmpty()) {
       throw new RequestErrorException(new RequestError.Invalid(part, violations));
     }

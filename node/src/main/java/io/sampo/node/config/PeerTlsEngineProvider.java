@@ -1,6 +1,6 @@
 package io.sampo.node.config;
 
-import io.sampo.node.tls.PeerTls;
+import io.sampo.node.tls.MutualTlsEngineFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -18,14 +18,14 @@ import scala.Option;
 public final class PeerTlsEngineProvider implements SSLEngineProvider {
   static final String PATH = "sampo.peer-tls";
 
-  private final PeerTls tls;
+  private final MutualTlsEngineFactory tls;
 
   /** Loads the certificates named in the system's configuration. Called reflectively by Pekko. */
   public PeerTlsEngineProvider(ActorSystem system) throws IOException, GeneralSecurityException {
     var config = system.settings().config().getConfig(PATH);
     tls =
-        new PeerTls(
-            new PeerTls.Files(
+        new MutualTlsEngineFactory(
+            new MutualTlsEngineFactory.Files(
                 Path.of(config.getString("certificate")),
                 Path.of(config.getString("key")),
                 Path.of(config.getString("authority"))),

@@ -2,7 +2,7 @@ package io.sampo.node.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.sampo.cluster.control.coordinator.SupervisorRegion;
+import io.sampo.cluster.control.coordinator.SupervisorShardRegion;
 import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.node.config.ClusterSettings.Tls;
 import java.time.Duration;
@@ -135,7 +135,7 @@ public final class PekkoConfig {
     own.put("pekko.cluster.gossip-interval", GOSSIP);
     own.put("pekko.cluster.failure-detector.heartbeat-interval", HEARTBEAT);
     own.put("pekko.cluster.scheduler.tick-duration", CLUSTER_TIMERS);
-    return compose(own, BASE.getConfig(SupervisorRegion.CONFIG_PATH).withFallback(BASE));
+    return compose(own, BASE.getConfig(SupervisorShardRegion.CONFIG_PATH).withFallback(BASE));
   }
 
   private static Map<String, Object> local(NodeSettings settings) {
@@ -162,7 +162,8 @@ public final class PekkoConfig {
     own.put(artery + "untrusted-mode", "on");
     own.put(
         artery + "trusted-selection-paths",
-        Stream.concat(TRUSTED_PATHS.stream(), SupervisorRegion.REMOTE_PATHS.stream()).toList());
+        Stream.concat(TRUSTED_PATHS.stream(), SupervisorShardRegion.REMOTE_PATHS.stream())
+            .toList());
     own.put(artery + "transport", cluster.tls().isPresent() ? "tls-tcp" : "tcp");
     own.put(artery + "canonical.hostname", host);
     own.put(artery + "canonical.port", port);

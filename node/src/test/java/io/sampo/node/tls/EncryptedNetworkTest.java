@@ -66,7 +66,7 @@ class EncryptedNetworkTest {
 
   private Optional<PeerTlsEngines> tls() throws Exception {
     var files = TestCertificates.authority("ca").issue("peer", "EC").write(folder);
-    return Optional.of(new PeerTls(files, Optional.empty(), System::nanoTime));
+    return Optional.of(new MutualTlsEngineFactory(files, Optional.empty(), System::nanoTime));
   }
 
   @ParameterizedTest

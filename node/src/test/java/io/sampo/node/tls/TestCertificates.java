@@ -56,9 +56,9 @@ public final class TestCertificates {
   /** An issued certificate with its key pair. */
   public record Issued(Authority authority, String name, KeyPair keys, byte[] certificate) {
     /** Writes {@code name.crt}, {@code name.key} and the authority's {@code .crt}. */
-    public PeerTls.Files write(Path folder) {
+    public MutualTlsEngineFactory.Files write(Path folder) {
       var files =
-          new PeerTls.Files(
+          new MutualTlsEngineFactory.Files(
               folder.resolve(name + ".crt"),
               folder.resolve(name + ".key"),
               folder.resolve(authority.name() + ".crt"));

@@ -33,7 +33,7 @@ final class ApplyWorker {
 
   private final ShardEngine engine;
   private final Path folder;
-  private final ShardErrorHandler errors;
+  private final JvmErrorTranslator errors;
   private final Executor executor;
   private final Consumer<StorageFailure> onFailure;
   private final ArrayDeque<Task> tasks = new ArrayDeque<>();
@@ -55,7 +55,7 @@ final class ApplyWorker {
   ApplyWorker(ShardEngine engine, Setup setup) {
     this.engine = engine;
     this.folder = setup.folder();
-    this.errors = new ShardErrorHandler(folder);
+    this.errors = new JvmErrorTranslator(folder);
     this.executor = setup.executor();
     this.onFailure = setup.onFailure();
   }

@@ -1,6 +1,6 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.core.ShardWallClock;
+import io.sampo.shard.core.HlcPhysicalClock;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ final class FlushScheduler {
   private final ReplicaSettings settings;
   private final ApplyWorker worker;
   private final Consumer<Outcome> onOutcome;
-  private final ShardWallClock shardTime = new ShardWallClock();
+  private final HlcPhysicalClock shardTime = new HlcPhysicalClock();
   private boolean flushing;
   private long bytesSinceFlush;
 

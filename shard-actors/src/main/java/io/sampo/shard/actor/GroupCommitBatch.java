@@ -35,13 +35,13 @@ final class GroupCommitBatch {
 
   /** Runs each update through the FSM in order, starting from the given state. */
   static GroupCommitBatch decide(
-      ReplicaFsmState state, List<PendingUpdate> waiting, ReplicaClock clock) {
+      ReplicaFsmState state, List<PendingUpdate> waiting, WriteTimestampAssigner clock) {
     var group = new GroupCommitBatch(state, PendingUpdate.bytes(waiting));
     waiting.forEach(update -> group.decide(update, clock));
     return group;
   }
 
-  private void decide(PendingUpdate update, ReplicaClock clock) {
+  private void decide(PendingUpdate update, WriteTimestampAssigner clock) {
     if (!update.mayBegin().getAsBoolean()) {
       update.fail(new Rejection.ShardUnavailable("the write came too late"));
       return;

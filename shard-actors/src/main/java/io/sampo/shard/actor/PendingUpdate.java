@@ -1,7 +1,7 @@
 package io.sampo.shard.actor;
 
 import io.sampo.shard.model.UnloggedUpdate;
-import io.sampo.shard.port.RemoteWrite;
+import io.sampo.shard.port.RemoteWriteProgress;
 import io.sampo.shard.port.WriteProgress;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -26,7 +26,7 @@ record PendingUpdate(
     long bytes,
     CompletableFuture<Long> logged,
     CompletableFuture<Long> applied,
-    CompletableFuture<List<RemoteWrite>> copies) {
+    CompletableFuture<List<RemoteWriteProgress>> copies) {
 
   /** Heap overhead of an update: its futures, callbacks, event and task. */
   private static final long OWN_HEAP_BYTES = 1 << 10;
@@ -47,7 +47,7 @@ record PendingUpdate(
       BooleanSupplier mayBegin,
       CompletableFuture<Long> logged,
       CompletableFuture<Long> applied,
-      CompletableFuture<List<RemoteWrite>> copies) {
+      CompletableFuture<List<RemoteWriteProgress>> copies) {
     long bytes = size(draft, OperationSize::estimateBytes);
     return new PendingUpdate(draft, await, mayBegin, bytes, logged, applied, copies);
   }

@@ -62,7 +62,7 @@ final class ReplicaCommandHandler {
   private final ReplicaSettings settings;
   private final Shell shell;
   private final UpdateBatcher updates;
-  private final ReplicaClock clock;
+  private final WriteTimestampAssigner clock;
   private final FlushScheduler flushes;
 
   /** The group being persisted. It survives a restart of the actor, so that it can be failed. */
@@ -84,7 +84,7 @@ final class ReplicaCommandHandler {
             settings.space(),
             () -> shell.tell(new Command.Drain()),
             resolution -> shell.tell(new Command.Resolved(resolution)));
-    this.clock = new ReplicaClock(settings.self(), settings.time(), replica::nextClock);
+    this.clock = new WriteTimestampAssigner(settings.self(), settings.time(), replica::nextClock);
     this.flushes =
         new FlushScheduler(
             replica, settings, outcome -> shell.tell(new Command.FlushEnded(outcome)));

@@ -3,9 +3,9 @@ package io.sampo.shard.actor;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.SequenceNumberSet;
+import io.sampo.shard.model.VersionToWalOffsetIndex;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.VersionVector.Clock;
-import io.sampo.shard.model.WalCheckpoints;
 import io.sampo.storage.model.PeerId;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -82,19 +82,21 @@ public final class ReplicaStateCodec {
     if (version == WITHOUT_GAPS) {
       var versionVector = withoutGaps(buffer);
       var coverage =
-          new WalCheckpoints(
-              List.of(new WalCheckpoints.Checkpoint(lastOperation, versionVector)),
+          new VersionToWalOffsetIndex(
+              List.of(new VersionToWalOffsetIndex.Checkpoint(lastOperation, versionVector)),
               VersionVector.NONE);
       return new ReplicaFsmState(state, versionVector, latestHlt, lastOperation, coverage);
     }
     var versionVector = VersionVectorCodec.read(buffer);
     var merged = VersionVectorCodec.read(buffer);
-    var marks = new ArrayList<WalCheckpoints.Checkpoint>();
+    var marks = new ArrayList<VersionToWalOffsetIndex.Checkpoint>();
     for (int left = buffer.getInt(); left > 0; left--) {
-      marks.add(new WalCheckpoints.Checkpoint(buffer.getLong(), VersionVectorCodec.read(buffer)));
+      marks.add(
+          new VersionToWalOffsetIndex.Checkpoint(
+              buffer.getLong(), VersionVectorCodec.read(buffer)));
     }
     return new ReplicaFsmState(
-        state, versionVector, latestHlt, lastOperation, new WalCheckpoints(marks, merged));
+        state, versionVector, latestHlt, lastOperation, new VersionToWalOffsetIndex(marks, merged));
   }
 
   private static VersionVector withoutGaps(ByteBuffer buffer) {

@@ -160,7 +160,7 @@ final class ShardReplica
 
   @Override
   public EventAdapter<ReplicaEvent, ?> eventAdapter() {
-    return new ReplayDecoder();
+    return new LazyWalEventDecoder();
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.port.RemoteWrite;
+import io.sampo.shard.port.RemoteWriteProgress;
 import io.sampo.shard.port.WriteProgress;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -11,4 +11,5 @@ import java.util.concurrent.CompletionStage;
  * @param here its progress at this replica
  * @param copies its progress at the other replicas, once it was sent to them; empty if it never was
  */
-public record SubmittedUpdate(WriteProgress here, CompletionStage<List<RemoteWrite>> copies) {}
+public record SubmittedUpdate(
+    WriteProgress here, CompletionStage<List<RemoteWriteProgress>> copies) {}

@@ -1,7 +1,7 @@
 package io.sampo.shard.actor;
 
 import io.sampo.shard.model.UnloggedUpdate;
-import io.sampo.shard.port.RemoteWrite;
+import io.sampo.shard.port.RemoteWriteProgress;
 import io.sampo.shard.port.WriteProgress;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
@@ -92,7 +92,7 @@ final class UpdateChunkQueue {
    * Merges the per-chunk replication progress into one entry per remote replica. Replicas that were
    * not sent every chunk are omitted.
    */
-  private static List<RemoteWrite> copies(List<PendingUpdate> chunks) {
+  private static List<RemoteWriteProgress> copies(List<PendingUpdate> chunks) {
     var sent =
         chunks.stream()
             .map(chunk -> chunk.copies().getNow(List.of()))
@@ -108,7 +108,7 @@ final class UpdateChunkQueue {
     return progress.entrySet().stream()
         .map(
             entry ->
-                new RemoteWrite(
+                new RemoteWriteProgress(
                     entry.getKey(),
                     new WriteProgress(
                         all(entry.getValue(), WriteProgress::logged),

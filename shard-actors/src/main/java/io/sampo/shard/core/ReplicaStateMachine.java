@@ -15,9 +15,9 @@ import io.sampo.shard.model.ReplicaEvent.RestartedEmpty;
 import io.sampo.shard.model.ReplicaEvent.StateChanged;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.VersionToWalOffsetIndex;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.VersionVector.Clock;
-import io.sampo.shard.model.WalCheckpoints;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
@@ -97,7 +97,7 @@ public final class ReplicaStateMachine {
     }
     if (event instanceof RestartedEmpty(var operation) && replica.lastOperation() == 0) {
       return ReplicaFsmState.NEW.after(
-          operation, VersionVector.NONE, 0, WalCheckpoints.NONE.emptied(operation));
+          operation, VersionVector.NONE, 0, VersionToWalOffsetIndex.NONE.emptied(operation));
     }
     if (event.operation() != replica.lastOperation() + 1) {
       throw new IllegalStateException(

@@ -13,10 +13,11 @@ public record ReplicaFsmState(
     VersionVector versionVector,
     long latestHlt,
     long lastOperation,
-    WalCheckpoints coverage) {
+    VersionToWalOffsetIndex coverage) {
   /** The state of a newly created replica. */
   public static final ReplicaFsmState NEW =
-      new ReplicaFsmState(ReplicaState.INITIALIZING, VersionVector.NONE, 0, 0, WalCheckpoints.NONE);
+      new ReplicaFsmState(
+          ReplicaState.INITIALIZING, VersionVector.NONE, 0, 0, VersionToWalOffsetIndex.NONE);
 
   /**
    * Returns the state after this replica's data is replaced by a copy of {@code other}: it takes
@@ -28,7 +29,7 @@ public record ReplicaFsmState(
         other.versionVector,
         Math.max(latestHlt, other.latestHlt),
         lastOperation,
-        WalCheckpoints.NONE.emptied(lastOperation).merged(other.versionVector));
+        VersionToWalOffsetIndex.NONE.emptied(lastOperation).merged(other.versionVector));
   }
 
   /** Returns the state after an event that changes the replica state. */
@@ -38,7 +39,7 @@ public record ReplicaFsmState(
 
   /** Returns the state after event number {@code operation}, with version vector {@code now}. */
   public ReplicaFsmState after(
-      long operation, VersionVector now, long hlt, WalCheckpoints covered) {
+      long operation, VersionVector now, long hlt, VersionToWalOffsetIndex covered) {
     return new ReplicaFsmState(
         state, now, Math.max(latestHlt, hlt), operation, covered.after(operation, now));
   }

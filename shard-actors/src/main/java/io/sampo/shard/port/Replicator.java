@@ -8,7 +8,7 @@ import java.util.List;
 public interface Replicator {
   /** For a standalone node, which has no other replicas. */
   Replicator NONE =
-      (_, operations, _) -> operations.stream().map(_ -> List.<RemoteWrite>of()).toList();
+      (_, operations, _) -> operations.stream().map(_ -> List.<RemoteWriteProgress>of()).toList();
 
   /**
    * Sends the operations to every replica that receives writes, in parallel with the local WAL
@@ -17,5 +17,6 @@ public interface Replicator {
    * @param await whether a client waits until they are applied
    * @return for each operation, its progress at each replica
    */
-  List<List<RemoteWrite>> send(ReplicaId replica, List<OperationLogged> operations, boolean await);
+  List<List<RemoteWriteProgress>> send(
+      ReplicaId replica, List<OperationLogged> operations, boolean await);
 }

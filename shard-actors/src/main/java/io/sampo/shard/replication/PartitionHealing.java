@@ -25,7 +25,7 @@ public final class PartitionHealing {
   private final ReplicaSetTracker sets;
   private final ReplicaClient client;
   private final ClusterMembershipView peers;
-  private final CaughtUpCheck caughtUp;
+  private final StaleReplicaReadGuard caughtUp;
   private final Executor executor;
   private final LongSupplier nanoTime;
   private final Scheduler scheduler;
@@ -46,7 +46,7 @@ public final class PartitionHealing {
       ReplicaSetTracker sets,
       ReplicaClient client,
       ClusterMembershipView peers,
-      CaughtUpCheck caughtUp,
+      StaleReplicaReadGuard caughtUp,
       LongSupplier nanoTime,
       Scheduler scheduler,
       Executor executor) {
@@ -77,7 +77,8 @@ public final class PartitionHealing {
     }
     boolean starts =
         before == QuorumState.NOT_YET
-            && nanoTime.getAsLong() - begunNanos < CaughtUpRule.UNREACHABLE_TIMEOUT.toNanos();
+            && nanoTime.getAsLong() - begunNanos
+                < ReplicaReadinessRule.UNREACHABLE_TIMEOUT.toNanos();
     return starts ? QuorumState.NOT_YET : QuorumState.ALONE;
   }
 

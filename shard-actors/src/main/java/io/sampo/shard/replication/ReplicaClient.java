@@ -5,7 +5,7 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
-import io.sampo.shard.port.RemoteWrite;
+import io.sampo.shard.port.RemoteWriteProgress;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ReplicatedPoint;
@@ -25,7 +25,7 @@ public interface ReplicaClient {
    *     RejectedException} if the replica rejected it, and with another exception if the outcome is
    *     unknown
    */
-  List<List<RemoteWrite>> send(
+  List<List<RemoteWriteProgress>> send(
       List<PeerId> peers,
       ReplicaId replica,
       List<OperationLogged> operations,

@@ -3,7 +3,7 @@ package io.sampo.shard.replication;
 import io.sampo.shard.core.ReplicaSetRules;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.port.RemoteWrite;
+import io.sampo.shard.port.RemoteWriteProgress;
 import io.sampo.shard.port.Replicator;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +15,7 @@ public record ReplicaSetReplicator(ReplicaSetTracker sets, ReplicaClient client)
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @Override
-  public List<List<RemoteWrite>> send(
+  public List<List<RemoteWriteProgress>> send(
       ReplicaId replica, List<OperationLogged> operations, boolean await) {
     return client.send(
         ReplicaSetRules.targets(sets.of(replica)), replica, operations, await, TIMEOUT);

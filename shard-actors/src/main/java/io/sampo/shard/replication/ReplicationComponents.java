@@ -12,7 +12,7 @@ public record ReplicationComponents(
     ReplicaDeactivator deactivation,
     WalCatchUp catchUp,
     ReplicaPointCopier pointCopy,
-    CaughtUpCheck caughtUp,
+    StaleReplicaReadGuard caughtUp,
     AntiEntropy antiEntropy,
     PartitionHealing partitionHealing,
     WriteCoordinator writeCoordinator) {
@@ -47,7 +47,7 @@ public record ReplicationComponents(
             dependencies.scheduler());
     var catchUp = new WalCatchUp(dependencies.replicas(), sets, dependencies.client());
     var caughtUp =
-        new CaughtUpCheck(
+        new StaleReplicaReadGuard(
             dependencies.replicas(),
             sets,
             catchUp,

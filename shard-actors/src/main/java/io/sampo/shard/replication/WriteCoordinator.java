@@ -8,7 +8,7 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicatedWriteResult;
 import io.sampo.shard.model.UnloggedUpdate;
 import io.sampo.shard.model.WriteOutcome;
-import io.sampo.shard.port.RemoteWrite;
+import io.sampo.shard.port.RemoteWriteProgress;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.port.StaleLeaderException;
 import io.sampo.shard.port.WriteProgress;
@@ -103,7 +103,7 @@ public final class WriteCoordinator {
   private CompletionStage<List<WriteOutcome>> gather(
       ReplicaSet set,
       CompletableFuture<WriteOutcome> here,
-      List<RemoteWrite> copies,
+      List<RemoteWriteProgress> copies,
       WriteOptions options) {
     var all = new ArrayList<CompletableFuture<WriteOutcome>>();
     all.add(here);
@@ -118,7 +118,7 @@ public final class WriteCoordinator {
   }
 
   /** Returns the outcome at a Listener replica, which only has to log the write. */
-  private static CompletableFuture<WriteOutcome> listening(RemoteWrite copy) {
+  private static CompletableFuture<WriteOutcome> listening(RemoteWriteProgress copy) {
     return logged(copy.peer(), copy.progress(), Status.COMPLETED);
   }
 

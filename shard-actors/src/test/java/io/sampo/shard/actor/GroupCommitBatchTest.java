@@ -11,7 +11,7 @@ import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.UnloggedUpdate;
-import io.sampo.shard.port.RemoteWrite;
+import io.sampo.shard.port.RemoteWriteProgress;
 import io.sampo.shard.port.Replicator;
 import io.sampo.shard.port.WriteProgress;
 import io.sampo.storage.model.PeerId;
@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 
 class GroupCommitBatchTest {
   private final ReplicaFixture fixture = new ReplicaFixture();
-  private final ReplicaClock clock =
-      new ReplicaClock(ReplicaFixture.SELF, InstantSource.system(), least -> least);
+  private final WriteTimestampAssigner clock =
+      new WriteTimestampAssigner(ReplicaFixture.SELF, InstantSource.system(), least -> least);
 
   @Test
   void eachOperationFollowsTheOneBeforeItAndWhatIsKnownIsNone() {
@@ -81,9 +81,11 @@ class GroupCommitBatchTest {
     decide(ACTIVE, List.of(first, copy, local, last)).send(ID, copying);
     assertThat(sent).as("one of them waits").containsExactly(true);
     assertThat(first.copies().join())
-        .extracting(RemoteWrite::peer)
+        .extracting(RemoteWriteProgress::peer)
         .containsExactly(peers.getFirst());
-    assertThat(last.copies().join()).extracting(RemoteWrite::peer).containsExactly(peers.getLast());
+    assertThat(last.copies().join())
+        .extracting(RemoteWriteProgress::peer)
+        .containsExactly(peers.getLast());
     assertThat(copy.copies()).isCompletedWithValue(List.of());
     assertThat(local.copies()).isCompletedWithValue(List.of());
   }
@@ -112,8 +114,8 @@ class GroupCommitBatchTest {
     return GroupCommitBatch.decide(state, waiting, clock);
   }
 
-  private static List<RemoteWrite> copyAt(PeerId peer) {
+  private static List<RemoteWriteProgress> copyAt(PeerId peer) {
     var done = CompletableFuture.completedFuture(1L);
-    return List.of(new RemoteWrite(peer, new WriteProgress(done, done)));
+    return List.of(new RemoteWriteProgress(peer, new WriteProgress(done, done)));
   }
 }

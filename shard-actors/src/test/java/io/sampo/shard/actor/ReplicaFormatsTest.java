@@ -8,8 +8,8 @@ import io.sampo.shard.model.ReplicaEvent.StateChanged;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.SequenceNumberSet;
+import io.sampo.shard.model.VersionToWalOffsetIndex;
 import io.sampo.shard.model.VersionVector;
-import io.sampo.shard.model.WalCheckpoints;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Stamp;
@@ -31,7 +31,8 @@ class ReplicaFormatsTest {
   @EnumSource(ReplicaState.class)
   void aReplicaComesBackFromItsBytesInEveryState(ReplicaState state) {
     var known = VersionVector.NONE.with(STAMP).with(new Stamp(new PeerId(7), 1, 1, 1));
-    var coverage = WalCheckpoints.NONE.after(256, known).merged(VersionVector.NONE.with(STAMP));
+    var coverage =
+        VersionToWalOffsetIndex.NONE.after(256, known).merged(VersionVector.NONE.with(STAMP));
     var replica = new ReplicaFsmState(state, known, 1L << 60, 300, coverage);
     assertThat(ReplicaStateCodec.read(ReplicaStateCodec.write(replica))).isEqualTo(replica);
   }

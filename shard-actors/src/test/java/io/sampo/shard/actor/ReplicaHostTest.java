@@ -10,10 +10,10 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.SequenceNumberSet;
 import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.shard.model.VersionToWalOffsetIndex;
 import io.sampo.shard.model.VersionVector;
-import io.sampo.shard.model.WalCheckpoints;
 import io.sampo.shard.port.EngineFactory;
-import io.sampo.shard.port.RemoteWrite;
+import io.sampo.shard.port.RemoteWriteProgress;
 import io.sampo.shard.port.WriteProgress;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
@@ -74,7 +74,7 @@ class ReplicaHostTest {
           new VersionVector(
               Map.of(new VersionVector.Clock(new PeerId(2), 5), SequenceNumberSet.upTo(10))),
           77,
-          WalCheckpoints.NONE);
+          VersionToWalOffsetIndex.NONE);
 
   private final List<RecordingEngine> engines = new CopyOnWriteArrayList<>();
   private final ConcurrentLinkedQueue<Long> truncations = new ConcurrentLinkedQueue<>();
@@ -730,13 +730,13 @@ class ReplicaHostTest {
     return new UpdateOperation.DeletePoints(List.of());
   }
 
-  private List<List<RemoteWrite>> send(
+  private List<List<RemoteWriteProgress>> send(
       ReplicaId replica, List<OperationLogged> operations, boolean wait) {
     assertThat(replica).isEqualTo(ID);
     sent.addAll(operations);
     var done = CompletableFuture.completedFuture(1L);
     return operations.stream()
-        .map(_ -> List.of(new RemoteWrite(new PeerId(2), new WriteProgress(done, done))))
+        .map(_ -> List.of(new RemoteWriteProgress(new PeerId(2), new WriteProgress(done, done))))
         .toList();
   }
 

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.UnloggedUpdate;
-import io.sampo.shard.port.RemoteWrite;
+import io.sampo.shard.port.RemoteWriteProgress;
 import io.sampo.shard.port.WriteProgress;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
@@ -123,9 +123,9 @@ class UpdateBatcherTest {
         .isGreaterThanOrEqualTo(UpdateQueue.MAX_BYTES);
   }
 
-  private static RemoteWrite copyAt(int peer, long operation) {
+  private static RemoteWriteProgress copyAt(int peer, long operation) {
     var done = CompletableFuture.completedFuture(operation);
-    return new RemoteWrite(new PeerId(peer), new WriteProgress(done, done));
+    return new RemoteWriteProgress(new PeerId(peer), new WriteProgress(done, done));
   }
 
   @Test

@@ -12,9 +12,9 @@ import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaEvent.StateChanged;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.VersionToWalOffsetIndex;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.VersionVector.Clock;
-import io.sampo.shard.model.WalCheckpoints;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointStamps;
@@ -171,7 +171,7 @@ class ReplicaStateMachineTest {
   }
 
   private static ReplicaFsmState in(ReplicaState state) {
-    return new ReplicaFsmState(state, VersionVector.NONE, 0, 0, WalCheckpoints.NONE);
+    return new ReplicaFsmState(state, VersionVector.NONE, 0, 0, VersionToWalOffsetIndex.NONE);
   }
 
   private static Stamp stamp(long tick) {

@@ -56,7 +56,7 @@ class VersionVectorTest {
 
   @Test
   void theLogIsReadFromTheYoungestMarkThatNeedsNothingBefore() {
-    var coverage = WalCheckpoints.NONE;
+    var coverage = VersionToWalOffsetIndex.NONE;
     var versionVector = VersionVector.NONE;
     for (long operation = 1; operation <= 100_000; operation++) {
       versionVector = versionVector.with(stamp(1, operation));

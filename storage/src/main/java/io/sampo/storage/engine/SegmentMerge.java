@@ -1,8 +1,8 @@
 package io.sampo.storage.engine;
 
-import io.sampo.storage.index.graph.BuildWorkers;
+import io.sampo.storage.index.graph.GraphBuildParallelLoop;
 import io.sampo.storage.index.graph.GraphIndex;
-import io.sampo.storage.index.graph.ReusableGraph;
+import io.sampo.storage.index.graph.MergeSourceGraph;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.schema.FieldSchema;
@@ -10,7 +10,7 @@ import io.sampo.storage.segment.IntColumn;
 import io.sampo.storage.segment.PayloadIndexBuilder;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentAppender;
-import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorIndexPolicy;
 import io.sampo.storage.segment.WritableSegmentSet;
@@ -51,10 +51,10 @@ final class SegmentMerge {
       movedTo.grow(segment.rowCount());
     }
 
-    Stream<ReusableGraph> inheritance(VectorField field, int rows) {
+    Stream<MergeSourceGraph> inheritance(VectorField field, int rows) {
       int slot = segment.layout().slot(field);
       return (slot < 0 ? List.<GraphIndex>of() : segment.vectors(slot).graphs())
-          .stream().map(graph -> new ReusableGraph(graph, rows, row -> movedTo.get(row) - 1));
+          .stream().map(graph -> new MergeSourceGraph(graph, rows, row -> movedTo.get(row) - 1));
     }
 
     /** Skips rows that the merge drops. Returns false if the segment has none left. */
@@ -160,7 +160,7 @@ final class SegmentMerge {
    *
    * @throws CancellationException if the merge is cancelled
    */
-  void finish(VectorIndexPolicy indexing, BuildWorkers workers) {
+  void finish(VectorIndexPolicy indexing, GraphBuildParallelLoop workers) {
     merged.writeIndexes(tally);
     tally.publish();
     merged.seal();
@@ -175,7 +175,7 @@ final class SegmentMerge {
   }
 
   /** Returns the source segments' graphs for this field, with old-to-new row mappings. */
-  private List<ReusableGraph> inheritance(VectorField field) {
+  private List<MergeSourceGraph> inheritance(VectorField field) {
     return inputs.stream().flatMap(input -> input.inheritance(field, merged.rowCount())).toList();
   }
 

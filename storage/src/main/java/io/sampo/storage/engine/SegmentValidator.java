@@ -16,7 +16,7 @@ import io.sampo.storage.segment.RowFile;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.segment.SegmentFiles.Layout;
-import io.sampo.storage.segment.UsageMeter;
+import io.sampo.storage.segment.ShardIoUsageMeter;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorSchema;
 import java.lang.foreign.MemorySegment;
@@ -71,7 +71,7 @@ record SegmentValidator(Path folder, SegmentEntry entry, Layout layout, VectorSc
             LocalDisk.INSTANCE,
             folder,
             EngineSettings.DEFAULT_VECTOR_CHUNK_BYTES,
-            new UsageMeter());
+            new ShardIoUsageMeter());
     var sealed =
         new SegmentEntry(entry.number(), true, entry.sorted(), entry.vectors(), entry.files());
     return Segment.open(place, sealed, layout, Map.of());

@@ -1,7 +1,7 @@
 package io.sampo.storage.engine;
 
-import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.IncrementalFsync;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.ResumableDownload;
@@ -44,7 +44,7 @@ public final class ShardDownload implements AutoCloseable {
   private long totalBytes;
   private final AtomicLong receivedBytes = new AtomicLong();
 
-  private record IncompleteFile(ResumableDownload file, ChecksummedLength extent) {}
+  private record IncompleteFile(ResumableDownload file, FileLengthAndChecksums extent) {}
 
   /** A byte range to request from the source. The path is relative and slash-separated. */
   public record Chunk(String file, long offsetBytes, int lengthBytes) {
@@ -102,9 +102,9 @@ public final class ShardDownload implements AutoCloseable {
    * Returns the local sealed segments, keyed by the checksums of their row files. These identify a
    * segment, as they cover every point id and write stamp.
    */
-  private static Map<ChecksummedLength, OwnSegment> ownSegments(Path own) {
+  private static Map<FileLengthAndChecksums, OwnSegment> ownSegments(Path own) {
     var file = own.resolve(Manifest.NAME);
-    var segments = new HashMap<ChecksummedLength, OwnSegment>();
+    var segments = new HashMap<FileLengthAndChecksums, OwnSegment>();
     if (DISK.exists(file)) {
       for (var segment : ManifestCodec.decode(file, DISK.read(file)).segments()) {
         if (segment.sealed()) {
@@ -120,12 +120,12 @@ public final class ShardDownload implements AutoCloseable {
 
   private record OwnSegment(Path folder, SegmentFiles files) {
     /** Returns true if this segment has the same file, other than the growing deletion log. */
-    boolean has(String name, ChecksummedLength extent) {
+    boolean has(String name, FileLengthAndChecksums extent) {
       return !name.equals(SegmentFiles.DELETED) && extent.equals(files.extents().get(name));
     }
   }
 
-  private void want(Path path, ChecksummedLength extent, @Nullable OwnSegment same) {
+  private void want(Path path, FileLengthAndChecksums extent, @Nullable OwnSegment same) {
     var name = String.valueOf(path.getFileName());
     totalBytes += extent.lengthBytes();
     if (!ResumableDownload.isComplete(DISK, path, extent)) {

@@ -1,6 +1,6 @@
 package io.sampo.storage.engine;
 
-import io.sampo.storage.index.graph.BuildWorkers;
+import io.sampo.storage.index.graph.GraphBuildParallelLoop;
 import io.sampo.storage.index.graph.GraphSettings;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.MemoryBudget;
@@ -276,7 +276,7 @@ final class ShardOptimizer {
     now.tracker.begin(Work.INDEX, 0);
     merge.finish(
         writer.indexing(),
-        new BuildWorkers(
+        new GraphBuildParallelLoop(
             settings.helpers(),
             settings.buildThreads(),
             () -> {

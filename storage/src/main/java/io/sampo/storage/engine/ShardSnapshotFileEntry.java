@@ -1,6 +1,6 @@
 package io.sampo.storage.engine;
 
-import io.sampo.storage.io.ChecksummedLength;
+import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.ResumableDownload;
 import io.sampo.storage.io.WriteOnceFiles;
@@ -23,7 +23,7 @@ import java.util.UUID;
  * @param settled true if the file is immutable, so it can be hard-linked
  */
 public record ShardSnapshotFileEntry(
-    String path, String key, ChecksummedLength extent, boolean settled) {
+    String path, String key, FileLengthAndChecksums extent, boolean settled) {
   /** Name of the manifest file, which lists all other files. */
   public static final String MANIFEST = Manifest.NAME;
 
@@ -47,12 +47,13 @@ public record ShardSnapshotFileEntry(
   }
 
   /** Computes the content key. Backups store it, so the algorithm must not change. */
-  private static String key(ChecksummedLength points, String name, ChecksummedLength extent) {
+  private static String key(
+      FileLengthAndChecksums points, String name, FileLengthAndChecksums extent) {
     var content = sums(points) + name + " " + sums(extent);
     return UUID.nameUUIDFromBytes(content.getBytes(StandardCharsets.UTF_8)).toString();
   }
 
-  private static String sums(ChecksummedLength extent) {
+  private static String sums(FileLengthAndChecksums extent) {
     return extent.lengthBytes() + " " + extent.blockCrcs() + " ";
   }
 

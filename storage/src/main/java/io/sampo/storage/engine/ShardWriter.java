@@ -8,19 +8,19 @@ import io.sampo.storage.model.Reservation;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.search.ShardSearcher;
-import io.sampo.storage.segment.DeferredPoints;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.FieldWriteTimestamps;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.PointStateMerger;
+import io.sampo.storage.segment.PointsHiddenUntilIndexed;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.segment.SegmentFiles.Layout;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardHeapOverhead;
-import io.sampo.storage.segment.UsageMeter;
-import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.ShardIoUsageMeter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorIndexPolicy;
 import io.sampo.storage.segment.VectorSchema;
 import io.sampo.storage.segment.WritableSegmentSet;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class ShardWriter {
   private final Path folder;
   private final EngineSettings settings;
-  private final UsageMeter usage = new UsageMeter();
+  private final ShardIoUsageMeter usage = new ShardIoUsageMeter();
   private final UsageCounter tally = usage.tally();
   private final WritableSegmentSet points;
   private final WritableSegmentSet tombstones;
@@ -137,7 +137,7 @@ final class ShardWriter {
   /** Creates an appendable point segment with the {@code prevent_unoptimized} size limits. */
   private Segment newAppendable() {
     var segment = newSegment(false);
-    segment.seen().limit(DeferredPoints.limits(indexing, segment.layout()));
+    segment.seen().limit(PointsHiddenUntilIndexed.limits(indexing, segment.layout()));
     return segment;
   }
 
@@ -158,7 +158,8 @@ final class ShardWriter {
   void indexing(VectorIndexPolicy changed) {
     var layout = Layout.points(schema.fields());
     if (!Arrays.equals(
-        DeferredPoints.limits(indexing, layout), DeferredPoints.limits(changed, layout))) {
+        PointsHiddenUntilIndexed.limits(indexing, layout),
+        PointsHiddenUntilIndexed.limits(changed, layout))) {
       // Under the new settings the deferred rows might never be indexed, so reveal them now.
       points.deferral().release(points.segments());
     }
@@ -167,7 +168,7 @@ final class ShardWriter {
   }
 
   /** Returns the shard's I/O usage meter. Thread-safe. */
-  UsageMeter usage() {
+  ShardIoUsageMeter usage() {
     return usage;
   }
 

@@ -49,7 +49,8 @@ public final class AppendFile implements AutoCloseable {
   }
 
   /** Opens a file for appending, verifies its checksums and truncates it to the given length. */
-  public static AppendFile open(Disk disk, Path path, long chunkBytes, ChecksummedLength extent) {
+  public static AppendFile open(
+      Disk disk, Path path, long chunkBytes, FileLengthAndChecksums extent) {
     var file = disk.open(path);
     try {
       var checksums = Checksums.verify(file, extent);
@@ -67,7 +68,7 @@ public final class AppendFile implements AutoCloseable {
 
   /** Opens a finished file read-only, after verifying its checksums and truncating any excess. */
   public static AppendFile openSealed(
-      Disk disk, Path path, long chunkBytes, ChecksummedLength extent) {
+      Disk disk, Path path, long chunkBytes, FileLengthAndChecksums extent) {
     try (var file = disk.open(path)) {
       var checksums = Checksums.verify(file, extent);
       var length = extent.lengthBytes();
@@ -95,8 +96,8 @@ public final class AppendFile implements AutoCloseable {
   }
 
   /** Returns the current length and checksums. Writer thread only. */
-  public ChecksummedLength extent() {
-    return new ChecksummedLength(lengthBytes, checksums.values());
+  public FileLengthAndChecksums extent() {
+    return new FileLengthAndChecksums(lengthBytes, checksums.values());
   }
 
   /** Appends the remaining bytes of the buffer. */

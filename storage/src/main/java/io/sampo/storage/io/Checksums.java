@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** A growing file's CRC32C checksums, one per {@link ChecksummedLength#BLOCK}. Not thread-safe. */
+/**
+ * A growing file's CRC32C checksums, one per {@link FileLengthAndChecksums#BLOCK}. Not thread-safe.
+ */
 final class Checksums {
   /** Read buffer size, small enough to stay in the CPU cache until it is checksummed. */
   private static final int CHUNK = 256 << 10;
@@ -19,7 +21,7 @@ final class Checksums {
   private int inLast;
 
   /** Reads a file and returns its checksums. Throws if they differ from {@code extent}'s. */
-  static Checksums verify(DiskFile file, ChecksummedLength extent) {
+  static Checksums verify(DiskFile file, FileLengthAndChecksums extent) {
     var length = extent.lengthBytes();
     if (file.size() < length) {
       throw new StorageException(
@@ -45,12 +47,12 @@ final class Checksums {
   }
 
   /** Returns the checksums of a partial file's leading whole blocks that match {@code extent}. */
-  static Checksums ofGoodBlocks(DiskFile file, ChecksummedLength extent) {
+  static Checksums ofGoodBlocks(DiskFile file, FileLengthAndChecksums extent) {
     var checksums = new Checksums();
     long whole =
         Math.min(file.size(), extent.lengthBytes())
-            / ChecksummedLength.BLOCK
-            * ChecksummedLength.BLOCK;
+            / FileLengthAndChecksums.BLOCK
+            * FileLengthAndChecksums.BLOCK;
     var buffer = ByteBuffer.allocateDirect((int) Math.min(CHUNK, whole));
     for (long at = 0; at < whole; at += CHUNK) {
       file.read(buffer.clear(), at);
@@ -64,7 +66,7 @@ final class Checksums {
   }
 
   /** Returns false if a block has just been completed and its checksum does not match. */
-  boolean isLastBlockGood(ChecksummedLength extent) {
+  boolean isLastBlockGood(FileLengthAndChecksums extent) {
     var block = full.size() - 1;
     return inLast != 0 || block < 0 || full.get(block).equals(extent.blockCrcs().get(block));
   }
@@ -73,7 +75,7 @@ final class Checksums {
     full.removeLast();
   }
 
-  private void checkBlocks(DiskFile file, ChecksummedLength extent) {
+  private void checkBlocks(DiskFile file, FileLengthAndChecksums extent) {
     if (!isLastBlockGood(extent)) {
       throw damaged(file, full.size() - 1);
     }
@@ -83,7 +85,7 @@ final class Checksums {
     return new StorageException(
         new StorageFailure.Corrupt(
             file.path(),
-            (long) block * ChecksummedLength.BLOCK,
+            (long) block * FileLengthAndChecksums.BLOCK,
             "checksum mismatch in the block at this offset"));
   }
 
@@ -100,12 +102,12 @@ final class Checksums {
   void update(ByteBuffer bytes) {
     var limit = bytes.limit();
     while (bytes.position() < limit) {
-      var part = Math.min(limit - bytes.position(), ChecksummedLength.BLOCK - inLast);
+      var part = Math.min(limit - bytes.position(), FileLengthAndChecksums.BLOCK - inLast);
       bytes.limit(bytes.position() + part);
       last.update(bytes);
       bytes.limit(limit);
       inLast += part;
-      if (inLast == ChecksummedLength.BLOCK) {
+      if (inLast == FileLengthAndChecksums.BLOCK) {
         full.add((int) last.getValue());
         last.reset();
         inLast = 0;

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 
 /**
  * A file that is downloaded sequentially in chunks. It has a temporary name, and can be resumed
- * after a restart, until it is complete and matches its {@link ChecksummedLength}. Nothing is
+ * after a restart, until it is complete and matches its {@link FileLengthAndChecksums}. Nothing is
  * fsynced, which speeds up many small files; check {@link #isComplete} after a crash. Not
  * thread-safe.
  */
@@ -15,23 +15,27 @@ public final class ResumableDownload implements AutoCloseable {
 
   private final Path path;
   private final Path unfinished;
-  private final ChecksummedLength extent;
+  private final FileLengthAndChecksums extent;
   private final DiskFile file;
   private Checksums checksums;
   private long lengthBytes;
 
   private ResumableDownload(
-      Path path, Path unfinished, ChecksummedLength extent, DiskFile file, Checksums checksums) {
+      Path path,
+      Path unfinished,
+      FileLengthAndChecksums extent,
+      DiskFile file,
+      Checksums checksums) {
     this.path = path;
     this.unfinished = unfinished;
     this.extent = extent;
     this.file = file;
     this.checksums = checksums;
-    lengthBytes = (long) checksums.values().size() * ChecksummedLength.BLOCK;
+    lengthBytes = (long) checksums.values().size() * FileLengthAndChecksums.BLOCK;
   }
 
   /** Starts a download, or resumes it after the last complete block with a valid checksum. */
-  public static ResumableDownload open(Disk disk, Path path, ChecksummedLength extent) {
+  public static ResumableDownload open(Disk disk, Path path, FileLengthAndChecksums extent) {
     var unfinished = path.resolveSibling(path.getFileName() + UNFINISHED);
     var file = disk.exists(unfinished) ? disk.open(unfinished) : disk.create(unfinished);
     try {
@@ -47,7 +51,7 @@ public final class ResumableDownload implements AutoCloseable {
   }
 
   /** Returns true if the file exists and has the checksums recorded in {@code extent}. */
-  public static boolean isComplete(Disk disk, Path path, ChecksummedLength extent) {
+  public static boolean isComplete(Disk disk, Path path, FileLengthAndChecksums extent) {
     if (!disk.exists(path)) {
       return false;
     }
@@ -82,10 +86,10 @@ public final class ResumableDownload implements AutoCloseable {
       throw damaged("more came than the file has");
     }
     while (bytes.hasRemaining()) {
-      long left = ChecksummedLength.BLOCK - lengthBytes % ChecksummedLength.BLOCK;
+      long left = FileLengthAndChecksums.BLOCK - lengthBytes % FileLengthAndChecksums.BLOCK;
       var part = bytes.slice(bytes.position(), (int) Math.min(bytes.remaining(), left));
       bytes.position(bytes.position() + part.remaining());
-      if (left == ChecksummedLength.BLOCK && extent.lengthBytes() >= LargePages.SIZE) {
+      if (left == FileLengthAndChecksums.BLOCK && extent.lengthBytes() >= LargePages.SIZE) {
         file.fetch(lengthBytes, Math.min(left, extent.lengthBytes() - lengthBytes));
       }
       lengthBytes += part.remaining();
@@ -93,7 +97,7 @@ public final class ResumableDownload implements AutoCloseable {
       checksums.update(part);
       if (!checksums.isLastBlockGood(extent)) {
         checksums.dropLastBlock();
-        lengthBytes -= ChecksummedLength.BLOCK;
+        lengthBytes -= FileLengthAndChecksums.BLOCK;
         throw damaged("checksum mismatch in a received block");
       }
     }
@@ -103,7 +107,7 @@ public final class ResumableDownload implements AutoCloseable {
   private boolean finish() {
     if (!checksums.values().equals(extent.blockCrcs())) {
       checksums = Checksums.ofGoodBlocks(file, extent);
-      lengthBytes = (long) checksums.values().size() * ChecksummedLength.BLOCK;
+      lengthBytes = (long) checksums.values().size() * FileLengthAndChecksums.BLOCK;
       throw damaged("the checksum of the last block that came differs");
     }
     file.close();

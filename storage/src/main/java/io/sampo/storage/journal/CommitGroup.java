@@ -9,13 +9,13 @@ import java.util.Map;
 final class CommitGroup {
   final List<CommitRequest> members = new ArrayList<>();
   final List<Runnable> responses = new ArrayList<>();
-  final List<IndexChange> changes = new ArrayList<>();
+  final List<WalIndexUpdate> changes = new ArrayList<>();
 
   /** The highest sequence number written in this group commit, per persistence id. */
   final Map<String, Long> highest = new HashMap<>();
 
   /** The latest deletion of events in this group commit, per persistence id. */
-  final Map<String, IndexChange.Delete> deletions = new HashMap<>();
+  final Map<String, WalIndexUpdate.Delete> deletions = new HashMap<>();
 
   long freeBytes;
   int writes;

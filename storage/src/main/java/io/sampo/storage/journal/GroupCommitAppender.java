@@ -94,15 +94,15 @@ final class GroupCommitAppender {
   }
 
   /** Returns a persistence id's latest WAL deletion, including one pending in this commit group. */
-  private IndexChange.Delete deletion(String pid, CommitGroup group) {
+  private WalIndexUpdate.Delete deletion(String pid, CommitGroup group) {
     var added = group.deletions.get(pid);
     if (added != null) {
       return added;
     }
     var state = indexes.current().state(pid);
     return state == null
-        ? new IndexChange.Delete(pid, 0, 0, 1, 0)
-        : new IndexChange.Delete(
+        ? new WalIndexUpdate.Delete(pid, 0, 0, 1, 0)
+        : new WalIndexUpdate.Delete(
             pid, state.deletedTo, state.highest, state.keptFrom, state.deletionSegment);
   }
 }

@@ -77,7 +77,7 @@ final class Journal implements AutoCloseable {
   static Journal open(
       LogFiles files, JournalSettings settings, JournalListener listener, LongSupplier nanoTime) {
     try {
-      var recovered = new Recovery(files, settings).recover();
+      var recovered = new WalRecovery(files, settings).recover();
       var indexes = new WalIndexHolder(files, settings, recovered.index());
       try {
         var end = recovered.end();
@@ -131,8 +131,9 @@ final class Journal implements AutoCloseable {
   }
 
   /** Passes up to {@code max} undeleted events of an inclusive sequence range to the sink. */
-  void replay(String persistenceId, long from, long to, long max, EventSink sink) throws Exception {
-    new Replay(indexes, files, persistenceId).run(from, to, max, sink);
+  void replay(String persistenceId, long from, long to, long max, ReplayEventSink sink)
+      throws Exception {
+    new WalReplay(indexes, files, persistenceId).run(from, to, max, sink);
   }
 
   /** Passes the events {@code from..to} to the sink, including deleted ones still in the WAL. */

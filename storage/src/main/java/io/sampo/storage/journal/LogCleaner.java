@@ -100,7 +100,7 @@ final class LogCleaner {
   }
 
   /** Does one bounded step of WAL compaction, and adds its index updates to {@code changes}. */
-  void step(LogIndex index, List<IndexChange> changes) throws IOException {
+  void step(LogIndex index, List<WalIndexUpdate> changes) throws IOException {
     if (copying == null) {
       if (drop(index, changes)) {
         return;
@@ -116,7 +116,7 @@ final class LogCleaner {
   }
 
   /** Prepares to delete a WAL segment without needed events. Returns false if there is none. */
-  boolean drop(LogIndex index, List<IndexChange> changes) throws IOException {
+  boolean drop(LogIndex index, List<WalIndexUpdate> changes) throws IOException {
     dropping = deadSegment(index);
     if (dropping == 0) {
       return false;
@@ -187,7 +187,7 @@ final class LogCleaner {
     return index.space().live(segment) == 0 && index.space().history(segment) == 0;
   }
 
-  private void carryDeletions(LogIndex index, List<IndexChange> changes) throws IOException {
+  private void carryDeletions(LogIndex index, List<WalIndexUpdate> changes) throws IOException {
     for (Map.Entry<String, PersistenceIdState> entry : index.states().entrySet()) {
       var state = entry.getValue();
       if (state.deletionSegment == dropping) {
@@ -217,7 +217,7 @@ final class LogCleaner {
     return 0;
   }
 
-  private void copy(LogIndex index, Copying from, List<IndexChange> changes) throws IOException {
+  private void copy(LogIndex index, Copying from, List<WalIndexUpdate> changes) throws IOException {
     int at = from.offset;
     while (at < from.file.limit() && log.pendingBytes() < settings.groupBytes()) {
       String problem = LogRecord.problem(from.file, from.segment, at);
@@ -244,7 +244,8 @@ final class LogCleaner {
   }
 
   private void copyWhenLive(
-      LogIndex index, int segment, LogRecord record, List<IndexChange> changes) throws IOException {
+      LogIndex index, int segment, LogRecord record, List<WalIndexUpdate> changes)
+      throws IOException {
     var here = new RecordLocation(segment, record.offset(), record.length());
     String pid = record.persistenceId();
     long sequenceNumber = record.sequenceNumber();
@@ -253,7 +254,7 @@ final class LogCleaner {
     }
     try {
       var there = log.appendCopy(record);
-      changes.add(new IndexChange.Move(pid, sequenceNumber, here, there));
+      changes.add(new WalIndexUpdate.Move(pid, sequenceNumber, here, there));
     } catch (RejectedWriteException e) {
       throw new IllegalStateException(e);
     }

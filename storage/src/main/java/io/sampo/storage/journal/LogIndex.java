@@ -110,12 +110,12 @@ final class LogIndex implements AutoCloseable {
 
   private void readPids() {
     scan(
-        IndexCodec.NAME,
+        WalIndexCodec.NAME,
         (key, value) -> {
           int number = ByteBuffer.wrap(key).getInt(1);
-          byte[] saved = db.get(IndexCodec.pidKey(IndexCodec.STATE, number));
+          byte[] saved = db.get(WalIndexCodec.pidKey(WalIndexCodec.STATE, number));
           var state =
-              saved == null ? new PersistenceIdState(number) : IndexCodec.state(number, saved);
+              saved == null ? new PersistenceIdState(number) : WalIndexCodec.state(number, saved);
           byNumber.put(number, state);
           pids.put(new String(value, StandardCharsets.UTF_8), state);
           lastNumber = Math.max(lastNumber, number);
@@ -128,13 +128,16 @@ final class LogIndex implements AutoCloseable {
         () ->
             Optional.ofNullable(db.get(CHECKPOINT))
                 .map(ByteBuffer::wrap)
-                .map(IndexCodec::checkpoint));
+                .map(WalIndexCodec::checkpoint));
   }
 
   /** Returns the position from which recovery must rescan the log. */
   Optional<LogPosition> durable() {
     return guarded(
-        () -> Optional.ofNullable(db.get(DURABLE)).map(ByteBuffer::wrap).map(IndexCodec::position));
+        () ->
+            Optional.ofNullable(db.get(DURABLE))
+                .map(ByteBuffer::wrap)
+                .map(WalIndexCodec::position));
   }
 
   /** Returns a persistence id's sequence numbers, or {@code null} if it has never written. */
@@ -173,9 +176,9 @@ final class LogIndex implements AutoCloseable {
     run(
         () -> {
           space.clear();
-          try (var pending = new IndexBatch(db, force)) {
+          try (var pending = new WalIndexBatch(db, force)) {
             var count = new WalSpaceUsageScanner(Set.copyOf(segments), pending, space, byNumber);
-            scan(IndexCodec.EVENT, count::read);
+            scan(WalIndexCodec.EVENT, count::read);
             for (var state : byNumber.values()) {
               evictBelow(pending, state, count.retainedFrom(state), Integer.MAX_VALUE);
             }
@@ -190,30 +193,30 @@ final class LogIndex implements AutoCloseable {
    *
    * @param sync true to make the index durable up to {@code next.forced()}
    */
-  void apply(List<IndexChange> changes, WalIndexCheckpoint next, boolean sync) {
+  void apply(List<WalIndexUpdate> changes, WalIndexCheckpoint next, boolean sync) {
     run(
         () -> {
-          try (var pending = new IndexBatch(db, force)) {
-            for (IndexChange change : changes) {
+          try (var pending = new WalIndexBatch(db, force)) {
+            for (WalIndexUpdate change : changes) {
               switch (change) {
-                case IndexChange.Put put -> put(pending, put);
-                case IndexChange.Move move -> move(pending, move);
-                case IndexChange.Delete delete -> {
+                case WalIndexUpdate.Put put -> put(pending, put);
+                case WalIndexUpdate.Move move -> move(pending, move);
+                case WalIndexUpdate.Delete delete -> {
                   pending.flush();
                   delete(pending, delete);
                 }
               }
             }
-            pending.put(CHECKPOINT, IndexCodec.bytesOf(next));
+            pending.put(CHECKPOINT, WalIndexCodec.bytesOf(next));
             if (sync) {
-              pending.put(DURABLE, IndexCodec.bytesOf(next.forced()));
+              pending.put(DURABLE, WalIndexCodec.bytesOf(next.forced()));
             }
             pending.finish(sync);
           }
         });
   }
 
-  private PersistenceIdState stateFor(IndexBatch pending, String persistenceId) {
+  private PersistenceIdState stateFor(WalIndexBatch pending, String persistenceId) {
     var known = pids.get(persistenceId);
     if (known != null) {
       return known;
@@ -222,17 +225,17 @@ final class LogIndex implements AutoCloseable {
     byNumber.put(state.number, state);
     pids.put(persistenceId, state);
     pending.put(
-        IndexCodec.pidKey(IndexCodec.NAME, state.number),
+        WalIndexCodec.pidKey(WalIndexCodec.NAME, state.number),
         persistenceId.getBytes(StandardCharsets.UTF_8));
     return state;
   }
 
-  private void put(IndexBatch pending, IndexChange.Put put) {
+  private void put(WalIndexBatch pending, WalIndexUpdate.Put put) {
     var state = stateFor(pending, put.persistenceId());
     if (put.sequenceNumber() >= state.keptFrom) {
       pending.put(
-          IndexCodec.eventKey(state.number, put.sequenceNumber()),
-          IndexCodec.bytesOf(put.location()));
+          WalIndexCodec.eventKey(state.number, put.sequenceNumber()),
+          WalIndexCodec.bytesOf(put.location()));
       if (put.sequenceNumber() > state.deletedTo) {
         space.addLive(put.location());
       } else {
@@ -243,17 +246,18 @@ final class LogIndex implements AutoCloseable {
     pending.touch(state);
   }
 
-  private void move(IndexBatch pending, IndexChange.Move move) {
+  private void move(WalIndexBatch pending, WalIndexUpdate.Move move) {
     var state = pids.get(move.persistenceId());
     if (state != null && move.sequenceNumber() > state.deletedTo) {
       pending.put(
-          IndexCodec.eventKey(state.number, move.sequenceNumber()), IndexCodec.bytesOf(move.to()));
+          WalIndexCodec.eventKey(state.number, move.sequenceNumber()),
+          WalIndexCodec.bytesOf(move.to()));
       space.removeLive(move.from());
       space.addLive(move.to());
     }
   }
 
-  private void delete(IndexBatch pending, IndexChange.Delete delete) {
+  private void delete(WalIndexBatch pending, WalIndexUpdate.Delete delete) {
     var state = stateFor(pending, delete.persistenceId());
     long from = state.deletedTo + 1;
     while (from <= delete.upTo()) {
@@ -282,7 +286,7 @@ final class LogIndex implements AutoCloseable {
   void evictHistory(int segment, int maxEvents) {
     run(
         () -> {
-          try (var pending = new IndexBatch(db, force)) {
+          try (var pending = new WalIndexBatch(db, force)) {
             int left = maxEvents;
             for (var part : space.lastOf(segment)) {
               if (left <= 0) {
@@ -301,7 +305,7 @@ final class LogIndex implements AutoCloseable {
    * index and returns how many. Publishes the bound first, so concurrent readers detect the gap.
    */
   private int evictBelow(
-      IndexBatch pending, PersistenceIdState state, long keptFrom, int maxEvents) {
+      WalIndexBatch pending, PersistenceIdState state, long keptFrom, int maxEvents) {
     if (keptFrom > state.keptFrom) {
       state.keptFrom = keptFrom;
       pending.touch(state);
@@ -315,7 +319,7 @@ final class LogIndex implements AutoCloseable {
               state.keptFrom - 1,
               Math.min(CHUNK, maxEvents - events));
       for (var entry : chunk) {
-        pending.delete(IndexCodec.eventKey(state.number, entry.sequenceNumber()));
+        pending.delete(WalIndexCodec.eventKey(state.number, entry.sequenceNumber()));
         space.removeHistory(state.number, entry.location());
       }
       events += chunk.size();
@@ -362,17 +366,17 @@ final class LogIndex implements AutoCloseable {
   private List<Entry> entriesOf(int pidNumber, long from, long to, int max) {
     var found = new ArrayList<Entry>();
     try (var iterator = db.iterator(new ReadOptions().verifyChecksums(true).fillCache(false))) {
-      iterator.seek(IndexCodec.eventKey(pidNumber, from));
+      iterator.seek(WalIndexCodec.eventKey(pidNumber, from));
       while (found.size() < max && iterator.hasNext()) {
         var entry = iterator.next();
         var key = ByteBuffer.wrap(entry.getKey());
-        if (key.limit() != IndexCodec.EVENT_KEY_BYTES
-            || key.get(0) != IndexCodec.EVENT
+        if (key.limit() != WalIndexCodec.EVENT_KEY_BYTES
+            || key.get(0) != WalIndexCodec.EVENT
             || key.getInt(1) != pidNumber
             || key.getLong(5) > to) {
           break;
         }
-        found.add(new Entry(key.getLong(5), IndexCodec.location(entry.getValue())));
+        found.add(new Entry(key.getLong(5), WalIndexCodec.location(entry.getValue())));
       }
     }
     return found;

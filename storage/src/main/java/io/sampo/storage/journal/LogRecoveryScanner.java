@@ -26,8 +26,8 @@ final class LogRecoveryScanner {
   private final LogFiles files;
   private final LogIndex index;
   private final LogPosition proven;
-  private final List<IndexChange> changes = new ArrayList<>();
-  private final List<IndexChange> atomic = new ArrayList<>();
+  private final List<WalIndexUpdate> changes = new ArrayList<>();
+  private final List<WalIndexUpdate> atomic = new ArrayList<>();
   private LogPosition boundary = new LogPosition(0, 0);
   private int lastOffset;
   private int lastCrc;
@@ -97,7 +97,7 @@ final class LogRecoveryScanner {
     String pid = record.persistenceId();
     if (record.isEvent()) {
       var location = new RecordLocation(segment, record.offset(), record.length());
-      atomic.add(new IndexChange.Put(pid, record.sequenceNumber(), location));
+      atomic.add(new WalIndexUpdate.Put(pid, record.sequenceNumber(), location));
       if (record.hasMore()) {
         return;
       }
@@ -105,7 +105,7 @@ final class LogRecoveryScanner {
       atomic.clear();
     } else {
       changes.add(
-          new IndexChange.Delete(
+          new WalIndexUpdate.Delete(
               pid, record.sequenceNumber(), record.highest(), record.retainedFrom(), segment));
     }
     boundary = new LogPosition(segment, record.offset() + record.length());

@@ -28,7 +28,7 @@ final class WalIndexHolder implements AutoCloseable {
   /** Reopens or rebuilds the WAL index, and verifies that the log still ends at {@code end}. */
   void reopen(LogPosition end) throws IOException {
     close();
-    var recovered = new Recovery(files, settings).recover();
+    var recovered = new WalRecovery(files, settings).recover();
     current = recovered.index();
     current.apply(List.of(), recovered.end(), true);
     if (!recovered.end().indexed().equals(end)) {

@@ -11,7 +11,7 @@ final class WalSpaceUsageScanner {
   private static final int CHUNK = 4096;
 
   private final Set<Integer> segments;
-  private final IndexBatch pending;
+  private final WalIndexBatch pending;
   private final WalSpaceUsage space;
   private final Map<Integer, PersistenceIdState> byNumber;
   private final Map<PersistenceIdState, Long> retainedFrom = new HashMap<>();
@@ -23,7 +23,7 @@ final class WalSpaceUsageScanner {
 
   WalSpaceUsageScanner(
       Set<Integer> segments,
-      IndexBatch pending,
+      WalIndexBatch pending,
       WalSpaceUsage space,
       Map<Integer, PersistenceIdState> byNumber) {
     this.space = space;
@@ -45,7 +45,7 @@ final class WalSpaceUsageScanner {
       return;
     }
     state.trimmedTo = state.keptFrom - 1;
-    var location = IndexCodec.location(value);
+    var location = WalIndexCodec.location(value);
     if (number > state.deletedTo) {
       space.addLive(location);
       return;

@@ -83,7 +83,7 @@ final class WalWriter implements AutoCloseable {
    * @throws RejectedWriteException if they cannot be encoded; the log is unchanged
    * @throws IOException on a disk error
    */
-  void append(List<? extends LoggableEvent> events, List<IndexChange> changes)
+  void append(List<? extends LoggableEvent> events, List<WalIndexUpdate> changes)
       throws IOException, RejectedWriteException {
     rollWhenFull();
     while (true) {
@@ -102,12 +102,12 @@ final class WalWriter implements AutoCloseable {
     }
   }
 
-  private List<IndexChange> encode(List<? extends LoggableEvent> events) throws Exception {
-    var changes = new ArrayList<IndexChange>(events.size());
+  private List<WalIndexUpdate> encode(List<? extends LoggableEvent> events) throws Exception {
+    var changes = new ArrayList<WalIndexUpdate>(events.size());
     for (int i = 0; i < events.size(); i++) {
       var event = events.get(i);
       var location = RecordWriter.event(buffer, place(), event, i + 1 < events.size());
-      changes.add(new IndexChange.Put(event.persistenceId(), event.sequenceNumber(), location));
+      changes.add(new WalIndexUpdate.Put(event.persistenceId(), event.sequenceNumber(), location));
     }
     return changes;
   }
@@ -116,12 +116,12 @@ final class WalWriter implements AutoCloseable {
    * Appends a record that deletes events up to {@code upTo}; those from {@code keptFrom} stay
    * readable. {@code highest} is the id's last sequence number. Returns the index update.
    */
-  IndexChange.Delete appendDeletion(String persistenceId, long upTo, long highest, long keptFrom)
+  WalIndexUpdate.Delete appendDeletion(String persistenceId, long upTo, long highest, long keptFrom)
       throws IOException, RejectedWriteException {
     var location =
         appendSmall(
             () -> RecordWriter.deletion(buffer, place(), persistenceId, upTo, highest, keptFrom));
-    return new IndexChange.Delete(persistenceId, upTo, highest, keptFrom, location.segment());
+    return new WalIndexUpdate.Delete(persistenceId, upTo, highest, keptFrom, location.segment());
   }
 
   /** Copies a record to the end of the WAL for compaction, and returns its new location. */

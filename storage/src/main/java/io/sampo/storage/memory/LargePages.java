@@ -18,20 +18,20 @@ public final class LargePages {
    * benefit; pages that are already cached stay as they are.
    */
   public static void fetch(MemorySegment mapped) {
-    if (LibcFunction.IS_LINUX && SystemCalls.advise(mapped, SystemCalls.HUGE_PAGES)) {
-      SystemCalls.advise(mapped, SystemCalls.POPULATE_READ);
+    if (LibcFunction.IS_LINUX && MemorySyscalls.advise(mapped, MemorySyscalls.HUGE_PAGES)) {
+      MemorySyscalls.advise(mapped, MemorySyscalls.POPULATE_READ);
     }
   }
 
   /** Allocates zeroed off-heap memory that is freed with the arena. */
   @SuppressWarnings("restricted") // the size is exactly the one that was mapped
   public static MemorySegment allocate(long bytes, Arena arena) {
-    var memory = bytes < SIZE ? null : SystemCalls.map(bytes);
+    var memory = bytes < SIZE ? null : MemorySyscalls.map(bytes);
     if (memory == null) {
       return arena.allocate(bytes, Long.BYTES * 8L);
     }
-    var whole = memory.reinterpret(bytes, arena, SystemCalls::unmap);
-    SystemCalls.advise(whole, SystemCalls.HUGE_PAGES);
+    var whole = memory.reinterpret(bytes, arena, MemorySyscalls::unmap);
+    MemorySyscalls.advise(whole, MemorySyscalls.HUGE_PAGES);
     return whole;
   }
 }

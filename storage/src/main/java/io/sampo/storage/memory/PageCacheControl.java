@@ -20,16 +20,16 @@ public final class PageCacheControl {
   /** Unlocks a mapped file from RAM and disables read-ahead, so its pages load on demand. */
   public static void cool(MemorySegment mapped) {
     if (mapped.byteSize() > 0) {
-      SystemCalls.unlock(mapped);
-      SystemCalls.advise(mapped, SystemCalls.RANDOM);
+      MemorySyscalls.unlock(mapped);
+      MemorySyscalls.advise(mapped, MemorySyscalls.RANDOM);
     }
   }
 
   /** Unlocks a mapped file from RAM and restores the OS's default read-ahead. */
   public static void reset(MemorySegment mapped) {
     if (mapped.byteSize() > 0) {
-      SystemCalls.unlock(mapped);
-      SystemCalls.advise(mapped, SystemCalls.NORMAL);
+      MemorySyscalls.unlock(mapped);
+      MemorySyscalls.advise(mapped, MemorySyscalls.NORMAL);
     }
   }
 
@@ -45,7 +45,7 @@ public final class PageCacheControl {
     warm(mapped, cancelled);
     if (mapped.byteSize() > 0
         && !cancelled.getAsBoolean()
-        && !SystemCalls.lock(mapped)
+        && !MemorySyscalls.lock(mapped)
         && WARNED.compareAndSet(false, true)) {
       LOG.warn(
           "`memory: pinned` asks for {} MB that stay in memory, and the system allows less: they"

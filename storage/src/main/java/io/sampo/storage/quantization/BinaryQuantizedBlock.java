@@ -33,7 +33,7 @@ public final class BinaryQuantizedBlock {
       ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private final QuantizationTransform space;
-  private final SignKernels kernels = SignKernels.best();
+  private final BinaryQuantizedKernels kernels = BinaryQuantizedKernels.best();
   private final float[] sums = new float[4];
 
   /** Creates an encoder. Not thread-safe. */

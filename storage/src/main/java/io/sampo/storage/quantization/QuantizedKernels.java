@@ -99,7 +99,7 @@ interface QuantizedKernels {
     private static final QuantizedKernels BEST =
         VectorApiAvailability.isUsableForConversions()
             ? new VectorApiQuantizedKernels()
-            : new ScalarQuantizedKernels();
+            : new NonSimdQuantizedKernels();
 
     private Holder() {}
   }

@@ -78,7 +78,7 @@ public final class RandomRotation {
     for (int round = 0; round < ROUNDS; round++) {
       shuffle(source, from[round], sign[round], target);
       for (int half = size / 2; half >= NEAREST && half % NEAREST == 0; half /= 2) {
-        SignKernels.best().butterfly(target, size, half);
+        BinaryQuantizedKernels.best().butterfly(target, size, half);
       }
       var swap = source;
       source = target;

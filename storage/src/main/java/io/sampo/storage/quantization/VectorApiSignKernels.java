@@ -15,7 +15,7 @@ import jdk.incubator.vector.VectorSpecies;
  * SIMD 1-bit kernels. A 16-byte lookup table fills one register, and one shuffle looks up the signs
  * of 16 vectors. This measured four times faster than popcount.
  */
-public final class VectorApiSignKernels implements SignKernels {
+public final class VectorApiSignKernels implements BinaryQuantizedKernels {
   private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
   private static final VectorSpecies<Byte> BYTES = ByteVector.SPECIES_128;
   private static final VectorSpecies<Short> SHORTS = ShortVector.SPECIES_128;

@@ -2,12 +2,12 @@ package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.quantization.BinaryQuantizedBlock;
+import io.sampo.storage.quantization.BinaryQuantizedKernels;
 import io.sampo.storage.quantization.BinaryQuantizedQuery;
 import io.sampo.storage.quantization.BinaryQuantizedTable;
-import io.sampo.storage.quantization.SignKernels;
 import io.sampo.storage.segment.SearchCost;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.vector.DenseVectors;
 import io.sampo.storage.vector.DistanceKernels;
 import java.util.Arrays;
@@ -40,7 +40,7 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
   private final float errors;
   private final boolean isComplete;
   private final DistanceKernels kernels;
-  private final SignKernels codes = SignKernels.forScan();
+  private final BinaryQuantizedKernels codes = BinaryQuantizedKernels.forScan();
 
   /**
    * Creates the scan for one segment.

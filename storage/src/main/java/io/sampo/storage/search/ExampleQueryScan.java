@@ -3,7 +3,7 @@ package io.sampo.storage.search;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.segment.SearchCost;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import org.jspecify.annotations.Nullable;
 
 /** Scores every row that passes the filter against all example vectors of a query. */

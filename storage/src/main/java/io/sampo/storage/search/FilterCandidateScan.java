@@ -4,7 +4,7 @@ import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.segment.BlockScorer;
 import io.sampo.storage.segment.SearchCost;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import java.util.function.Supplier;
 import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;

@@ -3,7 +3,7 @@ package io.sampo.storage.search;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.filter.RowPredicate;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.shard.Deadline;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;

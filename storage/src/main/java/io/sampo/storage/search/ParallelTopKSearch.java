@@ -2,7 +2,7 @@ package io.sampo.storage.search;
 
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.UsageMeter;
+import io.sampo.storage.segment.ShardIoUsageMeter;
 import io.sampo.storage.shard.HeapSizes;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,9 +23,9 @@ final class ParallelTopKSearch {
 
   private final List<SegmentView> views;
   private final TopKQuery query;
-  private final UsageMeter usage;
+  private final ShardIoUsageMeter usage;
 
-  ParallelTopKSearch(List<SegmentView> views, TopKQuery query, UsageMeter usage) {
+  ParallelTopKSearch(List<SegmentView> views, TopKQuery query, ShardIoUsageMeter usage) {
     this.views = views;
     this.query = query;
     this.usage = usage;

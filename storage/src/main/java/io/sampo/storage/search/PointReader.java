@@ -9,7 +9,7 @@ import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.PayloadProjection;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorSchema;
 import io.sampo.storage.shard.Deadline;

@@ -5,7 +5,7 @@ import io.sampo.storage.index.graph.ExactScanPruningVectors;
 import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.SearchCost;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;
 

@@ -3,13 +3,13 @@ package io.sampo.storage.search;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.quantization.BinaryQuantizedBlock;
+import io.sampo.storage.quantization.BinaryQuantizedKernels;
 import io.sampo.storage.quantization.BinaryQuantizedQuery;
 import io.sampo.storage.quantization.BinaryQuantizedTable;
-import io.sampo.storage.quantization.SignKernels;
 import io.sampo.storage.segment.MultivectorFieldStorage;
 import io.sampo.storage.segment.RowScorer;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorField;
 import java.util.Arrays;
 
@@ -134,7 +134,7 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
 
   /** Computes upper bounds on MaxSim scores from 1-bit codes. Not thread-safe. */
   private final class Bounds {
-    private final SignKernels kernels = SignKernels.forScan();
+    private final BinaryQuantizedKernels kernels = BinaryQuantizedKernels.forScan();
     private final BinaryQuantizedTable table;
     private final BinaryQuantizedQuery[] parts;
     private final float[] middles;

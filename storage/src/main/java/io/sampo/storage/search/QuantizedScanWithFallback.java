@@ -1,7 +1,7 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.quantization.QuantizedQuery;
-import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 
 /**
  * Scans quantized vectors, and falls back to the original vectors if the quantization is too coarse

@@ -4,7 +4,7 @@ import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.HeapSizes;
 import io.sampo.storage.shard.RandomSampleOrder;

@@ -2,7 +2,7 @@ package io.sampo.storage.search;
 
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.SearchCost;
-import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorFieldStorage;
 
 /** Oversamples candidates by quantized score and rescores them with the original vectors. */

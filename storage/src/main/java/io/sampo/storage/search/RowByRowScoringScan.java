@@ -3,8 +3,8 @@ package io.sampo.storage.search;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.segment.RowScorer;
 import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.SparseFieldStorage;
-import io.sampo.storage.segment.UsageMeter.UsageCounter;
 import java.util.function.Supplier;
 
 /** Scores matching rows one at a time with a {@code RowScorer}. Works for any vector type. */

@@ -5,7 +5,7 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.segment.RowsById;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.shard.Deadline;
 import java.util.ArrayList;
 import java.util.Comparator;

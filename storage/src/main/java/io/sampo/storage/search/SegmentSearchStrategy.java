@@ -1,6 +1,6 @@
 package io.sampo.storage.search;
 
-import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 
 /**
  * One strategy for finding a query's top hits in one segment. Its work can be split into ranges

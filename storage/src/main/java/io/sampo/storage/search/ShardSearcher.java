@@ -18,7 +18,7 @@ import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.PointStateMerger;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.UsageMeter;
+import io.sampo.storage.segment.ShardIoUsageMeter;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorSchema;
 import io.sampo.storage.shard.Deadline;
@@ -56,7 +56,7 @@ public record ShardSearcher(
     long deferred,
     List<SegmentView> tombstones,
     EngineSettings settings,
-    UsageMeter usage)
+    ShardIoUsageMeter usage)
     implements LocalShardView {
   /** Heap bytes per collected point id: the object plus the references to it. */
   private static final int BYTES_PER_LISTED_ID = 40;

@@ -1,8 +1,8 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.io.AppendFile;
-import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.WriteBuffer;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
@@ -37,7 +37,7 @@ public final class DeletedRows {
     return new DeletedRows(AppendFile.create(disk, path, CHUNK));
   }
 
-  static DeletedRows open(Disk disk, Path path, ChecksummedLength extent, int rows) {
+  static DeletedRows open(Disk disk, Path path, FileLengthAndChecksums extent, int rows) {
     var opened = new DeletedRows(AppendFile.open(disk, path, CHUNK, extent));
     opened.deletedBy.grow(rows);
     for (int index = 0; index < extent.lengthBytes() / RECORD; index++) {

@@ -1,7 +1,7 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.index.graph.BuildWorkers;
-import io.sampo.storage.index.graph.ReusableGraph;
+import io.sampo.storage.index.graph.GraphBuildParallelLoop;
+import io.sampo.storage.index.graph.MergeSourceGraph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.VectorValue;
@@ -123,8 +123,8 @@ public final class DenseFieldStorage extends GraphIndexedFieldStorage {
       SegmentIo place,
       VectorIndexPolicy indexing,
       int[] rowsWithVector,
-      List<ReusableGraph> known,
-      BuildWorkers workers) {
+      List<MergeSourceGraph> known,
+      GraphBuildParallelLoop workers) {
     graphs.build(place, indexing, sealed(), bytes(), rowsWithVector, known, workers);
   }
 }

@@ -1,7 +1,7 @@
 package io.sampo.storage.segment;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.storage.io.ChecksummedLength;
+import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.operation.LoggedOperation;
@@ -218,13 +218,13 @@ public final class ManifestCodec {
   }
 
   private static SegmentEntry segment(Members members) {
-    var extents = new HashMap<String, ChecksummedLength>();
+    var extents = new HashMap<String, FileLengthAndChecksums>();
     var files = Members.of(members.values.get("files"));
     for (var entry : files.values.entrySet()) {
       var file = Members.of(entry.getValue());
       extents.put(
           (String) entry.getKey(),
-          new ChecksummedLength(
+          new FileLengthAndChecksums(
               file.number("length"),
               file.list("crc32c").stream().map(crc -> ((Number) crc).intValue()).toList()));
     }

@@ -1,7 +1,7 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.index.graph.BuildWorkers;
-import io.sampo.storage.index.graph.ReusableGraph;
+import io.sampo.storage.index.graph.GraphBuildParallelLoop;
+import io.sampo.storage.index.graph.MergeSourceGraph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.VectorValue;
@@ -150,8 +150,8 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
       SegmentIo place,
       VectorIndexPolicy indexing,
       int[] rows,
-      List<ReusableGraph> known,
-      BuildWorkers workers) {
+      List<MergeSourceGraph> known,
+      GraphBuildParallelLoop workers) {
     if (indexing.graphFor(field(), bytes()) != null) {
       var file =
           AppendFile.create(
@@ -166,7 +166,7 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
     return new VectorRows(file.whole(), field().size(), MeanVector.distance(field().distance()));
   }
 
-  private void writeMeans(AppendFile file, BuildWorkers workers) {
+  private void writeMeans(AppendFile file, GraphBuildParallelLoop workers) {
     var batch = new WriteBuffer(BATCH * VectorRows.plainBytes(field().size()));
     for (int from = 0; from < store.count(); from += BATCH) {
       workers.check();

@@ -1,8 +1,8 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.io.AppendFile;
-import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.io.WriteBuffer;
@@ -28,7 +28,7 @@ public record PayloadFile(AppendFile file) {
     return new PayloadFile(AppendFile.create(disk, path, CHUNK));
   }
 
-  static PayloadFile open(Disk disk, Path path, ChecksummedLength extent, boolean growing) {
+  static PayloadFile open(Disk disk, Path path, FileLengthAndChecksums extent, boolean growing) {
     return new PayloadFile(
         growing
             ? AppendFile.open(disk, path, CHUNK, extent)

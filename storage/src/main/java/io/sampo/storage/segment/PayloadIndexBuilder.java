@@ -6,7 +6,7 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.operation.LoggedOperation;
 import io.sampo.storage.schema.FieldSchema;
-import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.shard.Deadline;
 import java.util.Collection;
 import java.util.LinkedHashMap;

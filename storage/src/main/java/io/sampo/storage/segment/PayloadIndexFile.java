@@ -4,8 +4,8 @@ import io.sampo.storage.index.field.FieldIndexes;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.AppendFileInputStream;
 import io.sampo.storage.io.AppendFileOutputStream;
-import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.JsonPath;
@@ -38,7 +38,7 @@ record PayloadIndexFile(AppendFile file) {
     return new PayloadIndexFile(file);
   }
 
-  static PayloadIndexFile open(Disk disk, Path path, ChecksummedLength extent) {
+  static PayloadIndexFile open(Disk disk, Path path, FileLengthAndChecksums extent) {
     return new PayloadIndexFile(AppendFile.openSealed(disk, path, CHUNK, extent));
   }
 

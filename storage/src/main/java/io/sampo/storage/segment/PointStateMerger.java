@@ -5,7 +5,7 @@ import io.sampo.storage.model.PointStamps;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.PayloadEdit;
-import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,8 +1,8 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.io.AppendFile;
-import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
@@ -48,7 +48,8 @@ public final class RowFile {
     return new RowFile(AppendFile.create(disk, path, chunkBytes(slots)), slots);
   }
 
-  static RowFile open(Disk disk, Path path, int slots, ChecksummedLength extent, boolean growing) {
+  static RowFile open(
+      Disk disk, Path path, int slots, FileLengthAndChecksums extent, boolean growing) {
     var chunk = chunkBytes(slots);
     return new RowFile(
         growing

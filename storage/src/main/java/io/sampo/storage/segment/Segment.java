@@ -1,8 +1,8 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.index.field.FieldIndexes;
-import io.sampo.storage.index.graph.BuildWorkers;
-import io.sampo.storage.index.graph.ReusableGraph;
+import io.sampo.storage.index.graph.GraphBuildParallelLoop;
+import io.sampo.storage.index.graph.MergeSourceGraph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
@@ -13,7 +13,7 @@ import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.SegmentFiles.Layout;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
-import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -41,11 +41,11 @@ public final class Segment {
   private final DeletedRows deleted;
   private final PointIdToRowTable ids;
   private final RowsById order;
-  private final HashRangeRowCache ranges;
+  private final ReshardingRowFilterCache ranges;
   private volatile FieldIndexes indexes;
   private volatile @Nullable PayloadIndexFile indexFile;
   private volatile boolean namesForced;
-  private final RowVisibility seen = new RowVisibility();
+  private final UnindexedRowVisibility seen = new UnindexedRowVisibility();
   private final DeletedBytesCounter deadBytes = new DeletedBytesCounter();
   private volatile boolean sealed;
   private volatile Reservation memory = Reservation.UNLIMITED;
@@ -75,7 +75,7 @@ public final class Segment {
     rowCount = rows.rows();
     ids = new PointIdToRowTable(rows, rowCount);
     order = new RowsById(rows, sorted);
-    ranges = new HashRangeRowCache(rows::id);
+    ranges = new ReshardingRowFilterCache(rows::id);
   }
 
   /** Creates an empty appendable segment. */
@@ -214,7 +214,7 @@ public final class Segment {
     return order;
   }
 
-  HashRangeRowCache ranges() {
+  ReshardingRowFilterCache ranges() {
     return ranges;
   }
 
@@ -242,8 +242,8 @@ public final class Segment {
    */
   public void indexVectors(
       VectorIndexPolicy indexing,
-      Function<VectorField, List<ReusableGraph>> known,
-      BuildWorkers workers) {
+      Function<VectorField, List<MergeSourceGraph>> known,
+      GraphBuildParallelLoop workers) {
     for (int i = 0; i < vectors.size(); i++) {
       int slot = i;
       var with = IntStream.range(0, rowCount).filter(row -> rows.hasVector(row, slot)).toArray();
@@ -266,7 +266,7 @@ public final class Segment {
   }
 
   /** Returns the tracker of rows hidden from clients until indexed. Writer thread only. */
-  public RowVisibility seen() {
+  public UnindexedRowVisibility seen() {
     return seen;
   }
 

@@ -5,7 +5,7 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.io.AppendFile;
-import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.vector.VariableLengthRows;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The files of a segment by name, each with its valid length and checksums. */
-public record SegmentFiles(Map<String, ChecksummedLength> extents) {
+public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
   public static final String ROWS = "rows";
   public static final String PAYLOADS = "payloads";
   public static final String DELETED = "deleted";
@@ -64,7 +64,7 @@ public record SegmentFiles(Map<String, ChecksummedLength> extents) {
 
   /** Captures the current lengths and checksums of the files. Writer thread only. */
   public static SegmentFiles of(Map<String, AppendFile> files) {
-    var extents = new LinkedHashMap<String, ChecksummedLength>();
+    var extents = new LinkedHashMap<String, FileLengthAndChecksums>();
     files.forEach((name, file) -> extents.put(name, file.extent()));
     return new SegmentFiles(extents);
   }
@@ -74,8 +74,8 @@ public record SegmentFiles(Map<String, ChecksummedLength> extents) {
     return GraphIndex.fileNames(name).stream().filter(extents::containsKey).findFirst();
   }
 
-  public ChecksummedLength extent(String name) {
-    return extents.getOrDefault(name, ChecksummedLength.EMPTY);
+  public FileLengthAndChecksums extent(String name) {
+    return extents.getOrDefault(name, FileLengthAndChecksums.EMPTY);
   }
 
   /** Creates empty storage for a variable-length vector field. */
@@ -114,7 +114,7 @@ public record SegmentFiles(Map<String, ChecksummedLength> extents) {
   }
 
   /** The I/O context of a segment: its disk, directory, mapping size and usage meter. */
-  public record SegmentIo(Disk disk, Path folder, long vectorChunkBytes, UsageMeter usage) {
+  public record SegmentIo(Disk disk, Path folder, long vectorChunkBytes, ShardIoUsageMeter usage) {
     Path file(String name) {
       return folder.resolve(name);
     }

@@ -1,7 +1,7 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.index.graph.BuildWorkers;
-import io.sampo.storage.index.graph.ReusableGraph;
+import io.sampo.storage.index.graph.GraphBuildParallelLoop;
+import io.sampo.storage.index.graph.MergeSourceGraph;
 import io.sampo.storage.index.sparse.AppendableSparseIndex;
 import io.sampo.storage.index.sparse.InvertedIndex;
 import io.sampo.storage.index.sparse.PostingsFile;
@@ -180,8 +180,8 @@ public final class SparseFieldStorage extends VectorFieldStorage {
       SegmentIo place,
       VectorIndexPolicy indexing,
       int[] rowsWithVector,
-      List<ReusableGraph> known,
-      BuildWorkers workers) {
+      List<MergeSourceGraph> known,
+      GraphBuildParallelLoop workers) {
     if (rowsWithVector.length > 0) {
       var path = place.file(SegmentFiles.postings(field()));
       int bound = rowsWithVector[rowsWithVector.length - 1] + 1;

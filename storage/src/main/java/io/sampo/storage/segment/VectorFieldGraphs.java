@@ -1,9 +1,9 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.index.graph.BuildWorkers;
+import io.sampo.storage.index.graph.GraphBuildParallelLoop;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.GraphSettings;
-import io.sampo.storage.index.graph.ReusableGraph;
+import io.sampo.storage.index.graph.MergeSourceGraph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import io.sampo.storage.vector.VectorRows;
@@ -75,8 +75,8 @@ public final class VectorFieldGraphs {
       VectorRows rows,
       long bytes,
       int[] members,
-      List<ReusableGraph> known,
-      BuildWorkers workers) {
+      List<MergeSourceGraph> known,
+      GraphBuildParallelLoop workers) {
     var wanted = indexing.graphFor(field, bytes);
     if (wanted == null) {
       return;
@@ -93,8 +93,8 @@ public final class VectorFieldGraphs {
       VectorIndexPolicy indexing,
       VectorRows rows,
       int[] members,
-      List<ReusableGraph> known,
-      BuildWorkers workers) {
+      List<MergeSourceGraph> known,
+      GraphBuildParallelLoop workers) {
     GraphIndex build(String name, GraphSettings settings) {
       return GraphIndex.build(
           place.disk(),
@@ -107,16 +107,17 @@ public final class VectorFieldGraphs {
           settings,
           known.stream()
               .filter(graph -> graph.isWorth(settings))
-              .max(Comparator.comparingInt(ReusableGraph::count)),
+              .max(Comparator.comparingInt(MergeSourceGraph::count)),
           workers);
     }
   }
 
   /** Applies {@code max_indexing_threads}; 0 means the node's own limit. */
-  private static BuildWorkers allowed(BuildWorkers workers, @Nullable Long most) {
+  private static GraphBuildParallelLoop allowed(
+      GraphBuildParallelLoop workers, @Nullable Long most) {
     return most == null || most == 0 || most >= workers.threads()
         ? workers
-        : new BuildWorkers(workers.executor(), most.intValue(), workers.cancelled());
+        : new GraphBuildParallelLoop(workers.executor(), most.intValue(), workers.cancelled());
   }
 
   /** Returns true if the graphs need a rebuild: their recall is poor or the settings changed. */

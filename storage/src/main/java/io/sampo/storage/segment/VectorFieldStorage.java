@@ -1,8 +1,8 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.index.graph.BuildWorkers;
+import io.sampo.storage.index.graph.GraphBuildParallelLoop;
 import io.sampo.storage.index.graph.GraphIndex;
-import io.sampo.storage.index.graph.ReusableGraph;
+import io.sampo.storage.index.graph.MergeSourceGraph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.VectorValue;
@@ -127,8 +127,8 @@ public abstract sealed class VectorFieldStorage
       SegmentIo place,
       VectorIndexPolicy indexing,
       int[] rows,
-      List<ReusableGraph> known,
-      BuildWorkers workers);
+      List<MergeSourceGraph> known,
+      GraphBuildParallelLoop workers);
 
   /** Returns the vectors' size if they could have an on-disk index but do not, otherwise 0. */
   public abstract long unindexedBytes(VectorIndexPolicy indexing);

@@ -3,7 +3,7 @@ package io.sampo.storage.segment;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Stamp;
-import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -20,7 +20,7 @@ public final class WritableSegmentSet {
   private final List<Segment> sealed = new ArrayList<>();
   private @Nullable SegmentAppender appender;
 
-  private final DeferredPoints deferral = new DeferredPoints();
+  private final PointsHiddenUntilIndexed deferral = new PointsHiddenUntilIndexed();
 
   /** For each buffered row, the row that it will supersede. */
   private final List<@Nullable Location> replaced = new ArrayList<>();
@@ -55,7 +55,7 @@ public final class WritableSegmentSet {
   }
 
   /** Returns the tracker of rows that are hidden until their segment is indexed. */
-  public DeferredPoints deferral() {
+  public PointsHiddenUntilIndexed deferral() {
     return deferral;
   }
 

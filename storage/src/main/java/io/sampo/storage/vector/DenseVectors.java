@@ -1,8 +1,8 @@
 package io.sampo.storage.vector;
 
 import io.sampo.storage.io.AppendFile;
-import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.schema.Distance;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ public record DenseVectors(int dimension, RowEncoding encoding, int rowsPerChunk
       int dimension,
       RowEncoding encoding,
       long chunkBytes,
-      ChecksummedLength extent,
+      FileLengthAndChecksums extent,
       boolean growing) {
     var rows = rowsPerChunk(encoding.bytes(dimension), chunkBytes);
     var chunk = rows * encoding.bytes(dimension);

@@ -1,8 +1,8 @@
 package io.sampo.storage.vector;
 
 import io.sampo.storage.io.AppendFile;
-import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FileLengthAndChecksums;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -27,9 +27,9 @@ public record VariableLengthRows(AppendFile content, AppendFile ends) {
   public static VariableLengthRows open(
       Disk disk,
       Path content,
-      ChecksummedLength bytes,
+      FileLengthAndChecksums bytes,
       Path ends,
-      ChecksummedLength rows,
+      FileLengthAndChecksums rows,
       long chunkBytes) {
     return new VariableLengthRows(
         AppendFile.open(disk, content, chunkBytes, bytes),
@@ -40,9 +40,9 @@ public record VariableLengthRows(AppendFile content, AppendFile ends) {
   public static VariableLengthRows openSealed(
       Disk disk,
       Path content,
-      ChecksummedLength bytes,
+      FileLengthAndChecksums bytes,
       Path ends,
-      ChecksummedLength rows,
+      FileLengthAndChecksums rows,
       long chunkBytes) {
     return new VariableLengthRows(
         AppendFile.openSealed(disk, content, chunkBytes, bytes),

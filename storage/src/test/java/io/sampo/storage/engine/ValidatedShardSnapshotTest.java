@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.sampo.storage.io.ChecksummedLength;
+import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
@@ -169,7 +169,7 @@ class ValidatedShardSnapshotTest {
 
   @Test
   void aPeerCannotNameAFileOutsideTheShard() {
-    list(files -> files.put("../../planted", ChecksummedLength.EMPTY));
+    list(files -> files.put("../../planted", FileLengthAndChecksums.EMPTY));
 
     assertCorrupt(this::receive, "is not a valid file name");
     assertThat(folder.resolve("planted")).doesNotExist();
@@ -228,11 +228,13 @@ class ValidatedShardSnapshotTest {
     var file = SegmentFiles.folder(copy, number).resolve(name);
     var content = change.apply(DISK.read(file));
     DISK.replaceWithoutSync(file, content);
-    list(files -> files.put(name, new ChecksummedLength(content.length, List.of(crc(content)))));
+    list(
+        files ->
+            files.put(name, new FileLengthAndChecksums(content.length, List.of(crc(content)))));
   }
 
   /** Modifies the manifest's file list for the indexed segment, whose ids are sorted. */
-  private void list(Consumer<Map<String, ChecksummedLength>> change) {
+  private void list(Consumer<Map<String, FileLengthAndChecksums>> change) {
     var old = manifest(copy);
     var first = old.segments().getFirst();
     var files = new HashMap<>(first.files().extents());

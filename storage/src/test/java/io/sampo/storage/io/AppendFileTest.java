@@ -69,7 +69,7 @@ class AppendFileTest {
   @Test
   void aReopenedFileGoesOnWhereItsExtentEnds() throws IOException {
     var bytes = random(2, 2500);
-    ChecksummedLength extent;
+    FileLengthAndChecksums extent;
     try (var file = AppendFile.create(LocalDisk.INSTANCE, path, CHUNK)) {
       file.append(ByteBuffer.wrap(bytes, 0, 1500));
       extent = file.extent();
@@ -91,7 +91,7 @@ class AppendFileTest {
 
   @Test
   void holesAreZerosWithChecksums() throws IOException {
-    ChecksummedLength extent;
+    FileLengthAndChecksums extent;
     try (var file = AppendFile.create(LocalDisk.INSTANCE, path, 1 << 20)) {
       file.append(ByteBuffer.wrap(new byte[] {1}));
       file.appendHole(3_000_000);
@@ -108,7 +108,7 @@ class AppendFileTest {
   @Test
   void damageIsNamedByItsBlock() throws IOException {
     var chunk = ByteBuffer.wrap(random(4, 1 << 20));
-    ChecksummedLength extent;
+    FileLengthAndChecksums extent;
     try (var file = AppendFile.create(LocalDisk.INSTANCE, path, 8 << 20)) {
       for (int i = 0; i < 40; i++) {
         file.append(chunk.clear());
@@ -117,7 +117,9 @@ class AppendFileTest {
     }
     assertThat(extent.blockCrcs()).hasSize(3);
     try (var channel = Files.newByteChannel(path, StandardOpenOption.WRITE)) {
-      channel.position(ChecksummedLength.BLOCK + 5).write(ByteBuffer.wrap(new byte[] {1, 2, 3, 4}));
+      channel
+          .position(FileLengthAndChecksums.BLOCK + 5)
+          .write(ByteBuffer.wrap(new byte[] {1, 2, 3, 4}));
     }
     assertThatThrownBy(() -> AppendFile.open(LocalDisk.INSTANCE, path, 8 << 20, extent))
         .isInstanceOfSatisfying(
@@ -127,7 +129,8 @@ class AppendFileTest {
                     .isInstanceOfSatisfying(
                         StorageFailure.Corrupt.class,
                         corrupt ->
-                            assertThat(corrupt.offsetBytes()).isEqualTo(ChecksummedLength.BLOCK)));
+                            assertThat(corrupt.offsetBytes())
+                                .isEqualTo(FileLengthAndChecksums.BLOCK)));
   }
 
   @Test

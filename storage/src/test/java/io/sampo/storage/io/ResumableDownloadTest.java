@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ResumableDownloadTest {
-  private static final int LENGTH = 2 * ChecksummedLength.BLOCK + 1000;
+  private static final int LENGTH = 2 * FileLengthAndChecksums.BLOCK + 1000;
 
   @TempDir Path folder;
 
   private final byte[] content = new byte[LENGTH];
-  private ChecksummedLength extent = ChecksummedLength.EMPTY;
+  private FileLengthAndChecksums extent = FileLengthAndChecksums.EMPTY;
   private Path path = Path.of("");
 
   @BeforeEach
@@ -24,7 +24,7 @@ class ResumableDownloadTest {
     new Random(7).nextBytes(content);
     var checksums = new Checksums();
     checksums.update(ByteBuffer.wrap(content));
-    extent = new ChecksummedLength(LENGTH, checksums.values());
+    extent = new FileLengthAndChecksums(LENGTH, checksums.values());
     path = folder.resolve("file");
   }
 
@@ -54,18 +54,18 @@ class ResumableDownloadTest {
   @Test
   void goesOnBehindTheLastWholeBlockThatIsRight() {
     try (var file = open()) {
-      file.append(bytes(0, 2 * ChecksummedLength.BLOCK + 10));
+      file.append(bytes(0, 2 * FileLengthAndChecksums.BLOCK + 10));
     }
     try (var file = open()) {
-      assertThat(file.lengthBytes()).isEqualTo(2 * ChecksummedLength.BLOCK);
+      assertThat(file.lengthBytes()).isEqualTo(2 * FileLengthAndChecksums.BLOCK);
     }
     var unfinished = folder.resolve("file.part");
     try (var damaged = LocalDisk.INSTANCE.open(unfinished)) {
-      damaged.write(ByteBuffer.wrap(new byte[100]), ChecksummedLength.BLOCK + 5);
+      damaged.write(ByteBuffer.wrap(new byte[100]), FileLengthAndChecksums.BLOCK + 5);
     }
     try (var file = open()) {
-      assertThat(file.lengthBytes()).isEqualTo(ChecksummedLength.BLOCK);
-      assertThat(file.append(bytes(ChecksummedLength.BLOCK, LENGTH))).isTrue();
+      assertThat(file.lengthBytes()).isEqualTo(FileLengthAndChecksums.BLOCK);
+      assertThat(file.append(bytes(FileLengthAndChecksums.BLOCK, LENGTH))).isTrue();
     }
     assertThat(isWhole()).isTrue();
   }
@@ -73,15 +73,15 @@ class ResumableDownloadTest {
   @Test
   void wantsADamagedBlockAgain() {
     try (var file = open()) {
-      file.append(bytes(0, ChecksummedLength.BLOCK + 1));
-      assertThatThrownBy(() -> file.append(ByteBuffer.allocate(ChecksummedLength.BLOCK)))
+      file.append(bytes(0, FileLengthAndChecksums.BLOCK + 1));
+      assertThatThrownBy(() -> file.append(ByteBuffer.allocate(FileLengthAndChecksums.BLOCK)))
           .isInstanceOf(StorageException.class);
-      assertThat(file.lengthBytes()).isEqualTo(ChecksummedLength.BLOCK);
-      file.append(bytes(ChecksummedLength.BLOCK, 2 * ChecksummedLength.BLOCK));
+      assertThat(file.lengthBytes()).isEqualTo(FileLengthAndChecksums.BLOCK);
+      file.append(bytes(FileLengthAndChecksums.BLOCK, 2 * FileLengthAndChecksums.BLOCK));
       assertThatThrownBy(() -> file.append(ByteBuffer.allocate(1000)))
           .hasMessageContaining("last block");
-      assertThat(file.lengthBytes()).isEqualTo(2 * ChecksummedLength.BLOCK);
-      assertThat(file.append(bytes(2 * ChecksummedLength.BLOCK, LENGTH))).isTrue();
+      assertThat(file.lengthBytes()).isEqualTo(2 * FileLengthAndChecksums.BLOCK);
+      assertThat(file.append(bytes(2 * FileLengthAndChecksums.BLOCK, LENGTH))).isTrue();
     }
     assertThat(isWhole()).isTrue();
   }

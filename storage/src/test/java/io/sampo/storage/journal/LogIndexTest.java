@@ -50,8 +50,8 @@ class LogIndexTest {
     }
   }
 
-  private static IndexChange put(long number) {
-    return new IndexChange.Put("a", number, new RecordLocation(1, (int) number * 50, 50));
+  private static WalIndexUpdate put(long number) {
+    return new WalIndexUpdate.Put("a", number, new RecordLocation(1, (int) number * 50, 50));
   }
 
   private static WalIndexCheckpoint upTo(int offset) {

@@ -87,7 +87,7 @@ class BinaryQuantizedBlockTest {
         query.set(asked);
         var near = query.centroidSimilarity();
         var far = query.centroidDistance();
-        SignKernels.best().estimate(query, memory, 0, near, Float.NEGATIVE_INFINITY);
+        BinaryQuantizedKernels.best().estimate(query, memory, 0, near, Float.NEGATIVE_INFINITY);
         for (int place = 0; place < 32; place++) {
           double error = query.estimates()[place] - similarity(distance, asked, vectors[place]);
           double said = errorOf(memory, rotation.size(), place) * far;
@@ -111,7 +111,7 @@ class BinaryQuantizedBlockTest {
   @ValueSource(ints = {64, 384, 2560})
   void plainJavaComesToTheSameEstimates(int dimension) {
     var rotation = new RandomRotation(dimension);
-    var scalar = new ScalarSignKernels();
+    var scalar = new NonSimdBinaryKernels();
     try (var arena = Arena.ofConfined()) {
       var memory = arena.allocate(BinaryQuantizedTable.bytes(32, rotation.size()), 64);
       var codes =
@@ -123,13 +123,13 @@ class BinaryQuantizedBlockTest {
       }
       var query = new BinaryQuantizedQuery(codes.space());
       query.set(vector(dimension, 1));
-      int above = SignKernels.best().estimate(query, memory, 0, 2, 1);
+      int above = BinaryQuantizedKernels.best().estimate(query, memory, 0, 2, 1);
       var estimates = query.estimates().clone();
       assertThat(scalar.estimate(query, memory, 0, 2, 1)).isEqualTo(above);
       assertThat(query.estimates()).containsExactly(estimates);
       long errors = BinaryQuantizedBlock.bytes(rotation.size());
       var bounds = new float[2 * 32];
-      var best = SignKernels.best().bound(query, memory, errors, 3, bounds, 0);
+      var best = BinaryQuantizedKernels.best().bound(query, memory, errors, 3, bounds, 0);
       assertThat(scalar.bound(query, memory, errors, 3, bounds, 32)).isEqualTo(best);
       assertThat(Arrays.copyOfRange(bounds, 32, 64)).isEqualTo(Arrays.copyOf(bounds, 32));
     }

@@ -35,7 +35,7 @@ final class KernelProbe {
   /** Prints the kernels in use, a hash of normalised vectors, and each kernel that fails. */
   public static void main(String[] arguments) {
     for (var kernels :
-        List.of(DistanceKernels.best(), SignKernels.best(), QuantizedKernels.best())) {
+        List.of(DistanceKernels.best(), BinaryQuantizedKernels.best(), QuantizedKernels.best())) {
       System.out.println("uses " + kernels.getClass().getSimpleName());
     }
     System.out.println("cosine " + normalisedHash());
@@ -81,8 +81,8 @@ final class KernelProbe {
         new BinaryQuantizedQuery(
             new QuantizationTransform(Distance.DOT, new float[SIZE], false, 1));
     query.set(vector(SIZE));
-    var scalar = new ScalarSignKernels();
-    var best = SignKernels.best();
+    var scalar = new NonSimdBinaryKernels();
+    var best = BinaryQuantizedKernels.best();
     probe(
         "estimate",
         scalar.estimate(query, block, 0, 1, 0),
@@ -107,7 +107,7 @@ final class KernelProbe {
   }
 
   private static void probeLevels(MemorySegment levels) {
-    var scalar = new ScalarQuantizedKernels();
+    var scalar = new NonSimdQuantizedKernels();
     var best = QuantizedKernels.best();
     var numbers = new short[SIZE];
     for (int i = 0; i < SIZE; i++) {

@@ -36,8 +36,8 @@ class ProcessorFlagsTest {
     assertThat(probe(flags))
         .containsExactly(
             "uses " + floatKernels,
-            "uses ScalarSignKernels",
-            "uses ScalarQuantizedKernels",
+            "uses NonSimdBinaryKernels",
+            "uses NonSimdQuantizedKernels",
             "cosine " + KernelProbe.normalisedHash());
   }
 

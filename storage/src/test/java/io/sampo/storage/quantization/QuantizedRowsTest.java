@@ -139,7 +139,7 @@ class QuantizedRowsTest {
   @ParameterizedTest
   @CsvSource({"64, 8", "384, 8", "1536, 8", "64, 4", "384, 4", "128, 2", "4096, 2"})
   void plainJavaComesToTheSameSums(int size, int bits) {
-    var scalar = new ScalarQuantizedKernels();
+    var scalar = new NonSimdQuantizedKernels();
     try (var arena = Arena.ofConfined()) {
       var levels = new int[size];
       var numbers = new short[size];
@@ -187,7 +187,7 @@ class QuantizedRowsTest {
       }
       var middle = vector(size, 0);
       var expected = new float[size];
-      new ScalarQuantizedKernels().decode(middle, 0.01f, levels, 3, expected);
+      new NonSimdQuantizedKernels().decode(middle, 0.01f, levels, 3, expected);
       var vector = new float[size];
       QuantizedKernels.best().decode(middle, 0.01f, levels, 3, vector);
       assertThat(vector).containsExactly(expected, within(1e-5f));

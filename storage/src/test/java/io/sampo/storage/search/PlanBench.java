@@ -20,7 +20,7 @@ import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.UsageMeter;
+import io.sampo.storage.segment.ShardIoUsageMeter;
 import io.sampo.storage.shard.VectorSearch;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -284,7 +284,7 @@ final class PlanBench {
     var query = query(snapshot, vector, filter);
     var searcher = way.of(query, view);
     var hits = new TopHits(List.of(view), LIMIT, true, Float.NEGATIVE_INFINITY);
-    try (var tally = new UsageMeter().tally()) {
+    try (var tally = new ShardIoUsageMeter().tally()) {
       searcher.search(0, searcher.size(), hits, tally);
     }
     var rows = new HashSet<Integer>();

@@ -23,7 +23,7 @@ import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.UsageMeter;
+import io.sampo.storage.segment.ShardIoUsageMeter;
 import io.sampo.storage.shard.VectorSearch;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -91,7 +91,7 @@ class PrunedExactScanTest {
             query.search().limit(),
             query.distance().largerIsBetter(),
             query.minScore());
-    try (var tally = new UsageMeter().tally()) {
+    try (var tally = new ShardIoUsageMeter().tally()) {
       for (int from = 0; from < searcher.size(); from += searcher.unitsPerTask()) {
         searcher.search(
             from, Math.min(searcher.size(), from + searcher.unitsPerTask()), hits, tally);

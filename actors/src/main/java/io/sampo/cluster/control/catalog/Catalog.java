@@ -57,9 +57,9 @@ public final class Catalog {
     state = next;
     if (next.index() > before.index()) {
       if (!next.collections().equals(before.collections())) {
-        ListenerNotifier.notifyEach(collectionListeners, next);
+        MetadataListenerNotifier.notifyEach(collectionListeners, next);
       }
-      ListenerNotifier.notifyEach(listeners, next);
+      MetadataListenerNotifier.notifyEach(listeners, next);
       waiting
           .headMap(next.index(), true)
           .values()

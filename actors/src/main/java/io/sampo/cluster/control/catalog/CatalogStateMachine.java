@@ -118,8 +118,8 @@ public final class CatalogStateMachine {
               state, name, entry -> ConfigChangeResult.dropVector(entry.config(), vectorName));
       case CreateShardKey create -> ShardKeyRules.create(state, create);
       case DropShardKey drop -> ShardKeyRules.drop(state, drop);
-      case SetReplicaStates set -> ReplicaRules.setStates(state, set);
-      case DeclareDead dead -> ReplicaRules.declareDead(state, dead);
+      case SetReplicaStates set -> ReplicaCommandRules.setStates(state, set);
+      case DeclareDead dead -> ReplicaCommandRules.declareDead(state, dead);
       case StartTransfer start -> TransferRules.start(state, start);
       case RecoverReplica recover -> TransferRules.recover(state, recover);
       case CatalogCommand.CopyPoints copy -> TransferRules.copyPoints(state, copy);
@@ -131,8 +131,8 @@ public final class CatalogStateMachine {
       case CatalogCommand.AdvanceResharding advance -> ReshardingRules.advance(state, advance);
       case CatalogCommand.EndResharding end -> ReshardingRules.end(state, end);
       case CatalogCommand.AbortResharding abort -> ReshardingRules.abort(state, abort);
-      case CatalogCommand.ReviveShard revive -> ReplicaRules.revive(state, revive);
-      case DropReplica drop -> ReplicaRules.drop(state, drop);
+      case CatalogCommand.ReviveShard revive -> ReplicaCommandRules.revive(state, revive);
+      case DropReplica drop -> ReplicaCommandRules.drop(state, drop);
       case RemovePeer(var peer, var force) -> removePeer(state, peer, force);
       case SetKey(var key, var json) when json != null ->
           CatalogDecision.accept(true, new KeySet(next, key, json));

@@ -78,16 +78,16 @@ public final class MicroRaftGroup implements RaftGroup {
         new RaftViewPublisher(before(start, thread.nanoTime()), counters, environment.listener());
   }
 
-  private static RaftView before(RaftStartMode start, long nowNanos) {
+  private static RaftMemberStatus before(RaftStartMode start, long nowNanos) {
     var known =
         switch (start) {
           case RaftStartMode.Bootstrap(var self, var _) -> Set.of(self);
           case RaftStartMode.Joiner(var _, var _, var initial) -> Set.of(initial);
           case RaftStartMode.Restored _ -> Set.<MemberId>of();
         };
-    return new RaftView(
+    return new RaftMemberStatus(
         start.self(),
-        RaftView.Role.FOLLOWER,
+        RaftMemberStatus.Role.FOLLOWER,
         0,
         Optional.empty(),
         known,
@@ -97,7 +97,7 @@ public final class MicroRaftGroup implements RaftGroup {
         0,
         Map.of(),
         Set.of(),
-        new RaftView.Condition.Working(),
+        new RaftMemberStatus.Condition.Working(),
         nowNanos);
   }
 
@@ -177,14 +177,14 @@ public final class MicroRaftGroup implements RaftGroup {
       failed(failure);
     } else if (of.hasLeft()) {
       of.doAfterwards();
-      end(of.view(new RaftView.Condition.Stopped()));
+      end(of.view(new RaftMemberStatus.Condition.Stopped()));
     } else if (of.needsNewSnapshotInterval()) {
       counters.hit(MicroRaftWorkaround.CLOSE_SNAPSHOTS);
       of.doAfterwards();
       leave();
       begin();
     } else {
-      show(of.view(new RaftView.Condition.Working()));
+      show(of.view(new RaftMemberStatus.Condition.Working()));
       of.doAfterwards();
     }
   }
@@ -208,15 +208,15 @@ public final class MicroRaftGroup implements RaftGroup {
         "%s; restarting consensus thread (attempt %d, next attempt in %d sec)"
             .formatted(cause.getMessage(), attempts, pauseSeconds);
     LOG.error("Raft failed on peer {}: {}", published.view().self(), reason, cause);
-    show(idle(new RaftView.Condition.Failed(reason)));
+    show(idle(new RaftMemberStatus.Condition.Failed(reason)));
     thread.schedule(this::begin, TimeUnit.SECONDS.toNanos(pauseSeconds));
   }
 
-  private RaftView idle(RaftView.Condition condition) {
+  private RaftMemberStatus idle(RaftMemberStatus.Condition condition) {
     var last = published.view();
-    return new RaftView(
+    return new RaftMemberStatus(
         last.self(),
-        last.role() == RaftView.Role.LEARNER ? last.role() : RaftView.Role.FOLLOWER,
+        last.role() == RaftMemberStatus.Role.LEARNER ? last.role() : RaftMemberStatus.Role.FOLLOWER,
         last.term(),
         Optional.empty(),
         last.members(),
@@ -230,7 +230,7 @@ public final class MicroRaftGroup implements RaftGroup {
         thread.nanoTime());
   }
 
-  private void end(RaftView last) {
+  private void end(RaftMemberStatus last) {
     if (stopped) {
       return;
     }
@@ -244,7 +244,7 @@ public final class MicroRaftGroup implements RaftGroup {
 
   // --- views
 
-  private void show(RaftView next) {
+  private void show(RaftMemberStatus next) {
     published.publish(next);
     var ready = awaiting.headMap(next.applied(), true);
     if (!ready.isEmpty()) {
@@ -255,12 +255,12 @@ public final class MicroRaftGroup implements RaftGroup {
   }
 
   @Override
-  public RaftView view() {
+  public RaftMemberStatus view() {
     return published.view();
   }
 
   @Override
-  public void listen(Consumer<RaftView> listener) {
+  public void listen(Consumer<RaftMemberStatus> listener) {
     published.listen(listener);
   }
 
@@ -454,7 +454,7 @@ public final class MicroRaftGroup implements RaftGroup {
 
   @Override
   public CompletionStage<Void> stop() {
-    thread.execute(() -> end(idle(new RaftView.Condition.Stopped())));
+    thread.execute(() -> end(idle(new RaftMemberStatus.Condition.Stopped())));
     return ended.minimalCompletionStage();
   }
 }

@@ -316,14 +316,14 @@ final class MicroRaftInstance implements MicroRaftExecutor.TaskRunner {
 
   // --- status
 
-  RaftView view(RaftView.Condition condition) {
+  RaftMemberStatus view(RaftMemberStatus.Condition condition) {
     var effective = state.effectiveGroupMembers();
     if (effective != membersSeen) {
       membersSeen = effective;
       members = ids(effective.getMembers());
       voters = ids(effective.getVotingMembers());
     }
-    return new RaftView(
+    return new RaftMemberStatus(
         self.member(),
         role(),
         state.term(),
@@ -340,12 +340,12 @@ final class MicroRaftInstance implements MicroRaftExecutor.TaskRunner {
         thread.nanoTime());
   }
 
-  private RaftView.Role role() {
+  private RaftMemberStatus.Role role() {
     return switch (state.role()) {
-      case LEADER -> RaftView.Role.LEADER;
-      case CANDIDATE -> RaftView.Role.CANDIDATE;
-      case FOLLOWER -> RaftView.Role.FOLLOWER;
-      case LEARNER -> RaftView.Role.LEARNER;
+      case LEADER -> RaftMemberStatus.Role.LEADER;
+      case CANDIDATE -> RaftMemberStatus.Role.CANDIDATE;
+      case FOLLOWER -> RaftMemberStatus.Role.FOLLOWER;
+      case LEARNER -> RaftMemberStatus.Role.LEARNER;
     };
   }
 

@@ -11,10 +11,10 @@ import java.util.function.Consumer;
  */
 public interface RaftGroup {
   /** Returns the member's latest Raft status without blocking. */
-  RaftView view();
+  RaftMemberStatus view();
 
   /** Adds a listener, run on the Raft thread, for role, term, leader, membership and health. */
-  void listen(Consumer<RaftView> listener);
+  void listen(Consumer<RaftMemberStatus> listener);
 
   /**
    * Appends an operation to the log; leader only. Completes with the state machine's result once

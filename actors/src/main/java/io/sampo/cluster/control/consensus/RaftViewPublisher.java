@@ -12,28 +12,28 @@ final class RaftViewPublisher {
 
   private final RaftCounters counters;
   private final RaftListener events;
-  private final List<Consumer<RaftView>> listeners = new CopyOnWriteArrayList<>();
-  private volatile RaftView view;
+  private final List<Consumer<RaftMemberStatus>> listeners = new CopyOnWriteArrayList<>();
+  private volatile RaftMemberStatus view;
 
   /** The latest term for which this member has seen a leader. */
   private int ledTerm;
 
-  RaftViewPublisher(RaftView first, RaftCounters counters, RaftListener events) {
+  RaftViewPublisher(RaftMemberStatus first, RaftCounters counters, RaftListener events) {
     this.view = first;
     this.counters = counters;
     this.events = events;
   }
 
-  RaftView view() {
+  RaftMemberStatus view() {
     return view;
   }
 
-  void listen(Consumer<RaftView> listener) {
+  void listen(Consumer<RaftMemberStatus> listener) {
     listeners.add(listener);
   }
 
   /** Publishes a view. Listeners see changes of role, term, leader, membership or health. */
-  void publish(RaftView next) {
+  void publish(RaftMemberStatus next) {
     var before = view;
     view = next;
     if (hasChanged(before, next)) {
@@ -46,9 +46,9 @@ final class RaftViewPublisher {
           next.voters(),
           next.members(),
           switch (next.condition()) {
-            case RaftView.Condition.Working _ -> "running";
-            case RaftView.Condition.Stopped _ -> "stopped";
-            case RaftView.Condition.Failed _ -> "failed";
+            case RaftMemberStatus.Condition.Working _ -> "running";
+            case RaftMemberStatus.Condition.Stopped _ -> "stopped";
+            case RaftMemberStatus.Condition.Failed _ -> "failed";
           });
       countElection(before, next);
       countLeader(next);
@@ -56,7 +56,7 @@ final class RaftViewPublisher {
     }
   }
 
-  private static boolean hasChanged(RaftView before, RaftView next) {
+  private static boolean hasChanged(RaftMemberStatus before, RaftMemberStatus next) {
     return before.role() != next.role()
         || before.term() != next.term()
         || !before.leader().equals(next.leader())
@@ -65,22 +65,23 @@ final class RaftViewPublisher {
         || !before.condition().equals(next.condition());
   }
 
-  private void countElection(RaftView before, RaftView next) {
+  private void countElection(RaftMemberStatus before, RaftMemberStatus next) {
     if (next.term() > before.term()
-        && (next.role() == RaftView.Role.CANDIDATE || next.role() == RaftView.Role.LEADER)) {
+        && (next.role() == RaftMemberStatus.Role.CANDIDATE
+            || next.role() == RaftMemberStatus.Role.LEADER)) {
       counters.elections.increment();
       events.electionStarted();
     }
   }
 
-  private void countLeader(RaftView next) {
+  private void countLeader(RaftMemberStatus next) {
     if (next.leader().isPresent() && next.term() != ledTerm) {
       ledTerm = next.term();
       events.leaderElected();
     }
   }
 
-  private static void tell(Consumer<RaftView> listener, RaftView view) {
+  private static void tell(Consumer<RaftMemberStatus> listener, RaftMemberStatus view) {
     try {
       listener.accept(view);
     } catch (RuntimeException e) {

@@ -29,7 +29,7 @@ final class CollectionSupervisorWaker {
   private static final Duration BLOCKED_WRITES_DELAY = Duration.ofSeconds(2);
 
   private final ActorContext<?> context;
-  private final SupervisorRegion region;
+  private final SupervisorShardRegion region;
   private final LongSupplier nanoTime;
   private final Duration wakeInterval;
 
@@ -50,7 +50,7 @@ final class CollectionSupervisorWaker {
     }
   }
 
-  CollectionSupervisorWaker(ActorContext<?> context, SupervisorRegion region) {
+  CollectionSupervisorWaker(ActorContext<?> context, SupervisorShardRegion region) {
     this.context = context;
     this.region = region;
     this.nanoTime = region.dependencies().recoveries().nanoTime();

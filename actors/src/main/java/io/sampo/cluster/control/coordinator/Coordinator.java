@@ -6,7 +6,7 @@ import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CommandOutcome;
 import io.sampo.cluster.control.catalog.ReshardingReplicaStateRules;
 import io.sampo.cluster.control.journal.RaftJournalExtension;
-import io.sampo.cluster.wire.Protocol;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.port.TransferPort;
 import java.time.Duration;
@@ -57,7 +57,7 @@ public final class Coordinator
 
   /** The collaborators that run transfers and wake collection supervisors in a cluster. */
   public record Helpers(
-      TransferPort transfers, TransferMetrics metrics, SupervisorRegion supervisors) {}
+      TransferPort transfers, TransferMetrics metrics, SupervisorShardRegion supervisors) {}
 
   private enum Tend implements Command {
     /** A periodic tick that restarts stopped transfers and wakes the supervisors that have work. */
@@ -216,7 +216,7 @@ public final class Coordinator
 
   private CatalogChange decide(CatalogState state, CoordinatorRequest request) {
     var decision = CatalogStateMachine.decide(state, request.command(), maxCollections);
-    boolean allUpgraded = readers.unsupportedBy(Protocol.CURRENT).isEmpty();
+    boolean allUpgraded = readers.unsupportedBy(PeerProtocolVersions.CURRENT).isEmpty();
     var change =
         ReshardingReplicaStateRules.align(state, decision, allUpgraded).change(request.id());
     return MetadataChangeLimits.rejection(state, request.command(), change, readers)

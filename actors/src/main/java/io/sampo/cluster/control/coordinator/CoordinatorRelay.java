@@ -16,19 +16,19 @@ import java.util.function.Supplier;
  * After a failure the next attempt takes the other route, which is safe because requests are
  * deduplicated by id. Thread-safe.
  */
-public final class CoordinatorRelay implements CoordinatorLocator {
+public final class CoordinatorRelay implements CoordinatorClient {
   /** Timeout for a request that this peer forwards to the coordinator for another peer. */
   private static final Duration RELAY_TIMEOUT = Duration.ofMillis(400);
 
   private final PeerNetwork network;
-  private final CoordinatorLocator inside;
+  private final CoordinatorClient inside;
   private final BooleanSupplier isIn;
   private final Supplier<Optional<PeerAddress>> through;
   private volatile boolean prefersRelay;
 
   private CoordinatorRelay(
       PeerNetwork network,
-      CoordinatorLocator inside,
+      CoordinatorClient inside,
       BooleanSupplier isIn,
       Supplier<Optional<PeerAddress>> through) {
     this.network = network;
@@ -46,7 +46,7 @@ public final class CoordinatorRelay implements CoordinatorLocator {
    */
   public static CoordinatorRelay start(
       PeerNetwork network,
-      CoordinatorLocator inside,
+      CoordinatorClient inside,
       BooleanSupplier isIn,
       Supplier<Optional<PeerAddress>> through) {
     network.onRequest(

@@ -7,7 +7,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.metadata.LogCodec;
-import io.sampo.cluster.wire.Protocol;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.Rejection;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -75,7 +75,7 @@ final class MetadataChangeLimits {
         .or(
             () ->
                 readers
-                    .unsupportedBy(Protocol.CURRENT)
+                    .unsupportedBy(PeerProtocolVersions.CURRENT)
                     .filter(_ -> !MetadataJsonValidator.isReadByEarlierBuilds(json))
                     .map(
                         peer ->

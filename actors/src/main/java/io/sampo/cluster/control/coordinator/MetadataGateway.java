@@ -38,7 +38,7 @@ public final class MetadataGateway {
   private static final Duration LEADER_POLL = Duration.ofMillis(25);
 
   private final RaftGroup group;
-  private final CoordinatorLocator coordinator;
+  private final CoordinatorClient coordinator;
   private final PeerProtocolCheck readers;
   private final Catalog catalog;
   private final PeerId self;
@@ -49,7 +49,7 @@ public final class MetadataGateway {
 
   public MetadataGateway(
       RaftGroup group,
-      CoordinatorLocator coordinator,
+      CoordinatorClient coordinator,
       PeerProtocolCheck readers,
       Catalog catalog,
       PeerId self,

@@ -6,8 +6,9 @@ import java.util.Optional;
 @FunctionalInterface
 public interface PeerProtocolCheck {
   /**
-   * Returns the id and address of a peer whose {@linkplain io.sampo.cluster.wire.Protocol version}
-   * is lower or not known yet, or empty if there is none. Thread-safe.
+   * Returns the id and address of a peer whose {@linkplain
+   * io.sampo.cluster.wire.PeerProtocolVersions version} is lower or not known yet, or empty if
+   * there is none. Thread-safe.
    */
   Optional<String> unsupportedBy(int protocol);
 

@@ -1,7 +1,7 @@
 package io.sampo.cluster.control.formation;
 
 import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.RaftView;
+import io.sampo.cluster.control.consensus.RaftMemberStatus;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
@@ -41,7 +41,7 @@ final class ControlClusterStateMachine {
    * @param heartbeats the latest heartbeats of the live members
    */
   record Observation(
-      RaftView raft,
+      RaftMemberStatus raft,
       long formation,
       Stage stage,
       long joined,
@@ -127,7 +127,7 @@ final class ControlClusterStateMachine {
 
   private static Action whileOutside(Observation seen) {
     var raft = seen.raft();
-    if (!(raft.condition() instanceof RaftView.Condition.Working)) {
+    if (!(raft.condition() instanceof RaftMemberStatus.Condition.Working)) {
       return new Action.Wait("consensus does not run here");
     }
     if (raft.leads()) {

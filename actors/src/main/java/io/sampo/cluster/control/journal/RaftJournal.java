@@ -2,8 +2,8 @@ package io.sampo.cluster.control.journal;
 
 import com.typesafe.config.Config;
 import io.sampo.cluster.control.catalog.CatalogChange;
-import io.sampo.cluster.control.metadata.LogOperation;
-import io.sampo.cluster.control.metadata.LogResult;
+import io.sampo.cluster.control.metadata.RaftLogOperation;
+import io.sampo.cluster.control.metadata.RaftLogResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,14 +47,14 @@ public final class RaftJournal extends AsyncWriteJournal {
       accepted.add(Optional.empty());
     }
     var append =
-        new LogOperation.Append(access.epoch(), UUID.fromString(writer), first - 1, changes);
+        new RaftLogOperation.Append(access.epoch(), UUID.fromString(writer), first - 1, changes);
     return FutureConverters.asScala(
         access.append(append).thenApply(logged -> responded(logged.response(), accepted)));
   }
 
   private static Iterable<Optional<Exception>> responded(
-      LogResult response, List<Optional<Exception>> accepted) {
-    if (response instanceof LogResult.Done) {
+      RaftLogResult response, List<Optional<Exception>> accepted) {
+    if (response instanceof RaftLogResult.Done) {
       return accepted;
     }
     throw new IllegalStateException("the journal was taken over: " + response);

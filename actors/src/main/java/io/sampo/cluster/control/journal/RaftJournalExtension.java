@@ -1,8 +1,8 @@
 package io.sampo.cluster.control.journal;
 
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.control.metadata.LogOperation;
-import io.sampo.cluster.control.metadata.LogResult;
+import io.sampo.cluster.control.metadata.RaftLogOperation;
+import io.sampo.cluster.control.metadata.RaftLogResult;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -74,23 +74,23 @@ public final class RaftJournalExtension implements Extension {
   }
 
   /** Makes this coordinator the journal's only writer and waits until all entries are applied. */
-  CompletionStage<LogResult.Acquired> acquire() {
+  CompletionStage<RaftLogResult.Acquired> acquire() {
     return log()
-        .submit(new LogOperation.Acquire(held, connected(self)), LIMIT)
+        .submit(new RaftLogOperation.Acquire(held, connected(self)), LIMIT)
         .thenCompose(
             logged ->
                 switch (logged.response()) {
-                  case LogResult.Acquired acquired -> {
+                  case RaftLogResult.Acquired acquired -> {
                     held = acquired.epoch();
                     rejections = 0;
                     yield log().awaitApplied(logged.index(), LIMIT).thenApply(_ -> acquired);
                   }
-                  case LogResult.Fenced(var epoch) -> {
+                  case RaftLogResult.Fenced(var epoch) -> {
                     rejected();
                     yield CompletableFuture.failedFuture(
                         new IllegalStateException("the journal was taken over, epoch " + epoch));
                   }
-                  case LogResult.Done _, LogResult.Conflict _ ->
+                  case RaftLogResult.Done _, RaftLogResult.Conflict _ ->
                       CompletableFuture.failedFuture(
                           new IllegalStateException("no answer to an acquisition: " + logged));
                 });
@@ -106,7 +106,7 @@ public final class RaftJournalExtension implements Extension {
     }
   }
 
-  CompletionStage<RaftProposalClient.Logged> append(LogOperation.Append append) {
+  CompletionStage<RaftProposalClient.Logged> append(RaftLogOperation.Append append) {
     return log().submit(append, LIMIT);
   }
 

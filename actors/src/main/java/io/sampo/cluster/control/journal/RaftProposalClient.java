@@ -5,8 +5,8 @@ import io.sampo.cluster.control.consensus.ConsensusException.Kind;
 import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.consensus.RaftListener;
 import io.sampo.cluster.control.metadata.LogCodec;
-import io.sampo.cluster.control.metadata.LogOperation;
-import io.sampo.cluster.control.metadata.LogResult;
+import io.sampo.cluster.control.metadata.RaftLogOperation;
+import io.sampo.cluster.control.metadata.RaftLogResult;
 import io.sampo.storage.shard.Failures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +28,7 @@ public final class RaftProposalClient {
   private final RaftListener listener;
 
   /** The log index and result of a committed operation. */
-  public record Logged(long index, LogResult response) {}
+  public record Logged(long index, RaftLogResult response) {}
 
   /** Creates a client. The listener receives commit latencies, on any thread. */
   public RaftProposalClient(
@@ -43,7 +43,7 @@ public final class RaftProposalClient {
    * Proposes an operation and retries after an unknown outcome. Retries are safe: appends are
    * deduplicated, a second acquisition replaces the first, and announcements are idempotent.
    */
-  public CompletionStage<Logged> submit(LogOperation operation, Duration limit) {
+  public CompletionStage<Logged> submit(RaftLogOperation operation, Duration limit) {
     var result = new CompletableFuture<Logged>();
     long beginNanos = nanoTime.getAsLong();
     attempt(
@@ -77,7 +77,9 @@ public final class RaftProposalClient {
         (applied, failure) -> {
           if (failure == null) {
             listener.committed(nanoTime.getAsLong() - proposal.beginNanos());
-            proposal.result().complete(new Logged(applied.index(), (LogResult) applied.answer()));
+            proposal
+                .result()
+                .complete(new Logged(applied.index(), (RaftLogResult) applied.answer()));
           } else if (isFinal(failure)
               || nanoTime.getAsLong() + PAUSE.toNanos() > proposal.deadlineNanos()) {
             proposal.result().completeExceptionally(Failures.cause(failure));

@@ -1,8 +1,8 @@
 package io.sampo.cluster.control.membership;
 
 import io.sampo.cluster.control.consensus.RaftGroup;
-import io.sampo.cluster.control.consensus.RaftView;
-import io.sampo.cluster.control.consensus.RaftView.Condition;
+import io.sampo.cluster.control.consensus.RaftMemberStatus;
+import io.sampo.cluster.control.consensus.RaftMemberStatus.Condition;
 
 /**
  * Tracks whether this node is applying the Raft log. After a failure, Raft restarts and reports
@@ -29,7 +29,7 @@ public final class ConsensusHealth {
     return view.condition() instanceof Condition.Working && !recovering;
   }
 
-  private synchronized void observe(RaftView view) {
+  private synchronized void observe(RaftMemberStatus view) {
     if (view.condition() instanceof Condition.Failed) {
       recovering = true;
     } else if (view.leader().isPresent() && view.applied() >= view.last()) {

@@ -3,7 +3,7 @@ package io.sampo.cluster.control.membership;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.MembershipChange;
-import io.sampo.cluster.control.consensus.RaftView;
+import io.sampo.cluster.control.consensus.RaftMemberStatus;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.storage.model.PeerId;
 import java.util.Optional;
@@ -26,7 +26,7 @@ public final class MembershipChangePlanner {
    * stable learners are promoted, because a second voter that stalls makes the leader lose its
    * quorum.
    */
-  public static Optional<MembershipChange> next(RaftView view, PeerRegistry peers) {
+  public static Optional<MembershipChange> next(RaftMemberStatus view, PeerRegistry peers) {
     var wanted = new TreeSet<MemberId>();
     peers.known().values().forEach(peer -> wanted.add(peer.memberId()));
     for (var member : new TreeSet<>(view.members())) {

@@ -9,8 +9,8 @@ import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinReply;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.control.metadata.LogOperation;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.operations.balance.Balancer;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
@@ -200,7 +200,7 @@ public final class MembershipService implements AutoCloseable {
         dependencies
             .log()
             .submit(
-                new LogOperation.Announce(
+                new RaftLogOperation.Announce(
                     new PeerRegistry.Peer(
                         member.value(), request.uri(), request.version(), request.token())),
                 STEP_TIMEOUT),

@@ -2,7 +2,7 @@ package io.sampo.cluster.control.membership;
 
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.RaftGroup;
-import io.sampo.cluster.control.consensus.RaftView.Condition;
+import io.sampo.cluster.control.consensus.RaftMemberStatus.Condition;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.wire.PeerAddress;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.sampo.cluster.control.metadata;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.catalog.ListenerNotifier;
+import io.sampo.cluster.control.catalog.MetadataListenerNotifier;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -34,6 +34,6 @@ public final class ClusterStateHolder {
   void publish(ClusterState next) {
     state = next;
     catalog.publish(next.catalog());
-    ListenerNotifier.notifyEach(listeners, next);
+    MetadataListenerNotifier.notifyEach(listeners, next);
   }
 }

@@ -27,22 +27,24 @@ public final class LogCodec {
 
   private static ObjectMapper mapper() {
     var mapper = CatalogCodec.newMapper();
-    mapper.addMixIn(LogOperation.class, ByKind.class).addMixIn(LogResult.class, ByKind.class);
+    mapper
+        .addMixIn(RaftLogOperation.class, ByKind.class)
+        .addMixIn(RaftLogResult.class, ByKind.class);
     mapper.registerSubtypes(
-        new NamedType(LogOperation.Acquire.class, "acquire"),
-        new NamedType(LogOperation.Append.class, "append"),
-        new NamedType(LogOperation.Announce.class, "announce"),
-        new NamedType(LogOperation.Form.class, "form"),
-        new NamedType(LogOperation.Lost.class, "lost"),
-        new NamedType(LogResult.Done.class, "done"),
-        new NamedType(LogResult.Acquired.class, "acquired"),
-        new NamedType(LogResult.Fenced.class, "fenced"),
-        new NamedType(LogResult.Conflict.class, "conflict"));
+        new NamedType(RaftLogOperation.Acquire.class, "acquire"),
+        new NamedType(RaftLogOperation.Append.class, "append"),
+        new NamedType(RaftLogOperation.Announce.class, "announce"),
+        new NamedType(RaftLogOperation.Form.class, "form"),
+        new NamedType(RaftLogOperation.Lost.class, "lost"),
+        new NamedType(RaftLogResult.Done.class, "done"),
+        new NamedType(RaftLogResult.Acquired.class, "acquired"),
+        new NamedType(RaftLogResult.Fenced.class, "fenced"),
+        new NamedType(RaftLogResult.Conflict.class, "conflict"));
     return mapper;
   }
 
-  public static byte[] write(LogOperation operation) {
-    return LogEntryCompression.pack(bytes(operation, LogOperation.class));
+  public static byte[] write(RaftLogOperation operation) {
+    return LogEntryCompression.pack(bytes(operation, RaftLogOperation.class));
   }
 
   /** Returns the size that the JSON of a change has in an entry, after compression if any. */
@@ -60,16 +62,16 @@ public final class LogCodec {
     return read(json, CatalogChange.class);
   }
 
-  public static byte[] write(LogResult response) {
-    return bytes(response, LogResult.class);
+  public static byte[] write(RaftLogResult response) {
+    return bytes(response, RaftLogResult.class);
   }
 
-  public static LogOperation readOperation(byte[] bytes) {
-    return read(LogEntryCompression.unpack(bytes), LogOperation.class);
+  public static RaftLogOperation readOperation(byte[] bytes) {
+    return read(LogEntryCompression.unpack(bytes), RaftLogOperation.class);
   }
 
-  public static LogResult readResponse(byte[] bytes) {
-    return read(bytes, LogResult.class);
+  public static RaftLogResult readResponse(byte[] bytes) {
+    return read(bytes, RaftLogResult.class);
   }
 
   static byte[] bytes(Object value, Class<?> as) {

@@ -37,7 +37,7 @@ public final class MetadataStateMachine implements RaftStateMachine {
   public Object apply(long index, byte[] operation) {
     if (index <= applied) {
       // a replayed entry: already applied, and no caller waits for its result
-      return new LogResult.Done();
+      return new RaftLogResult.Done();
     }
     var step = ClusterStateTransitions.apply(state, LogCodec.readOperation(operation));
     take(index, step.state());

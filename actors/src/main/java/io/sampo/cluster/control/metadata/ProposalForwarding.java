@@ -28,7 +28,7 @@ public final class ProposalForwarding {
         .handle(
             (applied, failure) -> {
               if (failure == null) {
-                var response = LogCodec.write((LogResult) applied.answer());
+                var response = LogCodec.write((RaftLogResult) applied.answer());
                 return ByteBuffer.allocate(1 + Long.BYTES + response.length)
                     .put(DONE)
                     .putLong(applied.index())

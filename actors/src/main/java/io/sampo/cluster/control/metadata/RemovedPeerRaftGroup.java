@@ -5,7 +5,7 @@ import io.sampo.cluster.control.consensus.ConsensusException.Kind;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.MembershipChange;
 import io.sampo.cluster.control.consensus.RaftGroup;
-import io.sampo.cluster.control.consensus.RaftView;
+import io.sampo.cluster.control.consensus.RaftMemberStatus;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -16,13 +16,13 @@ import java.util.function.Consumer;
 
 /** The inert Raft group of a removed peer. Every operation fails. */
 public final class RemovedPeerRaftGroup implements RaftGroup {
-  private final RaftView view;
+  private final RaftMemberStatus view;
 
   public RemovedPeerRaftGroup(MemberId self, long nowNanos) {
     view =
-        new RaftView(
+        new RaftMemberStatus(
             self,
-            RaftView.Role.FOLLOWER,
+            RaftMemberStatus.Role.FOLLOWER,
             0,
             Optional.empty(),
             Set.of(),
@@ -32,17 +32,17 @@ public final class RemovedPeerRaftGroup implements RaftGroup {
             0,
             Map.of(),
             Set.of(),
-            new RaftView.Condition.Stopped(),
+            new RaftMemberStatus.Condition.Stopped(),
             nowNanos);
   }
 
   @Override
-  public RaftView view() {
+  public RaftMemberStatus view() {
     return view;
   }
 
   @Override
-  public void listen(Consumer<RaftView> listener) {}
+  public void listen(Consumer<RaftMemberStatus> listener) {}
 
   @Override
   public CompletionStage<Applied> propose(byte[] operation) {

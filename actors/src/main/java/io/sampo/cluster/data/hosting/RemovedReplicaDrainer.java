@@ -5,7 +5,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.actor.DesiredReplica;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.core.ShardWallClock;
+import io.sampo.shard.core.HlcPhysicalClock;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -168,7 +168,7 @@ public final class RemovedReplicaDrainer {
 
   private boolean isPast(ReplicaFsmState now) {
     var time = peers.bounded(peers.now());
-    long shiftMillis = ShardWallClock.shiftMillis(now.latestHlt(), time.toEpochMilli());
+    long shiftMillis = HlcPhysicalClock.shiftMillis(now.latestHlt(), time.toEpochMilli());
     var last = Instant.ofEpochMilli((now.latestHlt() >> COUNTER_BITS) - shiftMillis);
     return last.plus(MAX_IDLE_TIME).isBefore(time);
   }

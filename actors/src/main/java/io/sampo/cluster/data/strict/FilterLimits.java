@@ -73,13 +73,13 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
   }
 
   /** Rejects the request unless the field has one of the required indexes. */
-  void need(JsonPath key, IndexRequirement need, String help) {
+  void need(JsonPath key, PayloadIndexRequirement need, String help) {
     if (!has(key, need)) {
       reject(key, need, help);
     }
   }
 
-  private static void reject(JsonPath key, IndexRequirement need, String help) {
+  private static void reject(JsonPath key, PayloadIndexRequirement need, String help) {
     throw StrictMode.rejected(
         "Index required but not found for \"%s\" of one of the following types: %s"
             .formatted(key, need),
@@ -87,11 +87,11 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
   }
 
   /** Reports each field of a filter that lacks an index for its condition. */
-  void missing(Filter filter, BiConsumer<JsonPath, IndexRequirement> each) {
+  void missing(Filter filter, BiConsumer<JsonPath, PayloadIndexRequirement> each) {
     leaves(filter, null, leaf -> missing(leaf, each));
   }
 
-  boolean has(JsonPath key, IndexRequirement need) {
+  boolean has(JsonPath key, PayloadIndexRequirement need) {
     return need.isMetBy(of(key));
   }
 
@@ -131,8 +131,8 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
     }
   }
 
-  private void missing(Leaf leaf, BiConsumer<JsonPath, IndexRequirement> each) {
-    BiConsumer<JsonPath, IndexRequirement> needed =
+  private void missing(Leaf leaf, BiConsumer<JsonPath, PayloadIndexRequirement> each) {
+    BiConsumer<JsonPath, PayloadIndexRequirement> needed =
         (key, need) -> {
           if (!has(key, need)) {
             each.accept(key, need);
@@ -140,9 +140,11 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
         };
     switch (leaf.condition()) {
       case Condition.Field field ->
-          IndexRequirement.of(field).ifPresent(need -> needed.accept(leaf.key(field.key()), need));
-      case Condition.IsEmpty(var key) -> needed.accept(leaf.key(key), IndexRequirement.any());
-      case Condition.IsNull(var key) -> needed.accept(leaf.key(key), IndexRequirement.any());
+          PayloadIndexRequirement.of(field)
+              .ifPresent(need -> needed.accept(leaf.key(field.key()), need));
+      case Condition.IsEmpty(var key) ->
+          needed.accept(leaf.key(key), PayloadIndexRequirement.any());
+      case Condition.IsNull(var key) -> needed.accept(leaf.key(key), PayloadIndexRequirement.any());
       case Condition.HasId _,
           Condition.HasVector _,
           Condition.Slice _,

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * @param conditions receives each condition
  */
 record FormulaIndexRequirements(
-    BiConsumer<JsonPath, IndexRequirement> fields, Consumer<Condition> conditions) {
+    BiConsumer<JsonPath, PayloadIndexRequirement> fields, Consumer<Condition> conditions) {
   private static final String SCORE = "$score";
 
   void of(Expression expression) {
@@ -22,12 +22,13 @@ record FormulaIndexRequirements(
       case Expression.Constant _, Expression.Datetime _ -> {}
       case Expression.Variable(var name) -> {
         if (!name.startsWith(SCORE)) {
-          JsonPath.parse(name).ifPresent(path -> fields.accept(path, IndexRequirement.VARIABLE));
+          JsonPath.parse(name)
+              .ifPresent(path -> fields.accept(path, PayloadIndexRequirement.VARIABLE));
         }
       }
       case Expression.Test(var condition) -> conditions.accept(condition);
-      case Expression.GeoDistance(_, var to) -> fields.accept(to, IndexRequirement.GEO);
-      case Expression.DatetimeKey(var key) -> fields.accept(key, IndexRequirement.DATETIME);
+      case Expression.GeoDistance(_, var to) -> fields.accept(to, PayloadIndexRequirement.GEO);
+      case Expression.DatetimeKey(var key) -> fields.accept(key, PayloadIndexRequirement.DATETIME);
       case Expression.Apply(_, var argument) -> of(argument);
       case Expression.Decay decay -> {
         of(decay.x());

@@ -118,7 +118,7 @@ public final class StrictMode {
   public void check(GroupRequest groups) {
     var key = groups.groupBy();
     if (Boolean.FALSE.equals(limits.unindexedFilteringRetrieve())
-        && !filters.has(key, IndexRequirement.MATCH)) {
+        && !filters.has(key, PayloadIndexRequirement.MATCH)) {
       throw rejected(
           "Index required but not found for \"" + key + "\"",
           "Create an index supporting `match` for this key.");

@@ -69,7 +69,7 @@ public final class Balancer {
   private volatile @Nullable ClusterObservation idle;
 
   private volatile CatalogState last;
-  private ShardWeights weights = ShardWeights.UNKNOWN;
+  private ShardLoadStats weights = ShardLoadStats.UNKNOWN;
   private volatile long sizedNanos;
 
   /**

@@ -38,7 +38,7 @@ record ClusterObservation(
     Set<PeerId> reachable,
     Set<PeerId> steady,
     Set<PeerId> lost,
-    ShardWeights weights) {
+    ShardLoadStats weights) {
 
   /**
    * Builds the planner's input.

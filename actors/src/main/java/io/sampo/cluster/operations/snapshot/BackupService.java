@@ -237,15 +237,20 @@ final class BackupService implements BackupsApi {
     var names = manifests.keySet().stream().map(CollectionEntry::name).collect(Collectors.toSet());
     var aliases = new TreeMap<>(dependencies.catalog().state().aliases());
     aliases.values().retainAll(names);
-    var collections = new ArrayList<BackupRecord.CollectionBackup>();
+    var collections = new ArrayList<BackupDescriptor.CollectionBackup>();
     manifests.forEach(
         (entry, shards) ->
             collections.add(
-                new BackupRecord.CollectionBackup(
+                new BackupDescriptor.CollectionBackup(
                     SnapshotHeader.Content.of(entry, List.copyOf(shards.keySet())), shards)));
     var record =
-        new BackupRecord(
-            BackupRecord.FORMAT, dependencies.self().value(), size, added, collections, aliases);
+        new BackupDescriptor(
+            BackupDescriptor.FORMAT,
+            dependencies.self().value(),
+            size,
+            added,
+            collections,
+            aliases);
     var name = freeName();
     dependencies.store().write(name, record.toBytes());
     var made = describe(dependencies.store().find(name).orElseThrow(), record);
@@ -292,11 +297,11 @@ final class BackupService implements BackupsApi {
             () -> new RejectedException(new Rejection.NotFound("Backup " + backup + " not found")));
   }
 
-  private BackupRecord read(StoredFile file) {
+  private BackupDescriptor read(StoredFile file) {
     try (var memory = reservation();
         var in = dependencies.store().read(file.name())) {
       memory.grow(2 * file.sizeBytes());
-      return BackupRecord.read(JsonMemoryEstimator.reserved(in.readAllBytes(), memory));
+      return BackupDescriptor.read(JsonMemoryEstimator.reserved(in.readAllBytes(), memory));
     } catch (BadSnapshotException e) {
       throw broken(shortName(file), e);
     } catch (IOException e) {
@@ -309,7 +314,7 @@ final class BackupService implements BackupsApi {
   }
 
   /** Reads a descriptor. An invalid one yields empty, so it cannot block listing or deleting. */
-  private Optional<BackupRecord> readIfValid(StoredFile file) {
+  private Optional<BackupDescriptor> readIfValid(StoredFile file) {
     try {
       return Optional.of(read(file));
     } catch (RejectedException e) {
@@ -331,7 +336,7 @@ final class BackupService implements BackupsApi {
     return name.substring(0, name.length() - SUFFIX.length());
   }
 
-  private static Backup describe(StoredFile file, BackupRecord record) {
+  private static Backup describe(StoredFile file, BackupDescriptor record) {
     return new Backup(
         shortName(file),
         LocalDateTime.ofInstant(file.written(), ZoneId.systemDefault())
@@ -343,7 +348,7 @@ final class BackupService implements BackupsApi {
 
   private void deleteNow(String backup) {
     var file = find(backup);
-    long peer = readIfValid(file).map(BackupRecord::peer).orElse(dependencies.self().value());
+    long peer = readIfValid(file).map(BackupDescriptor::peer).orElse(dependencies.self().value());
     dependencies.store().remove(file.name());
     var unneeded = keys(peer);
     for (var other : dependencies.store().list(RECORDS)) {
@@ -374,7 +379,7 @@ final class BackupService implements BackupsApi {
         new SnapshotHeader(
             SnapshotHeader.FORMAT,
             SnapshotHeader.Kind.NODE,
-            wanted.stream().map(BackupRecord.CollectionBackup::content).toList(),
+            wanted.stream().map(BackupDescriptor.CollectionBackup::content).toList(),
             aliases);
     var folder = dependencies.temporary().get();
     try (var memory = reservation()) {
@@ -393,8 +398,8 @@ final class BackupService implements BackupsApi {
     }
   }
 
-  private static List<BackupRecord.CollectionBackup> chosen(
-      String backup, BackupRecord record, List<String> named) {
+  private static List<BackupDescriptor.CollectionBackup> chosen(
+      String backup, BackupDescriptor record, List<String> named) {
     var chosen =
         record.collections().stream()
             .filter(part -> named.isEmpty() || named.contains(part.content().name()))
@@ -409,7 +414,8 @@ final class BackupService implements BackupsApi {
   }
 
   /** Downloads and verifies the files of every shard to be restored. */
-  private void fetch(long peer, List<BackupRecord.CollectionBackup> wanted, ExtractedShards into)
+  private void fetch(
+      long peer, List<BackupDescriptor.CollectionBackup> wanted, ExtractedShards into)
       throws BadSnapshotException {
     var folder = into.folder();
     var known = keys(peer);
@@ -417,7 +423,7 @@ final class BackupService implements BackupsApi {
     var space = FreeSpace.of(folder);
     for (int place = 0; place < wanted.size(); place++) {
       for (var shard : wanted.get(place).manifests().entrySet()) {
-        var manifest = BackupRecord.CollectionBackup.bytes(shard.getValue());
+        var manifest = BackupDescriptor.CollectionBackup.bytes(shard.getValue());
         var files = into.read(() -> ShardSnapshotFileEntry.of(manifest));
         long size = files.stream().mapToLong(file -> file.extent().lengthBytes()).sum();
         if (size > space.usableBytes() - space.totalBytes() / RESERVED_SHARE) {

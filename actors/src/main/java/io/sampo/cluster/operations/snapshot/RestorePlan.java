@@ -3,7 +3,7 @@ package io.sampo.cluster.operations.snapshot;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
-import io.sampo.cluster.data.collection.api.Violations;
+import io.sampo.cluster.data.collection.api.ValidationErrors;
 import io.sampo.cluster.operations.snapshot.SnapshotHeader.Content;
 import io.sampo.cluster.operations.snapshot.SnapshotHeader.Kind;
 import io.sampo.storage.model.RejectedException;
@@ -89,7 +89,7 @@ record RestorePlan(String collection, Content content, int place, List<Integer> 
   /** Rejects an invalid collection name or a missing shard before the snapshot is read. */
   static void checkTarget(SnapshotScope scope, CatalogState state) {
     if (scope instanceof SnapshotScope.OfCollection(var name) && state.resolve(name).isEmpty()) {
-      var violations = new Violations();
+      var violations = new ValidationErrors();
       violations.newCollectionName("collection_name", name);
       enforce(violations);
     } else {
@@ -98,7 +98,7 @@ record RestorePlan(String collection, Content content, int place, List<Integer> 
   }
 
   private static void requireCreatable(String name, Content content) {
-    var violations = new Violations();
+    var violations = new ValidationErrors();
     violations.newCollectionName("collection_name", name);
     if (content.config().params().shardingMethod() != ShardingMethod.CUSTOM) {
       violations.atMost("shard_number", Integer.toUnsignedLong(content.shardCount()), MAX_SHARDS);
@@ -106,7 +106,7 @@ record RestorePlan(String collection, Content content, int place, List<Integer> 
     enforce(violations);
   }
 
-  private static void enforce(Violations violations) {
+  private static void enforce(ValidationErrors violations) {
     if (!violations.isEmpty()) {
       throw new RejectedException(new Rejection.BadInput(violations.toString()));
     }

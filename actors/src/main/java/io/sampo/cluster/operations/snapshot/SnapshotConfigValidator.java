@@ -1,8 +1,8 @@
 package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.cluster.data.collection.api.RequestLimits;
-import io.sampo.cluster.data.collection.api.Rule;
-import io.sampo.cluster.data.collection.api.Violations;
+import io.sampo.cluster.data.collection.api.ValidationErrors;
+import io.sampo.cluster.data.collection.api.ValidationRule;
 import io.sampo.storage.index.field.NestedIndexPaths;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * rules as the create requests. The input is untrusted, so any field may be null regardless of its
  * annotations.
  */
-record SnapshotConfigValidator(Violations violations) {
+record SnapshotConfigValidator(ValidationErrors violations) {
   /** Maximum JSON nesting depth, the same as for requests. */
   private static final int MAX_DEPTH = 128;
 
@@ -47,7 +47,7 @@ record SnapshotConfigValidator(Violations violations) {
     }
   }
 
-  private <T> void check(String path, @Nullable T value, Rule<T> rule) {
+  private <T> void check(String path, @Nullable T value, ValidationRule<T> rule) {
     if (value != null) {
       rule.check(violations, path, value);
     }

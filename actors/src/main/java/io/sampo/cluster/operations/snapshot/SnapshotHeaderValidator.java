@@ -1,7 +1,7 @@
 package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
-import io.sampo.cluster.data.collection.api.Violations;
+import io.sampo.cluster.data.collection.api.ValidationErrors;
 import io.sampo.cluster.operations.snapshot.SnapshotHeader.Content;
 import io.sampo.cluster.operations.snapshot.SnapshotHeader.Kind;
 import io.sampo.storage.schema.ShardingMethod;
@@ -15,7 +15,7 @@ final class SnapshotHeaderValidator {
   /** The most shards that a restored shard key may have, the same as for a new key. */
   private static final int MAX_SHARDS_PER_KEY = 10_000;
 
-  private final Violations violations = new Violations();
+  private final ValidationErrors violations = new ValidationErrors();
   private final SnapshotConfigValidator rules = new SnapshotConfigValidator(violations);
 
   private SnapshotHeaderValidator() {}

@@ -1,7 +1,7 @@
 package io.sampo.cluster.control.consensus;
 
 import io.sampo.cluster.control.consensus.ConsensusException.Kind;
-import io.sampo.cluster.control.consensus.RaftView.Role;
+import io.sampo.cluster.control.consensus.RaftMemberStatus.Role;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.List;
@@ -19,17 +19,17 @@ import java.util.function.Supplier;
 /** A fake Raft group whose view and results are set by the test. */
 public final class FakeGroup implements RaftGroup {
   private final List<MembershipChange> changes = new CopyOnWriteArrayList<>();
-  private volatile Supplier<RaftView> views;
+  private volatile Supplier<RaftMemberStatus> views;
   private volatile Function<byte[], CompletionStage<Applied>> proposals =
       _ -> failure(Kind.NOT_LEADER);
   private volatile BiFunction<Long, Duration, CompletionStage<Void>> waits =
       (_, _) -> CompletableFuture.completedFuture(null);
 
-  public FakeGroup(RaftView view) {
+  public FakeGroup(RaftMemberStatus view) {
     this.views = () -> view;
   }
 
-  public FakeGroup see(Supplier<RaftView> view) {
+  public FakeGroup see(Supplier<RaftMemberStatus> view) {
     views = view;
     return this;
   }
@@ -58,20 +58,21 @@ public final class FakeGroup implements RaftGroup {
   }
 
   /** Returns the Raft view of a leader. */
-  public static RaftView leading(MemberId self, MemberId... others) {
+  public static RaftMemberStatus leading(MemberId self, MemberId... others) {
     return view(self, Role.LEADER, Optional.of(self), others);
   }
 
   /** Returns the Raft view of a follower, whose leader may be unknown. */
-  public static RaftView following(MemberId self, Optional<MemberId> leader, MemberId... others) {
+  public static RaftMemberStatus following(
+      MemberId self, Optional<MemberId> leader, MemberId... others) {
     return view(self, Role.FOLLOWER, leader, others);
   }
 
-  private static RaftView view(
+  private static RaftMemberStatus view(
       MemberId self, Role role, Optional<MemberId> leader, MemberId... others) {
     var members = new java.util.HashSet<>(Set.of(others));
     members.add(self);
-    return new RaftView(
+    return new RaftMemberStatus(
         self,
         role,
         1,
@@ -83,17 +84,17 @@ public final class FakeGroup implements RaftGroup {
         1,
         Map.of(),
         Set.of(),
-        new RaftView.Condition.Working(),
+        new RaftMemberStatus.Condition.Working(),
         0);
   }
 
   @Override
-  public RaftView view() {
+  public RaftMemberStatus view() {
     return views.get();
   }
 
   @Override
-  public void listen(Consumer<RaftView> listener) {}
+  public void listen(Consumer<RaftMemberStatus> listener) {}
 
   @Override
   public CompletionStage<Applied> propose(byte[] operation) {

@@ -115,7 +115,7 @@ class MicroRaftGroupTest {
     }
   }
 
-  private static RaftView await(RaftGroup group, Predicate<RaftView> condition) {
+  private static RaftMemberStatus await(RaftGroup group, Predicate<RaftMemberStatus> condition) {
     var deadline = System.nanoTime() + LIMIT.toNanos();
     while (!condition.test(group.view())) {
       assertThat(System.nanoTime()).as("still %s", group.view()).isLessThan(deadline);
@@ -138,7 +138,7 @@ class MicroRaftGroupTest {
   @Test
   void instrumentsShowDurableWritesElectionsAndLeaders() {
     var group = start(new RaftStartMode.Bootstrap(member(1), CLUSTER));
-    await(group, RaftView::leads);
+    await(group, RaftMemberStatus::leads);
     for (var n = 0; n < 5; n++) {
       propose(group, "set " + n);
     }
@@ -156,7 +156,7 @@ class MicroRaftGroupTest {
   void aSingleVoterLeadsAtOnceAndAnswersWhatTheStateAnswered() {
     settings = NO_ELECTION;
     var group = start(new RaftStartMode.Bootstrap(member(1), CLUSTER));
-    await(group, RaftView::leads);
+    await(group, RaftMemberStatus::leads);
 
     var applied = propose(group, "a");
     assertThat(applied.answer()).isEqualTo("done a");
@@ -168,16 +168,16 @@ class MicroRaftGroupTest {
   @Test
   void aSingleVoterLeadsAtOnceAfterARestartAndHasAllItHad() {
     var first = start(new RaftStartMode.Bootstrap(member(1), CLUSTER));
-    await(first, RaftView::leads);
+    await(first, RaftMemberStatus::leads);
     for (var i = 0; i < 40; i++) {
       propose(first, "op" + i);
     }
     var term = first.view().term();
     get(first.stop());
-    assertThat(first.view().condition()).isInstanceOf(RaftView.Condition.Stopped.class);
+    assertThat(first.view().condition()).isInstanceOf(RaftMemberStatus.Condition.Stopped.class);
 
     var again = start(new RaftStartMode.Restored(member(1), CLUSTER));
-    await(again, RaftView::leads);
+    await(again, RaftMemberStatus::leads);
 
     assertThat(again.view().term()).isGreaterThan(term);
     propose(again, "last");
@@ -193,7 +193,7 @@ class MicroRaftGroupTest {
     settings = NO_ELECTION;
 
     var again = start(new RaftStartMode.Restored(member(1), CLUSTER));
-    await(again, RaftView::leads);
+    await(again, RaftMemberStatus::leads);
 
     assertThat(again.view().voters()).containsExactly(member(1));
   }
@@ -201,14 +201,14 @@ class MicroRaftGroupTest {
   /** Starts a group of two voters and returns the leader. */
   private MicroRaftGroup pair() {
     var leader = start(new RaftStartMode.Bootstrap(member(1), CLUSTER));
-    await(leader, RaftView::leads);
+    await(leader, RaftMemberStatus::leads);
     propose(leader, "before");
     var joiner = start(new RaftStartMode.Joiner(member(2), CLUSTER, member(1)));
     get(leader.change(new MembershipChange.AddLearner(member(2))));
-    await(joiner, view -> view.role() == RaftView.Role.LEARNER && view.commit() > 2);
+    await(joiner, view -> view.role() == RaftMemberStatus.Role.LEARNER && view.commit() > 2);
     await(leader, view -> view.matched().getOrDefault(member(2), 0L) >= view.commit());
     get(leader.change(new MembershipChange.Promote(member(2))));
-    await(joiner, RaftView::votes);
+    await(joiner, RaftMemberStatus::votes);
     return leader;
   }
 
@@ -220,7 +220,7 @@ class MicroRaftGroupTest {
     assertKind(joiner.confirmLeadership(LIMIT), Kind.NOT_LEADER);
 
     get(leader.transferLeadership(member(2)));
-    await(joiner, RaftView::leads);
+    await(joiner, RaftMemberStatus::leads);
     var applied = propose(joiner, "after");
 
     get(leader.awaitApplied(applied.index(), LIMIT));
@@ -236,7 +236,7 @@ class MicroRaftGroupTest {
     assertKind(leader.change(new MembershipChange.Remove(member(1))), Kind.NOT_LEADER);
 
     var successor = group(2);
-    await(successor, RaftView::leads);
+    await(successor, RaftMemberStatus::leads);
     propose(successor, "of my term");
     get(successor.change(new MembershipChange.Remove(member(1))));
 
@@ -247,7 +247,7 @@ class MicroRaftGroupTest {
   @Test
   void rejectsInvalidRequests() {
     var group = start(new RaftStartMode.Bootstrap(member(1), CLUSTER));
-    await(group, RaftView::leads);
+    await(group, RaftMemberStatus::leads);
 
     assertKind(group.propose(new byte[RaftGroup.MAX_OPERATION_BYTES + 1]), Kind.REFUSED);
     assertKind(group.change(new MembershipChange.Promote(member(2))), Kind.REFUSED);
@@ -266,7 +266,7 @@ class MicroRaftGroupTest {
   @Test
   void dropsGarbageAndMessagesOfOthers() {
     var group = start(new RaftStartMode.Bootstrap(member(1), CLUSTER));
-    await(group, RaftView::leads);
+    await(group, RaftMemberStatus::leads);
     var random = new Random(1);
     for (var i = 0; i < 1000; i++) {
       var garbage = new byte[random.nextInt(100)];
@@ -295,12 +295,12 @@ class MicroRaftGroupTest {
                 ? CrashingDisk.InjectedWriteResult.FAILED
                 : CrashingDisk.InjectedWriteResult.WRITTEN);
     var group = start(new RaftStartMode.Bootstrap(member(1), CLUSTER), disk::open);
-    await(group, RaftView::leads);
+    await(group, RaftMemberStatus::leads);
     propose(group, "a");
-    var news = new AtomicReference<@Nullable RaftView>();
+    var news = new AtomicReference<@Nullable RaftMemberStatus>();
     group.listen(
         view -> {
-          if (view.condition() instanceof RaftView.Condition.Failed) {
+          if (view.condition() instanceof RaftMemberStatus.Condition.Failed) {
             news.compareAndSet(null, view);
             broken.set(false);
           }
@@ -314,11 +314,11 @@ class MicroRaftGroupTest {
     assertThat(failedView.leads()).isFalse();
     assertThat(failedView.condition())
         .isInstanceOfSatisfying(
-            RaftView.Condition.Failed.class,
+            RaftMemberStatus.Condition.Failed.class,
             failed ->
                 assertThat(failed.reason())
                     .endsWith("; restarting consensus thread (attempt 1, next attempt in 1 sec)"));
-    await(group, RaftView::leads);
+    await(group, RaftMemberStatus::leads);
     propose(group, "c");
     assertThat(entries(member(1)))
         .extracting(RecordingStateMachine.Entry::operation)
@@ -377,7 +377,7 @@ class MicroRaftGroupTest {
                 new Random(1),
                 RaftListener.NONE));
     groups.put(member(1), group);
-    await(group, RaftView::leads);
+    await(group, RaftMemberStatus::leads);
 
     assertKind(group.propose("a".getBytes(UTF_8)), Kind.UNKNOWN);
     var applied = await(group, view -> view.leads() && view.term() > 1).applied();
@@ -392,7 +392,7 @@ class MicroRaftGroupTest {
     disk.crash(new Random(1));
 
     var group = start(new RaftStartMode.Bootstrap(member(1), CLUSTER), disk::open);
-    await(group, view -> view.condition() instanceof RaftView.Condition.Failed);
+    await(group, view -> view.condition() instanceof RaftMemberStatus.Condition.Failed);
 
     assertThat(RaftBootstrap.storedMember(disk.open()))
         .contains(new RaftStartMode.Restored(member(7), CLUSTER));
@@ -402,7 +402,7 @@ class MicroRaftGroupTest {
   void anEmptyStoreIsNotARestoredMember() {
     var group = start(new RaftStartMode.Restored(member(1), CLUSTER), new CrashingDisk()::open);
 
-    await(group, view -> view.condition() instanceof RaftView.Condition.Failed);
+    await(group, view -> view.condition() instanceof RaftMemberStatus.Condition.Failed);
   }
 
   @Test
@@ -426,7 +426,7 @@ class MicroRaftGroupTest {
     }
 
     var group = start(new RaftStartMode.Restored(reborn, cluster), () -> LevelDbStore.open(folder));
-    await(group, RaftView::leads);
+    await(group, RaftMemberStatus::leads);
 
     assertThat(group.view().voters()).containsExactly(reborn);
     assertThat(group.view().term()).isGreaterThan(term);
@@ -455,7 +455,7 @@ class MicroRaftGroupTest {
   @Test
   void aSnapshotOnDemandShortensTheLog() {
     var group = start(new RaftStartMode.Bootstrap(member(1), CLUSTER));
-    await(group, RaftView::leads);
+    await(group, RaftMemberStatus::leads);
     propose(group, "a");
 
     get(group.snapshot());
@@ -463,7 +463,7 @@ class MicroRaftGroupTest {
 
     get(group.stop());
     var again = start(new RaftStartMode.Restored(member(1), CLUSTER));
-    await(again, RaftView::leads);
+    await(again, RaftMemberStatus::leads);
     assertThat(entries(member(1))).hasSize(1);
   }
 }

@@ -462,7 +462,8 @@ class MicroRaftWorkaroundTest {
 
     start(off);
 
-    assertThat(group().view().condition() instanceof RaftView.Condition.Working).isEqualTo(works);
+    assertThat(group().view().condition() instanceof RaftMemberStatus.Condition.Working)
+        .isEqualTo(works);
     assertThat(group().view().votes()).isEqualTo(works);
   }
 

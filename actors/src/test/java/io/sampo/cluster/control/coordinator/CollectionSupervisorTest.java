@@ -183,7 +183,7 @@ class CollectionSupervisorTest {
     final ActorSystem<Void> system = system();
     final Cluster cluster = Cluster.get(system);
     final Catalog catalog;
-    final SupervisorRegion region;
+    final SupervisorShardRegion region;
     final ActorRef<CatalogState> coordinator;
 
     Member(CatalogState state, Duration idleTimeout) {
@@ -202,7 +202,7 @@ class CollectionSupervisorTest {
                   new Class<?>[] {ReshardingPort.class},
                   (_, _, _) -> pending(reshardingCalls));
       region =
-          new SupervisorRegion(
+          new SupervisorShardRegion(
               system,
               new CollectionSupervisor.Dependencies(catalog, recovery, resharding, idleTimeout));
       coordinator =
@@ -251,7 +251,7 @@ class CollectionSupervisorTest {
   }
 
   private static ActorSystem<Void> system() {
-    var trusted = new ArrayList<>(SupervisorRegion.REMOTE_PATHS);
+    var trusted = new ArrayList<>(SupervisorShardRegion.REMOTE_PATHS);
     trusted.addAll(List.of("/system/cluster/core/daemon", "/system/cluster/heartbeatReceiver"));
     var config =
         ConfigFactory.parseString(
@@ -275,7 +275,7 @@ class CollectionSupervisorTest {
                 ConfigFactory.parseMap(
                     Map.of("pekko.remote.artery.trusted-selection-paths", trusted)))
             .withFallback(TestPeer.remoting(0))
-            .withFallback(ConfigFactory.load().getConfig(SupervisorRegion.CONFIG_PATH))
+            .withFallback(ConfigFactory.load().getConfig(SupervisorShardRegion.CONFIG_PATH))
             .withFallback(ConfigFactory.load());
     return ActorSystem.create(Behaviors.empty(), "sampo-control", config);
   }

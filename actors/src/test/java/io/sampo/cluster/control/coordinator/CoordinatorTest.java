@@ -29,11 +29,11 @@ import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.LogCodec;
-import io.sampo.cluster.control.metadata.LogOperation;
-import io.sampo.cluster.control.metadata.LogResult;
 import io.sampo.cluster.control.metadata.MemoryStore;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.cluster.control.metadata.MetadataStateMachine;
+import io.sampo.cluster.control.metadata.RaftLogOperation;
+import io.sampo.cluster.control.metadata.RaftLogResult;
 import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
@@ -67,7 +67,7 @@ class CoordinatorTest {
   private static final Instant NOW = Instant.ofEpochSecond(1_000);
 
   /** A Raft log operation and its result. */
-  private record AppliedOperation(LogOperation operation, LogResult response) {}
+  private record AppliedOperation(RaftLogOperation operation, RaftLogResult response) {}
 
   private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
   private final BlockingQueue<AppliedOperation> log = new LinkedBlockingQueue<>();
@@ -116,7 +116,7 @@ class CoordinatorTest {
             applied -> {
               log.add(
                   new AppliedOperation(
-                      LogCodec.readOperation(operation), (LogResult) applied.answer()));
+                      LogCodec.readOperation(operation), (RaftLogResult) applied.answer()));
               return applied;
             });
   }
@@ -133,13 +133,13 @@ class CoordinatorTest {
   }
 
   private static boolean isFencedAppend(AppliedOperation seen) {
-    return seen.operation() instanceof LogOperation.Append
-        && seen.response() instanceof LogResult.Fenced;
+    return seen.operation() instanceof RaftLogOperation.Append
+        && seen.response() instanceof RaftLogResult.Fenced;
   }
 
   private static boolean isFencedAcquire(AppliedOperation seen) {
-    return seen.operation() instanceof LogOperation.Acquire
-        && seen.response() instanceof LogResult.Fenced;
+    return seen.operation() instanceof RaftLogOperation.Acquire
+        && seen.response() instanceof RaftLogResult.Fenced;
   }
 
   private ActorRef<Command> coordinator(ActorTestKit kit) {
@@ -265,7 +265,7 @@ class CoordinatorTest {
             return failure(Kind.REFUSED);
           }
           var applied = propose(operation);
-          return LogCodec.readOperation(operation) instanceof LogOperation.Acquire
+          return LogCodec.readOperation(operation) instanceof RaftLogOperation.Acquire
                   && losing.getAndSet(false)
               ? applied.thenCompose(_ -> failure(Kind.UNKNOWN)) // applied, but the response is lost
               : applied;

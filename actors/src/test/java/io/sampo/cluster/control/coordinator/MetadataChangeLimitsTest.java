@@ -6,7 +6,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
-import io.sampo.cluster.wire.Protocol;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.Rejection;
 import java.math.BigInteger;
@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 class MetadataChangeLimitsTest {
   private static final PeerProtocolCheck WITH_OLD_PEER =
       protocol ->
-          Optional.of("7 at http://old:6335").filter(_ -> protocol > Protocol.MIN_SUPPORTED);
+          Optional.of("7 at http://old:6335")
+              .filter(_ -> protocol > PeerProtocolVersions.MIN_SUPPORTED);
 
   private CatalogState state = CatalogState.EMPTY;
 

@@ -6,7 +6,7 @@ import static io.sampo.cluster.control.consensus.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.RaftView;
+import io.sampo.cluster.control.consensus.RaftMemberStatus;
 import io.sampo.cluster.control.formation.ControlClusterStateMachine.Action;
 import io.sampo.cluster.control.formation.ControlClusterStateMachine.Observation;
 import io.sampo.cluster.control.formation.ControlClusterStateMachine.Stage;
@@ -22,9 +22,9 @@ class ControlClusterStateMachineTest {
   private static final MemberId A = member(1);
   private static final MemberId B = member(2);
   private static final MemberId C = member(3);
-  private static final RaftView A_LEADS = leading(A, B, C);
-  private static final RaftView B_LEADS = following(A, Optional.of(B), B, C);
-  private static final RaftView NOBODY_LEADS = following(A, Optional.empty(), B, C);
+  private static final RaftMemberStatus A_LEADS = leading(A, B, C);
+  private static final RaftMemberStatus B_LEADS = following(A, Optional.of(B), B, C);
+  private static final RaftMemberStatus NOBODY_LEADS = following(A, Optional.empty(), B, C);
 
   private final Map<MemberId, Heartbeat> heartbeats = new TreeMap<>();
 
@@ -40,12 +40,13 @@ class ControlClusterStateMachineTest {
             Optional.of(new Heartbeat.Control("pekko://x", 1, formation, up))));
   }
 
-  private Action decide(RaftView raft, long formation, Stage stage, long joined, int seconds) {
+  private Action decide(
+      RaftMemberStatus raft, long formation, Stage stage, long joined, int seconds) {
     return decide(raft, formation, stage, joined, Optional.empty(), seconds);
   }
 
   private Action decide(
-      RaftView raft,
+      RaftMemberStatus raft,
       long formation,
       Stage stage,
       long joined,
@@ -56,7 +57,7 @@ class ControlClusterStateMachineTest {
             raft, formation, stage, joined, joinedAt, Duration.ofSeconds(seconds), heartbeats));
   }
 
-  private Action outside(RaftView raft, long formation) {
+  private Action outside(RaftMemberStatus raft, long formation) {
     return decide(raft, formation, Stage.OUTSIDE, 0, 0);
   }
 
@@ -86,9 +87,9 @@ class ControlClusterStateMachineTest {
   void aLearnerThatIsInDoesNotGetTheLead() {
     isIn(C, 7, true);
     var learning =
-        new RaftView(
+        new RaftMemberStatus(
             A,
-            RaftView.Role.LEADER,
+            RaftMemberStatus.Role.LEADER,
             1,
             Optional.of(A),
             Set.of(A, B, C),
@@ -98,7 +99,7 @@ class ControlClusterStateMachineTest {
             1,
             Map.of(),
             Set.of(),
-            new RaftView.Condition.Working(),
+            new RaftMemberStatus.Condition.Working(),
             0);
 
     assertThat(outside(learning, 7)).isEqualTo(new Action.Form(8));
@@ -131,13 +132,13 @@ class ControlClusterStateMachineTest {
   @Test
   void nobodyMovesWhereConsensusDoesNotRun() {
     for (var condition :
-        new RaftView.Condition[] {
-          new RaftView.Condition.Stopped(), new RaftView.Condition.Failed("disk")
+        new RaftMemberStatus.Condition[] {
+          new RaftMemberStatus.Condition.Stopped(), new RaftMemberStatus.Condition.Failed("disk")
         }) {
       var broken =
-          new RaftView(
+          new RaftMemberStatus(
               A,
-              RaftView.Role.LEADER,
+              RaftMemberStatus.Role.LEADER,
               1,
               Optional.of(A),
               Set.of(A),
@@ -188,16 +189,16 @@ class ControlClusterStateMachineTest {
 
   @Test
   void aDownedMemberAlwaysRestarts() {
-    for (var raft : new RaftView[] {A_LEADS, B_LEADS, NOBODY_LEADS}) {
+    for (var raft : new RaftMemberStatus[] {A_LEADS, B_LEADS, NOBODY_LEADS}) {
       assertThat(decide(raft, 7, Stage.GONE, 7, 0)).isInstanceOf(Action.Recycle.class);
     }
   }
 
-  private Observation seen(RaftView raft, Stage stage, long joined) {
+  private Observation seen(RaftMemberStatus raft, Stage stage, long joined) {
     return new Observation(raft, 7, stage, joined, Optional.empty(), Duration.ZERO, heartbeats);
   }
 
-  private Optional<MemberId> entrance(RaftView raft) {
+  private Optional<MemberId> entrance(RaftMemberStatus raft) {
     return ControlClusterStateMachine.relayPeer(seen(raft, Stage.JOINING, 7));
   }
 

@@ -13,8 +13,8 @@ import io.sampo.cluster.control.consensus.RaftListener;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.LogCodec;
-import io.sampo.cluster.control.metadata.LogOperation.Acquire;
-import io.sampo.cluster.control.metadata.LogResult;
+import io.sampo.cluster.control.metadata.RaftLogOperation.Acquire;
+import io.sampo.cluster.control.metadata.RaftLogResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -39,8 +39,8 @@ class RaftJournalExtensionTest {
               new Applied(
                   1,
                   held != null && held != epoch
-                      ? new LogResult.Fenced(epoch)
-                      : new LogResult.Acquired(++epoch, 0)));
+                      ? new RaftLogResult.Fenced(epoch)
+                      : new RaftLogResult.Acquired(++epoch, 0)));
         });
     access.connect(
         new RaftProposalClient(
@@ -49,7 +49,7 @@ class RaftJournalExtensionTest {
         SELF);
   }
 
-  private LogResult.Acquired acquire() {
+  private RaftLogResult.Acquired acquire() {
     return access.acquire().toCompletableFuture().join();
   }
 

@@ -15,8 +15,8 @@ import io.sampo.cluster.control.consensus.RaftGroup.Applied;
 import io.sampo.cluster.control.consensus.RaftMetrics;
 import io.sampo.cluster.control.journal.RaftProposalClient.Logged;
 import io.sampo.cluster.control.metadata.LogCodec;
-import io.sampo.cluster.control.metadata.LogOperation;
-import io.sampo.cluster.control.metadata.LogResult;
+import io.sampo.cluster.control.metadata.RaftLogOperation;
+import io.sampo.cluster.control.metadata.RaftLogResult;
 import io.sampo.cluster.operations.telemetry.TestInstruments;
 import java.time.Duration;
 import java.util.List;
@@ -31,8 +31,8 @@ class RaftProposalClientTest {
   private static final MemberId SELF = member(1);
   private static final MemberId OTHER = member(2);
   private static final Duration LIMIT = Duration.ofSeconds(20);
-  private static final LogOperation OPERATION = new LogOperation.Lost(7);
-  private static final Applied DONE = new Applied(9, new LogResult.Done());
+  private static final RaftLogOperation OPERATION = new RaftLogOperation.Lost(7);
+  private static final Applied DONE = new Applied(9, new RaftLogResult.Done());
 
   private final FakeGroup group = new FakeGroup(leading(SELF, OTHER));
   private final List<MemberId> linked = new CopyOnWriteArrayList<>();
@@ -67,7 +67,7 @@ class RaftProposalClientTest {
   @Test
   void theLeaderProposesItself() {
     group.onPropose(_ -> CompletableFuture.completedFuture(DONE));
-    assertThat(submit(LIMIT)).isEqualTo(new Logged(9, new LogResult.Done()));
+    assertThat(submit(LIMIT)).isEqualTo(new Logged(9, new RaftLogResult.Done()));
     assertThat(linked).isEmpty();
   }
 

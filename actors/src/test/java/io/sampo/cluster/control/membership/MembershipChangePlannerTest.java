@@ -7,7 +7,7 @@ import io.sampo.cluster.control.consensus.MembershipChange;
 import io.sampo.cluster.control.consensus.MembershipChange.AddLearner;
 import io.sampo.cluster.control.consensus.MembershipChange.Promote;
 import io.sampo.cluster.control.consensus.MembershipChange.Remove;
-import io.sampo.cluster.control.consensus.RaftView;
+import io.sampo.cluster.control.consensus.RaftMemberStatus;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.storage.model.PeerId;
 import java.util.HashMap;
@@ -53,20 +53,20 @@ class MembershipChangePlannerTest {
     return new PeerRegistry(known, new TreeMap<>());
   }
 
-  private static RaftView view(
+  private static RaftMemberStatus view(
       Set<MemberId> members, Set<MemberId> voters, Map<MemberId, Long> matched) {
     return view(members, voters, matched, members);
   }
 
-  private static RaftView view(
+  private static RaftMemberStatus view(
       Set<MemberId> members,
       Set<MemberId> voters,
       Map<MemberId, Long> matched,
       Set<MemberId> steady) {
     var self = voters.iterator().next();
-    return new RaftView(
+    return new RaftMemberStatus(
         self,
-        RaftView.Role.LEADER,
+        RaftMemberStatus.Role.LEADER,
         1,
         Optional.of(self),
         members,
@@ -76,7 +76,7 @@ class MembershipChangePlannerTest {
         COMMIT,
         matched,
         steady,
-        new RaftView.Condition.Working(),
+        new RaftMemberStatus.Condition.Working(),
         0);
   }
 

@@ -25,11 +25,11 @@ import io.sampo.cluster.control.membership.JoinClient.JoinFailedException;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.LogCodec;
-import io.sampo.cluster.control.metadata.LogOperation;
 import io.sampo.cluster.control.metadata.MemoryStore;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.shard.actor.SystemScheduler;
@@ -87,7 +87,7 @@ class MembershipServiceTest {
     return new Applied(index + 1, state.apply(++index, operation));
   }
 
-  private void log(LogOperation operation) {
+  private void log(RaftLogOperation operation) {
     apply(LogCodec.write(operation));
   }
 
@@ -99,12 +99,12 @@ class MembershipServiceTest {
 
   private void announceFirst() {
     log(
-        new LogOperation.Announce(
+        new RaftLogOperation.Announce(
             new PeerRegistry.Peer(member(1).value(), here.uri(), "1", new UUID(0, 0))));
   }
 
   private void begin() {
-    log(new LogOperation.Acquire(null, CLUSTER));
+    log(new RaftLogOperation.Acquire(null, CLUSTER));
     var log =
         new RaftProposalClient(
             group, (_, _, _) -> failure(Kind.UNKNOWN), System::nanoTime, RaftListener.NONE);
@@ -136,7 +136,7 @@ class MembershipServiceTest {
           var change =
               CatalogStateMachine.decide(catalog, request.command(), Long.MAX_VALUE)
                   .change(request.id());
-          log(new LogOperation.Append(head.epoch(), CLUSTER, head.sequence(), List.of(change)));
+          log(new RaftLogOperation.Append(head.epoch(), CLUSTER, head.sequence(), List.of(change)));
           return CompletableFuture.completedFuture(
               new Response(change.outcome(), metadata.catalog().state().index()));
         },

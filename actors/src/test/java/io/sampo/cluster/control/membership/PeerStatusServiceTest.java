@@ -6,7 +6,7 @@ import static io.sampo.cluster.control.consensus.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.RaftView.Condition;
+import io.sampo.cluster.control.consensus.RaftMemberStatus.Condition;
 import io.sampo.cluster.control.membership.ClusterStatus.ConsensusThread;
 import io.sampo.cluster.control.membership.MembershipMessages.ReplicaReport;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.RaftView.Condition;
+import io.sampo.cluster.control.consensus.RaftMemberStatus.Condition;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.shard.model.ReplicaState;
 import java.time.Duration;

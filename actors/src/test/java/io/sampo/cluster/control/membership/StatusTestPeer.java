@@ -6,15 +6,15 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.consensus.FakeGroup;
 import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.RaftView;
-import io.sampo.cluster.control.consensus.RaftView.Condition;
+import io.sampo.cluster.control.consensus.RaftMemberStatus;
+import io.sampo.cluster.control.consensus.RaftMemberStatus.Condition;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.LogCodec;
-import io.sampo.cluster.control.metadata.LogOperation;
 import io.sampo.cluster.control.metadata.MemoryStore;
 import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.shard.actor.ReplicaRegistry;
@@ -38,11 +38,11 @@ final class StatusTestPeer implements AutoCloseable {
   private final MemberId self;
   private final FakeGroup group;
   private final PeerStatusService status;
-  private volatile RaftView view;
+  private volatile RaftMemberStatus view;
   private long index;
 
   /** Creates a peer with an empty peer list. */
-  StatusTestPeer(MemberId self, RaftView view) {
+  StatusTestPeer(MemberId self, RaftMemberStatus view) {
     this.self = self;
     this.view = view;
     this.group = new FakeGroup(view).see(() -> this.view);
@@ -60,11 +60,11 @@ final class StatusTestPeer implements AutoCloseable {
                 ForkJoinPool.commonPool()));
   }
 
-  void see(RaftView next) {
+  void see(RaftMemberStatus next) {
     view = next;
   }
 
-  RaftView view() {
+  RaftMemberStatus view() {
     return view;
   }
 
@@ -79,7 +79,7 @@ final class StatusTestPeer implements AutoCloseable {
   /** Adds the member to this peer's peer list. */
   void knows(MemberId member, PeerAddress at) {
     apply(
-        new LogOperation.Announce(
+        new RaftLogOperation.Announce(
             new PeerRegistry.Peer(
                 member.value(), "http://" + at, VERSION, new UUID(1, member.value()))));
   }
@@ -90,16 +90,16 @@ final class StatusTestPeer implements AutoCloseable {
 
   /** Applies the command to this peer's metadata, as if the coordinator had committed it. */
   void executes(CatalogCommand command) {
-    apply(new LogOperation.Acquire(null, WRITER));
+    apply(new RaftLogOperation.Acquire(null, WRITER));
     var change =
         CatalogStateMachine.decide(metadata.catalog().state(), command, Long.MAX_VALUE)
             .change(WRITER);
     var head = metadata.state().journal();
-    apply(new LogOperation.Append(head.epoch(), WRITER, head.sequence(), List.of(change)));
+    apply(new RaftLogOperation.Append(head.epoch(), WRITER, head.sequence(), List.of(change)));
     assertThat(metadata.catalog().state().collections()).isNotEmpty();
   }
 
-  private void apply(LogOperation operation) {
+  private void apply(RaftLogOperation operation) {
     state.apply(++index, LogCodec.write(operation));
   }
 
@@ -108,8 +108,9 @@ final class StatusTestPeer implements AutoCloseable {
   }
 
   /** Returns a copy of the view with the given commit index, applied index and condition. */
-  static RaftView at(RaftView view, long commit, long applied, Condition condition) {
-    return new RaftView(
+  static RaftMemberStatus at(
+      RaftMemberStatus view, long commit, long applied, Condition condition) {
+    return new RaftMemberStatus(
         view.self(),
         view.role(),
         view.term(),
@@ -125,7 +126,7 @@ final class StatusTestPeer implements AutoCloseable {
         view.tickNanos());
   }
 
-  static RaftView at(RaftView view, long commit, long applied) {
+  static RaftMemberStatus at(RaftMemberStatus view, long commit, long applied) {
     return at(view, commit, applied, new Condition.Working());
   }
 

@@ -9,17 +9,17 @@ import static io.sampo.cluster.control.metadata.MetadataFixtures.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogEvent;
-import io.sampo.cluster.control.metadata.LogOperation.Acquire;
-import io.sampo.cluster.control.metadata.LogOperation.Announce;
-import io.sampo.cluster.control.metadata.LogOperation.Append;
-import io.sampo.cluster.control.metadata.LogOperation.Form;
-import io.sampo.cluster.control.metadata.LogOperation.Lost;
+import io.sampo.cluster.control.metadata.RaftLogOperation.Acquire;
+import io.sampo.cluster.control.metadata.RaftLogOperation.Announce;
+import io.sampo.cluster.control.metadata.RaftLogOperation.Append;
+import io.sampo.cluster.control.metadata.RaftLogOperation.Form;
+import io.sampo.cluster.control.metadata.RaftLogOperation.Lost;
 import io.sampo.storage.model.PeerId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClusterStateTransitionsTest {
-  private static final LogResult DONE = new LogResult.Done();
+  private static final RaftLogResult DONE = new RaftLogResult.Done();
 
   /** A state in which the first caller has acquired the journal and appended two changes. */
   private final ClusterState taken =
@@ -32,14 +32,14 @@ class ClusterStateTransitionsTest {
   void anAcquireReturnsTheNextEpochAndTheSequenceNumber() {
     var step = ClusterStateTransitions.apply(taken, new Acquire(null, id(2)));
 
-    assertThat(step.response()).isEqualTo(new LogResult.Acquired(2, 2));
+    assertThat(step.response()).isEqualTo(new RaftLogResult.Acquired(2, 2));
     assertThat(step.state().journal().holder()).isEqualTo(id(2));
   }
 
   @Test
   void aRestartGoesOnWithTheEpochItHolds() {
     assertThat(ClusterStateTransitions.apply(taken, new Acquire(1L, id(1))).response())
-        .isEqualTo(new LogResult.Acquired(2, 2));
+        .isEqualTo(new RaftLogResult.Acquired(2, 2));
   }
 
   @Test
@@ -48,7 +48,7 @@ class ClusterStateTransitionsTest {
 
     var step = ClusterStateTransitions.apply(replaced, new Acquire(1L, id(1)));
 
-    assertThat(step.response()).isEqualTo(new LogResult.Fenced(2));
+    assertThat(step.response()).isEqualTo(new RaftLogResult.Fenced(2));
     assertThat(step.state()).isSameAs(replaced);
   }
 
@@ -57,7 +57,7 @@ class ClusterStateTransitionsTest {
     var pending = after(taken, new Acquire(1L, id(1)));
 
     assertThat(ClusterStateTransitions.apply(pending, new Acquire(1L, id(1))).response())
-        .isEqualTo(new LogResult.Acquired(3, 2));
+        .isEqualTo(new RaftLogResult.Acquired(3, 2));
   }
 
   @Test
@@ -67,7 +67,7 @@ class ClusterStateTransitionsTest {
     var step =
         ClusterStateTransitions.apply(replaced, new Append(1, id(11), 2, List.of(keySet(3))));
 
-    assertThat(step.response()).isEqualTo(new LogResult.Fenced(2));
+    assertThat(step.response()).isEqualTo(new RaftLogResult.Fenced(2));
     assertThat(step.state()).isSameAs(replaced);
   }
 
@@ -76,7 +76,7 @@ class ClusterStateTransitionsTest {
     assertThat(
             ClusterStateTransitions.apply(taken, new Append(2, id(11), 2, List.of(keySet(3))))
                 .response())
-        .isEqualTo(new LogResult.Fenced(1));
+        .isEqualTo(new RaftLogResult.Fenced(1));
   }
 
   @Test
@@ -85,7 +85,7 @@ class ClusterStateTransitionsTest {
       var step =
           ClusterStateTransitions.apply(taken, new Append(1, id(12), previous, List.of(keySet(3))));
 
-      assertThat(step.response()).isEqualTo(new LogResult.Conflict(2));
+      assertThat(step.response()).isEqualTo(new RaftLogResult.Conflict(2));
       assertThat(step.state()).isSameAs(taken);
     }
   }
@@ -107,7 +107,7 @@ class ClusterStateTransitionsTest {
     assertThat(
             ClusterStateTransitions.apply(further, new Append(1, id(11), 0, List.of(keySet(1))))
                 .response())
-        .isEqualTo(new LogResult.Conflict(3));
+        .isEqualTo(new RaftLogResult.Conflict(3));
   }
 
   @Test
@@ -166,7 +166,7 @@ class ClusterStateTransitionsTest {
 
     var late = ClusterStateTransitions.apply(state, new Announce(peer(5, 1)));
 
-    assertThat(late.response()).isEqualTo(new LogResult.Conflict(1));
+    assertThat(late.response()).isEqualTo(new RaftLogResult.Conflict(1));
     assertThat(late.state()).isSameAs(state);
     assertThat(state.peers().uriOf(member(5, 1))).isEmpty();
     assertThat(state.peers().uriOf(member(5, 2))).contains("http://p5");
@@ -191,7 +191,7 @@ class ClusterStateTransitionsTest {
     assertThat(
             ClusterStateTransitions.apply(taken, new Form(new ControlClusterGeneration(2, 5)))
                 .response())
-        .isEqualTo(new LogResult.Conflict(0));
+        .isEqualTo(new RaftLogResult.Conflict(0));
 
     var first = ClusterStateTransitions.apply(taken, new Form(new ControlClusterGeneration(1, 5)));
     assertThat(first.response()).isEqualTo(DONE);
@@ -199,7 +199,7 @@ class ClusterStateTransitionsTest {
 
     var rival =
         ClusterStateTransitions.apply(first.state(), new Form(new ControlClusterGeneration(1, 6)));
-    assertThat(rival.response()).isEqualTo(new LogResult.Conflict(1));
+    assertThat(rival.response()).isEqualTo(new RaftLogResult.Conflict(1));
     assertThat(rival.state()).isSameAs(first.state());
   }
 

@@ -25,7 +25,8 @@ class CommittedMetadataTest {
                 CatalogState.EMPTY, MetadataFixtures.collection("c", values), Long.MAX_VALUE)
             .change(MetadataFixtures.id(1));
     state.apply(
-        1, LogCodec.write(new LogOperation.Append(0, MetadataFixtures.id(2), 0, List.of(change))));
+        1,
+        LogCodec.write(new RaftLogOperation.Append(0, MetadataFixtures.id(2), 0, List.of(change))));
   }
 
   @Test

@@ -7,8 +7,8 @@ import io.sampo.cluster.control.catalog.CatalogChange;
 import io.sampo.cluster.control.catalog.CatalogEvent.KeySet;
 import io.sampo.cluster.control.catalog.CommandOutcome;
 import io.sampo.cluster.control.metadata.ClusterStateTransitions.Step;
-import io.sampo.cluster.control.metadata.LogOperation.Acquire;
-import io.sampo.cluster.control.metadata.LogOperation.Append;
+import io.sampo.cluster.control.metadata.RaftLogOperation.Acquire;
+import io.sampo.cluster.control.metadata.RaftLogOperation.Append;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -97,7 +97,7 @@ class JournalFencingSimTest {
         .isTrue();
   }
 
-  private static boolean findsViolation(BiFunction<ClusterState, LogOperation, Step> broken) {
+  private static boolean findsViolation(BiFunction<ClusterState, RaftLogOperation, Step> broken) {
     for (long seed = 0; seed < SEEDS; seed++) {
       var sim = new Sim(seed, broken);
       for (int step = 0; step < STEPS && sim.violation.isEmpty(); step++) {
@@ -111,9 +111,9 @@ class JournalFencingSimTest {
   }
 
   /** A log operation in flight, with its sender and request number. */
-  private record Request(Writer from, long number, LogOperation operation) {}
+  private record Request(Writer from, long number, RaftLogOperation operation) {}
 
-  private record Reply(Request request, LogResult response) {}
+  private record Reply(Request request, RaftLogResult response) {}
 
   /** A model of a coordinator and its journal plugin, reduced to their log operations. */
   private static final class Writer {
@@ -134,7 +134,7 @@ class JournalFencingSimTest {
     String violation = "";
 
     private final Random random;
-    private final BiFunction<ClusterState, LogOperation, Step> machine;
+    private final BiFunction<ClusterState, RaftLogOperation, Step> machine;
     private final List<Writer> writers = new ArrayList<>();
     private final List<Request> requests = new ArrayList<>();
     private final List<Reply> replies = new ArrayList<>();
@@ -144,7 +144,7 @@ class JournalFencingSimTest {
     private long numbers = 1000;
     private boolean calm;
 
-    Sim(long seed, BiFunction<ClusterState, LogOperation, Step> machine) {
+    Sim(long seed, BiFunction<ClusterState, RaftLogOperation, Step> machine) {
       this.random = new Random(seed);
       this.machine = machine;
       int count = 2 + random.nextInt(2);
@@ -239,7 +239,7 @@ class JournalFencingSimTest {
       writer.waiting = null;
     }
 
-    private void ask(Writer writer, LogOperation operation) {
+    private void ask(Writer writer, RaftLogOperation operation) {
       var request = new Request(writer, ++numbers, operation);
       writer.waiting = request;
       requests.add(request);
@@ -247,7 +247,7 @@ class JournalFencingSimTest {
 
     private void arrive(Request request) {
       var before = state.journal();
-      LogResult response;
+      RaftLogResult response;
       try {
         var step = machine.apply(state, request.operation());
         state = step.state();
@@ -257,7 +257,7 @@ class JournalFencingSimTest {
         return;
       }
       switch (request.operation()) {
-        case Acquire _ when response instanceof LogResult.Acquired -> latest = request.from();
+        case Acquire _ when response instanceof RaftLogResult.Acquired -> latest = request.from();
         case Acquire _ -> check(request.from() != latest, "shut out by itself: " + request);
         case Append append -> {
           if (state.journal().sequence() != before.sequence()) {
@@ -265,7 +265,7 @@ class JournalFencingSimTest {
             append.changes().forEach(change -> history.add(change.command()));
           }
         }
-        case LogOperation.Announce _, LogOperation.Form _, LogOperation.Lost _ -> {}
+        case RaftLogOperation.Announce _, RaftLogOperation.Form _, RaftLogOperation.Lost _ -> {}
       }
       check(new HashSet<>(history).size() == history.size(), "something was written twice");
       check(state.journal().sequence() == history.size(), "the numbers have gaps");
@@ -284,13 +284,13 @@ class JournalFencingSimTest {
       }
       writer.waiting = null;
       switch (reply.response()) {
-        case LogResult.Acquired(var epoch, var sequence) -> {
+        case RaftLogResult.Acquired(var epoch, var sequence) -> {
           writer.held = epoch;
           writer.sequence = sequence;
           writer.writer = id(++numbers);
           writer.recovered = true;
         }
-        case LogResult.Done() -> {
+        case RaftLogResult.Done() -> {
           var append = (Append) reply.request().operation();
           int place = Math.toIntExact(append.previous());
           for (var change : append.changes()) {
@@ -302,7 +302,7 @@ class JournalFencingSimTest {
           }
           writer.sequence = append.previous() + append.changes().size();
         }
-        case LogResult.Fenced _, LogResult.Conflict _ -> restart(writer);
+        case RaftLogResult.Fenced _, RaftLogResult.Conflict _ -> restart(writer);
       }
     }
 

@@ -28,10 +28,10 @@ class LogCodecTest {
             .change(id(7));
     var operations =
         List.of(
-            new LogOperation.Acquire(null, id(1)),
-            new LogOperation.Acquire(Long.MAX_VALUE, id(1)),
-            new LogOperation.Append(3, id(2), 4, List.of(made, keySet(2))),
-            new LogOperation.Append(
+            new RaftLogOperation.Acquire(null, id(1)),
+            new RaftLogOperation.Acquire(Long.MAX_VALUE, id(1)),
+            new RaftLogOperation.Append(3, id(2), 4, List.of(made, keySet(2))),
+            new RaftLogOperation.Append(
                 3,
                 id(2),
                 4,
@@ -40,30 +40,30 @@ class LogCodecTest {
                         id(3),
                         List.of(),
                         new CommandOutcome(false, new Rejection.NotFound("it"))))),
-            new LogOperation.Append(3, id(2), 4, List.of()),
-            new LogOperation.Announce(peer(5, 1)),
-            new LogOperation.Form(new ControlClusterGeneration(2, 5)),
-            new LogOperation.Lost(5));
+            new RaftLogOperation.Append(3, id(2), 4, List.of()),
+            new RaftLogOperation.Announce(peer(5, 1)),
+            new RaftLogOperation.Form(new ControlClusterGeneration(2, 5)),
+            new RaftLogOperation.Lost(5));
     for (var operation : operations) {
       assertThat(LogCodec.readOperation(LogCodec.write(operation))).isEqualTo(operation);
     }
     assertThat(kinds(operations))
-        .containsExactlyInAnyOrder(LogOperation.class.getPermittedSubclasses());
+        .containsExactlyInAnyOrder(RaftLogOperation.class.getPermittedSubclasses());
   }
 
   @Test
   void everyResultRoundTrips() {
     var responses =
         List.of(
-            new LogResult.Done(),
-            new LogResult.Acquired(1, Long.MAX_VALUE),
-            new LogResult.Fenced(2),
-            new LogResult.Conflict(3));
+            new RaftLogResult.Done(),
+            new RaftLogResult.Acquired(1, Long.MAX_VALUE),
+            new RaftLogResult.Fenced(2),
+            new RaftLogResult.Conflict(3));
     for (var response : responses) {
       assertThat(LogCodec.readResponse(LogCodec.write(response))).isEqualTo(response);
     }
     assertThat(kinds(responses))
-        .containsExactlyInAnyOrder(LogResult.class.getPermittedSubclasses());
+        .containsExactlyInAnyOrder(RaftLogResult.class.getPermittedSubclasses());
   }
 
   private static List<Class<?>> kinds(List<?> values) {
@@ -80,7 +80,7 @@ class LogCodecTest {
   @Test
   void whatALaterVersionAddsIsIgnored() {
     assertThat(LogCodec.readOperation("{\"kind\":\"lost\",\"member\":5,\"new\":1}".getBytes(UTF_8)))
-        .isEqualTo(new LogOperation.Lost(5));
+        .isEqualTo(new RaftLogOperation.Lost(5));
   }
 
   @Test

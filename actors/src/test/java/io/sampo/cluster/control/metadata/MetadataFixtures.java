@@ -48,7 +48,7 @@ public final class MetadataFixtures {
     return new PeerRegistry.Peer(member(peer, life).value(), "http://p" + peer, "1.19.0", id(peer));
   }
 
-  static ClusterState after(ClusterState state, LogOperation... operations) {
+  static ClusterState after(ClusterState state, RaftLogOperation... operations) {
     var now = state;
     for (var operation : operations) {
       now = ClusterStateTransitions.apply(now, operation).state();

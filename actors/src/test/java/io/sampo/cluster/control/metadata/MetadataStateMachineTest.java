@@ -14,10 +14,10 @@ import io.sampo.cluster.control.catalog.CatalogEvent.KeySet;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CommandOutcome;
 import io.sampo.cluster.control.consensus.RaftStateMachine;
-import io.sampo.cluster.control.metadata.LogOperation.Acquire;
-import io.sampo.cluster.control.metadata.LogOperation.Announce;
-import io.sampo.cluster.control.metadata.LogOperation.Append;
-import io.sampo.cluster.control.metadata.LogOperation.Form;
+import io.sampo.cluster.control.metadata.RaftLogOperation.Acquire;
+import io.sampo.cluster.control.metadata.RaftLogOperation.Announce;
+import io.sampo.cluster.control.metadata.RaftLogOperation.Append;
+import io.sampo.cluster.control.metadata.RaftLogOperation.Form;
 import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
@@ -34,7 +34,7 @@ class MetadataStateMachineTest {
   private final MetadataStateMachine state = new MetadataStateMachine(store, metadata);
   private long index;
 
-  private Object apply(LogOperation operation) {
+  private Object apply(RaftLogOperation operation) {
     return state.apply(++index, LogCodec.write(operation));
   }
 
@@ -46,7 +46,7 @@ class MetadataStateMachineTest {
   private void append(CatalogChange change) {
     var head = metadata.state().journal();
     var response = apply(new Append(head.epoch(), id(9), head.sequence(), List.of(change)));
-    assertThat(response).isEqualTo(new LogResult.Done());
+    assertThat(response).isEqualTo(new RaftLogResult.Done());
   }
 
   /** Applies a mix of operations that populates each part of the state. */
@@ -140,7 +140,7 @@ class MetadataStateMachineTest {
 
     for (long again = 1; again <= index; again++) {
       var response = state.apply(again, LogCodec.write(new Acquire(null, id(2))));
-      assertThat(response).isInstanceOf(LogResult.class);
+      assertThat(response).isInstanceOf(RaftLogResult.class);
     }
 
     assertThat(metadata.state()).isSameAs(before);
@@ -237,7 +237,7 @@ class MetadataStateMachineTest {
     var joinerStore = new MemoryStore();
     new MetadataStore(joinerStore).admit(new JoinAdmission(member(6, 1).value(), book));
     var joiner = new ClusterStateHolder(ClusterState.EMPTY);
-    List<Supplier<LogOperation>> history =
+    List<Supplier<RaftLogOperation>> history =
         List.of(
             () -> new Acquire(null, id(1)),
             () -> new Announce(peer(5, 0)),

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.formation.Heartbeat;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
-import io.sampo.cluster.control.metadata.LogOperation.Announce;
+import io.sampo.cluster.control.metadata.RaftLogOperation.Announce;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.TestPeer;
 import java.time.Duration;

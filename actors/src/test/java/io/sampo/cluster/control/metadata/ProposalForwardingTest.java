@@ -59,13 +59,14 @@ class ProposalForwardingTest {
     group.onPropose(
         operation -> {
           assertThat(operation).isEqualTo(OPERATION);
-          return CompletableFuture.completedFuture(new Applied(1L << 40, new LogResult.Fenced(7)));
+          return CompletableFuture.completedFuture(
+              new Applied(1L << 40, new RaftLogResult.Fenced(7)));
         });
     serve();
 
     var applied = ask(PATIENCE).toCompletableFuture().join();
 
-    assertThat(applied).isEqualTo(new Applied(1L << 40, new LogResult.Fenced(7)));
+    assertThat(applied).isEqualTo(new Applied(1L << 40, new RaftLogResult.Fenced(7)));
   }
 
   @ParameterizedTest

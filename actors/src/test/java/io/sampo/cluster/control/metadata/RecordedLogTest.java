@@ -7,13 +7,14 @@ import org.junit.jupiter.api.Test;
 class RecordedLogTest {
   @Test
   void entriesOfTheLogAreAsReleased() {
-    new GoldenFile<>("log-operation", LogOperation.class, LogCodec::write, LogCodec::readOperation)
+    new GoldenFile<>(
+            "log-operation", RaftLogOperation.class, LogCodec::write, LogCodec::readOperation)
         .check();
   }
 
   @Test
   void answersOfTheLogAreAsReleased() {
-    new GoldenFile<>("log-answer", LogResult.class, LogCodec::write, LogCodec::readResponse)
+    new GoldenFile<>("log-answer", RaftLogResult.class, LogCodec::write, LogCodec::readResponse)
         .check();
   }
 

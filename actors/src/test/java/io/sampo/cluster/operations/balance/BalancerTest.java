@@ -9,11 +9,11 @@ import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.LogCodec;
-import io.sampo.cluster.control.metadata.LogOperation;
 import io.sampo.cluster.control.metadata.MemoryStore;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.operations.balance.BalanceReport.Planned;
 import io.sampo.cluster.operations.balance.core.BalanceStep;
 import io.sampo.shard.model.ReplicaId;
@@ -60,20 +60,20 @@ class BalancerTest {
 
   private final Map<Integer, Long> searched = new HashMap<>();
 
-  private void log(LogOperation operation) {
+  private void log(RaftLogOperation operation) {
     state.apply(++index, LogCodec.write(operation));
   }
 
   @BeforeEach
   void fourPeers() {
-    log(new LogOperation.Acquire(null, CLUSTER));
+    log(new RaftLogOperation.Acquire(null, CLUSTER));
     LongStream.rangeClosed(1, 4).forEach(this::comes);
   }
 
   private void comes(long peer) {
     var member = MemberId.of(new PeerId(peer), 0).value();
     log(
-        new LogOperation.Announce(
+        new RaftLogOperation.Announce(
             new PeerRegistry.Peer(member, "http://127.0.0.1:" + peer, "1", new UUID(0, peer))));
     here.add(new PeerId(peer));
   }
@@ -87,7 +87,7 @@ class BalancerTest {
       return CompletableFuture.failedStage(new RejectedException(rejection));
     }
     var head = metadata.state().journal();
-    log(new LogOperation.Append(head.epoch(), CLUSTER, head.sequence(), List.of(change)));
+    log(new RaftLogOperation.Append(head.epoch(), CLUSTER, head.sequence(), List.of(change)));
     done.add(command);
     return CompletableFuture.completedStage(true);
   }

@@ -1,7 +1,7 @@
 package io.sampo.http.json.request;
 
 import io.sampo.cluster.data.collection.api.RequestLimits;
-import io.sampo.cluster.data.collection.api.Rule;
+import io.sampo.cluster.data.collection.api.ValidationRule;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
@@ -65,8 +65,11 @@ public final class AggregationReader {
       fields.required("limit", JsonValueConverters::smallCount);
       fields.required("group_size", JsonValueConverters::smallCount);
     }
-    var limit = fields.optional("limit", JsonValueConverters::smallCount, at, Rule.atLeast(1));
-    var size = fields.optional("group_size", JsonValueConverters::smallCount, at, Rule.atLeast(1));
+    var limit =
+        fields.optional("limit", JsonValueConverters::smallCount, at, ValidationRule.atLeast(1));
+    var size =
+        fields.optional(
+            "group_size", JsonValueConverters::smallCount, at, ValidationRule.atLeast(1));
     var lookup = fields.optional("with_lookup", AggregationReader::lookup);
     return new GroupRequest(
         query.limitedTo(Objects.requireNonNullElse(limit, RequestLimits.DEFAULT_LIMIT)),
@@ -100,8 +103,9 @@ public final class AggregationReader {
             "sample",
             JsonValueConverters::smallCount,
             place,
-            Rule.atLeast(RequestLimits.MIN_MATRIX_SAMPLE));
-    var limit = fields.optional("limit", JsonValueConverters::smallCount, place, Rule.atLeast(1));
+            ValidationRule.atLeast(RequestLimits.MIN_MATRIX_SAMPLE));
+    var limit =
+        fields.optional("limit", JsonValueConverters::smallCount, place, ValidationRule.atLeast(1));
     var filter = QueryReader.filter(fields, place);
     QueryReader.params(fields, place);
     return new MatrixRequest(

@@ -1,7 +1,7 @@
 package io.sampo.http.json.request;
 
 import io.sampo.cluster.data.collection.api.RequestLimits;
-import io.sampo.cluster.data.collection.api.Rule;
+import io.sampo.cluster.data.collection.api.ValidationRule;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
@@ -43,11 +43,13 @@ public final class CollectionReader {
             fields.optional(
                 "sparse_vectors", s -> VectorConfigReader.sparse(s, at.member("sparse_vectors"))),
             Map.of()),
-        fields.optional("shard_number", JsonValueConverters::u32, at, Rule.atLeast(1)),
+        fields.optional("shard_number", JsonValueConverters::u32, at, ValidationRule.atLeast(1)),
         fields.optional(
             "sharding_method", word -> JsonValueConverters.enumValue(word, ShardingMethod.class)),
-        fields.optional("replication_factor", JsonValueConverters::u32, at, Rule.atLeast(1)),
-        fields.optional("write_consistency_factor", JsonValueConverters::u32, at, Rule.atLeast(1)),
+        fields.optional(
+            "replication_factor", JsonValueConverters::u32, at, ValidationRule.atLeast(1)),
+        fields.optional(
+            "write_consistency_factor", JsonValueConverters::u32, at, ValidationRule.atLeast(1)),
         fields.optional("on_disk_payload", JsonValueConverters::bool),
         payloadMemory(fields, at.member("payload")),
         orElse(hnsw(fields, at), HnswConfig.UNSET),
@@ -164,7 +166,8 @@ public final class CollectionReader {
             at,
             RequestLimits.VACUUM_MIN_VECTORS),
         fields.optional("default_segment_number", JsonValueConverters::count),
-        fields.optional("max_segment_size", JsonValueConverters::count, at, Rule.atLeast(1L)),
+        fields.optional(
+            "max_segment_size", JsonValueConverters::count, at, ValidationRule.atLeast(1L)),
         fields.optional("memmap_threshold", JsonValueConverters::count),
         fields.optional("indexing_threshold", JsonValueConverters::count),
         fields.optional("flush_interval_sec", JsonValueConverters::count),
@@ -185,9 +188,11 @@ public final class CollectionReader {
   private static WalConfig wal(Json json, ValidationPath at) {
     var fields = JsonObjectAccessor.of(json, "WalConfigDiff");
     return new WalConfig(
-        fields.optional("wal_capacity_mb", JsonValueConverters::count, at, Rule.atLeast(1L)),
+        fields.optional(
+            "wal_capacity_mb", JsonValueConverters::count, at, ValidationRule.atLeast(1L)),
         fields.optional("wal_segments_ahead", JsonValueConverters::count),
-        fields.optional("wal_retain_closed", JsonValueConverters::count, at, Rule.atLeast(1L)));
+        fields.optional(
+            "wal_retain_closed", JsonValueConverters::count, at, ValidationRule.atLeast(1L)));
   }
 
   private static @Nullable Memory payloadMemory(JsonObjectAccessor fields, ValidationPath at) {
@@ -240,8 +245,9 @@ public final class CollectionReader {
     var fields = JsonObjectAccessor.of(json, "StrictModeConfig");
     return new StrictModeConfig(
         fields.optional("enabled", JsonValueConverters::bool),
-        fields.optional("max_query_limit", JsonValueConverters::count, at, Rule.atLeast(1L)),
-        fields.optional("max_timeout", JsonValueConverters::count, at, Rule.atLeast(1L)),
+        fields.optional(
+            "max_query_limit", JsonValueConverters::count, at, ValidationRule.atLeast(1L)),
+        fields.optional("max_timeout", JsonValueConverters::count, at, ValidationRule.atLeast(1L)),
         fields.optional("unindexed_filtering_retrieve", JsonValueConverters::bool),
         fields.optional("unindexed_filtering_update", JsonValueConverters::bool),
         fields.optional("search_max_hnsw_ef", JsonValueConverters::count),
@@ -251,9 +257,12 @@ public final class CollectionReader {
         fields.optional("search_max_batchsize", JsonValueConverters::count),
         fields.optional("max_collection_vector_size_bytes", JsonValueConverters::count),
         fields.optional("max_collection_payload_size_bytes", JsonValueConverters::count),
-        fields.optional("max_points_count", JsonValueConverters::count, at, Rule.atLeast(1L)),
-        fields.optional("read_rate_limit", JsonValueConverters::count, at, Rule.atLeast(1L)),
-        fields.optional("write_rate_limit", JsonValueConverters::count, at, Rule.atLeast(1L)),
+        fields.optional(
+            "max_points_count", JsonValueConverters::count, at, ValidationRule.atLeast(1L)),
+        fields.optional(
+            "read_rate_limit", JsonValueConverters::count, at, ValidationRule.atLeast(1L)),
+        fields.optional(
+            "write_rate_limit", JsonValueConverters::count, at, ValidationRule.atLeast(1L)),
         fields.optional("filter_max_conditions", JsonValueConverters::count),
         fields.optional("condition_max_size", JsonValueConverters::count),
         fields.optional(
@@ -274,7 +283,7 @@ public final class CollectionReader {
       var place = at.member("config").element(index++);
       var limit =
           JsonObjectAccessor.of(entry.getValue(), "StrictModeLimit")
-              .optional(member, JsonValueConverters::count, place, Rule.atLeast(1L));
+              .optional(member, JsonValueConverters::count, place, ValidationRule.atLeast(1L));
       if (limit != null) {
         limits.put(entry.getKey(), limit);
       }

@@ -1,7 +1,7 @@
 package io.sampo.http.json.request;
 
 import io.sampo.cluster.data.collection.api.RequestLimits;
-import io.sampo.cluster.data.collection.api.Rule;
+import io.sampo.cluster.data.collection.api.ValidationRule;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
@@ -90,7 +90,7 @@ public final class LegacySearchReader {
   private static QueryRequest request(
       JsonObjectAccessor fields, ValidationPath at, Query query, String using) {
     int limit = fields.alias("limit", "top").required("limit", JsonValueConverters::smallCount);
-    at.check(limit, "limit", Rule.atLeast(1));
+    at.check(limit, "limit", ValidationRule.atLeast(1));
     return request(fields, at, query, using, limit, QueryReader.offset(fields));
   }
 

@@ -1,6 +1,6 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.data.collection.api.Rule;
+import io.sampo.cluster.data.collection.api.ValidationRule;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
@@ -26,7 +26,7 @@ public final class PointReadRequestReader {
     var place = at.member("scroll_request");
     return new ReadRequest.Scroll(
         fields.optional("offset", IdReader::id),
-        fields.optional("limit", JsonValueConverters::smallCount, place, Rule.atLeast(1)),
+        fields.optional("limit", JsonValueConverters::smallCount, place, ValidationRule.atLeast(1)),
         QueryReader.filter(fields, place),
         PayloadVectorSelectorReader.payload(fields, PayloadSelector.ALL),
         PayloadVectorSelectorReader.vectors(fields),

@@ -1,7 +1,7 @@
 package io.sampo.http.json.request;
 
 import io.sampo.cluster.data.collection.api.RequestLimits;
-import io.sampo.cluster.data.collection.api.Rule;
+import io.sampo.cluster.data.collection.api.ValidationRule;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
@@ -99,7 +99,8 @@ public final class QueryReader {
   }
 
   static int limit(JsonObjectAccessor fields, ValidationPath at) {
-    var limit = fields.optional("limit", JsonValueConverters::smallCount, at, Rule.atLeast(1));
+    var limit =
+        fields.optional("limit", JsonValueConverters::smallCount, at, ValidationRule.atLeast(1));
     return Objects.requireNonNullElse(limit, RequestLimits.DEFAULT_LIMIT);
   }
 
@@ -132,7 +133,7 @@ public final class QueryReader {
   private static SearchParams params(Json json, ValidationPath at) {
     var fields = JsonObjectAccessor.of(json, "SearchParams");
     return new SearchParams(
-        fields.optional("hnsw_ef", JsonValueConverters::count, at, Rule.atLeast(1L)),
+        fields.optional("hnsw_ef", JsonValueConverters::count, at, ValidationRule.atLeast(1L)),
         fields.or("exact", JsonValueConverters::bool, false),
         fields.or("indexed_only", JsonValueConverters::bool, false),
         fields.optional("quantization", q -> quantization(q, at.member("quantization"))),

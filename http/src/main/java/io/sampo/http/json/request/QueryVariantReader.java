@@ -1,7 +1,7 @@
 package io.sampo.http.json.request;
 
 import io.sampo.cluster.data.collection.api.RequestLimits;
-import io.sampo.cluster.data.collection.api.Rule;
+import io.sampo.cluster.data.collection.api.ValidationRule;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
@@ -100,12 +100,12 @@ final class QueryVariantReader {
     var place = at.member("scoring").member("bm25");
     return new Query.Text(
         fields.required("query", JsonValueConverters::text),
-        bm25 == null ? null : parameter(bm25, "k", place, Rule.atLeast(0.0)),
+        bm25 == null ? null : parameter(bm25, "k", place, ValidationRule.atLeast(0.0)),
         bm25 == null ? null : parameter(bm25, "b", place, RequestLimits.FRACTION));
   }
 
   private static @Nullable Float parameter(
-      JsonObjectAccessor fields, String name, ValidationPath at, Rule<Double> rule) {
+      JsonObjectAccessor fields, String name, ValidationPath at, ValidationRule<Double> rule) {
     var value = fields.optional(name, JsonValueConverters::f32);
     at.check(value == null ? null : value.doubleValue(), name, rule);
     return value;
@@ -174,7 +174,7 @@ final class QueryVariantReader {
   private static Query rrf(Json json, ValidationPath at) {
     var fields = JsonObjectAccessor.of(json, "Rrf");
     return new Query.Rrf(
-        fields.optional("k", JsonValueConverters::count, at, Rule.atLeast(1L)),
+        fields.optional("k", JsonValueConverters::count, at, ValidationRule.atLeast(1L)),
         fields.optional(
             "weights", list -> JsonValueConverters.list(list, JsonValueConverters::f32)));
   }
@@ -198,7 +198,7 @@ final class QueryVariantReader {
                 JsonObjectAccessor.of(s, "Strategy")
                     .required("naive", n -> JsonObjectAccessor.of(n, "Naive")));
     double b = naive.required("b", JsonValueConverters::f64);
-    at.member("strategy").member("naive").check(b, "b", Rule.atLeast(0.0));
+    at.member("strategy").member("naive").check(b, "b", ValidationRule.atLeast(0.0));
     return new Query.RelevanceFeedback(
         target,
         feedback,

@@ -2,7 +2,7 @@ package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.data.collection.api.RequestLimits;
-import io.sampo.cluster.data.collection.api.Rule;
+import io.sampo.cluster.data.collection.api.ValidationRule;
 import io.sampo.cluster.operations.upkeep.Issue;
 import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.operations.upkeep.PeerQuotaChecker;
@@ -33,11 +33,11 @@ public final class QuotaAndIssueJson {
         fields.or("enabled", JsonValueConverters::bool, false),
         percent(fields, "max_resident_memory_percent", at, RequestLimits.PERCENT),
         percent(fields, "max_disk_usage_percent", at, RequestLimits.PERCENT),
-        percent(fields, "release_margin_percent", at, Rule.atMost(100L)));
+        percent(fields, "release_margin_percent", at, ValidationRule.atMost(100L)));
   }
 
   private static @Nullable Integer percent(
-      JsonObjectAccessor fields, String name, ValidationPath at, Rule<Long> rule) {
+      JsonObjectAccessor fields, String name, ValidationPath at, ValidationRule<Long> rule) {
     var percent = fields.optional(name, JsonValueConverters::count, at, rule);
     return percent == null ? null : percent.intValue();
   }

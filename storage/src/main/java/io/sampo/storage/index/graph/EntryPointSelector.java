@@ -1,7 +1,7 @@
 package io.sampo.storage.index.graph;
 
+import io.sampo.storage.quantization.BinaryQuantizedKernels;
 import io.sampo.storage.quantization.BinaryQuantizedQuery;
-import io.sampo.storage.quantization.SignKernels;
 import io.sampo.storage.vector.VectorRows;
 
 /** Selects the entry points at which a graph search starts. */
@@ -32,7 +32,7 @@ final class EntryPointSelector {
 
   /** Seeds the candidate list with the graph's entry points that score best by 1-bit estimate. */
   static void choose(Graph graph, BinaryQuantizedQuery query, int most, BeamCandidateList beam) {
-    var codes = SignKernels.forWalk();
+    var codes = BinaryQuantizedKernels.forWalk();
     var entries = graph.entries();
     float middle = query.centroidSimilarity();
     beam.reset(Math.min(most, ROWS));

@@ -23,7 +23,7 @@ final class GraphBuilder {
   private static final int MIN_REUSED_ROWS = 512;
 
   private final GraphSettings settings;
-  private final BuildWorkers workers;
+  private final GraphBuildParallelLoop workers;
 
   /** Per subgraph (such as a tenant's), its rows with distinct vectors in insertion order. */
   private final List<int[]> groups;
@@ -31,7 +31,7 @@ final class GraphBuilder {
   private final int[] all;
   private final float[] lengths;
   private final Graph graph;
-  private final Optional<ReusableGraph> inheritance;
+  private final Optional<MergeSourceGraph> inheritance;
   private final InsertionBatch batch;
   private final List<GraphBuildLinker> linkers = new ArrayList<>();
   private final BuildArena workspace;
@@ -47,8 +47,8 @@ final class GraphBuilder {
       int[] members,
       List<int[]> groups,
       GraphSettings settings,
-      Optional<ReusableGraph> inheritance,
-      BuildWorkers workers,
+      Optional<MergeSourceGraph> inheritance,
+      GraphBuildParallelLoop workers,
       BuildArena workspace) {
     this.workspace = workspace;
     this.settings = settings;
@@ -176,7 +176,7 @@ final class GraphBuilder {
    * Copies links from the old graph and moves those rows to the front of {@code order}. Returns
    * their count, or 0 if there are too few.
    */
-  private int inherit(ReusableGraph from, int[] order) {
+  private int inherit(MergeSourceGraph from, int[] order) {
     var old = Arrays.stream(order).filter(from::has).toArray();
     if (old.length < Math.min(order.length, MIN_REUSED_ROWS)) {
       return 0;
@@ -203,7 +203,7 @@ final class GraphBuilder {
   }
 
   /** Runs {@code find} to propose incoming links for each row; adds those that fit free slots. */
-  private void inBatches(int[] order, BuildWorkers.Work<GraphBuildLinker> find) {
+  private void inBatches(int[] order, GraphBuildParallelLoop.Work<GraphBuildLinker> find) {
     for (int done = 0; done < order.length; done += InsertionBatch.MAX_ROWS) {
       int size = Math.min(InsertionBatch.MAX_ROWS, order.length - done);
       batch.begin(order, done, done + size);

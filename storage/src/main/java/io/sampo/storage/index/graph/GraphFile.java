@@ -1,8 +1,8 @@
 package io.sampo.storage.index.graph;
 
 import io.sampo.storage.io.AppendFile;
-import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.quantization.BinaryQuantizedBlock;
@@ -180,7 +180,7 @@ final class GraphFile {
     file.appendHole(aligned(part.byteSize()) - part.byteSize());
   }
 
-  static AppendFile open(Disk disk, Path path, ChecksummedLength extent) {
+  static AppendFile open(Disk disk, Path path, FileLengthAndChecksums extent) {
     return AppendFile.openSealed(disk, path, CHUNK, extent);
   }
 

@@ -1,8 +1,8 @@
 package io.sampo.storage.index.graph;
 
 import io.sampo.storage.io.AppendFile;
-import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.quantization.BinaryQuantizedTable;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.vector.VectorRows;
@@ -60,7 +60,7 @@ public final class GraphIndex {
       VectorRows rows,
       int[] members,
       GraphSettings settings,
-      BuildWorkers workers) {
+      GraphBuildParallelLoop workers) {
     return build(disk, path, rows, members, List.of(members), settings, Optional.empty(), workers);
   }
 
@@ -80,8 +80,8 @@ public final class GraphIndex {
       int[] members,
       List<int[]> groups,
       GraphSettings settings,
-      Optional<ReusableGraph> inheritance,
-      BuildWorkers workers) {
+      Optional<MergeSourceGraph> inheritance,
+      GraphBuildParallelLoop workers) {
     try (var workspace = BuildArena.beside(disk, path)) {
       var builder =
           new GraphBuilder(rows, members, groups, settings, inheritance, workers, workspace);
@@ -101,7 +101,8 @@ public final class GraphIndex {
   }
 
   /** Opens a graph that {@link #build} wrote. */
-  public static GraphIndex open(Disk disk, Path path, ChecksummedLength extent, VectorRows rows) {
+  public static GraphIndex open(
+      Disk disk, Path path, FileLengthAndChecksums extent, VectorRows rows) {
     return new GraphIndex(GraphFile.read(GraphFile.open(disk, path, extent), rows));
   }
 

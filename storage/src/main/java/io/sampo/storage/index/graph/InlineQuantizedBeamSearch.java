@@ -1,8 +1,8 @@
 package io.sampo.storage.index.graph;
 
+import io.sampo.storage.quantization.BinaryQuantizedKernels;
 import io.sampo.storage.quantization.BinaryQuantizedQuery;
 import io.sampo.storage.quantization.QuantizationTransform;
-import io.sampo.storage.quantization.SignKernels;
 
 /**
  * Beam search on a graph that stores neighbors' binary-quantized vectors with its links. Their
@@ -15,7 +15,7 @@ final class InlineQuantizedBeamSearch implements GraphTraversal {
   private final VisitedRows expanded = new VisitedRows();
   private final BeamCandidateList beam = new BeamCandidateList();
 
-  private SignKernels codes = SignKernels.forWalk();
+  private BinaryQuantizedKernels codes = BinaryQuantizedKernels.forWalk();
 
   /** Filtered-out neighbors whose own neighbors are still to be visited (ACORN). */
   private int[] between = new int[0];
@@ -42,7 +42,7 @@ final class InlineQuantizedBeamSearch implements GraphTraversal {
       GraphSearchFilter scope,
       BeamCandidateList found) {
     var links = graph.links();
-    codes = SignKernels.forWalk();
+    codes = BinaryQuantizedKernels.forWalk();
     query.set(vector);
     comparison.set(vector, query);
     expanded.reset(graph.rows().count());

@@ -23,7 +23,7 @@ final class InsertionOrder {
   /**
    * Ranks the rows of {@code order} from index {@code done} on, so that close rows sort together.
    */
-  static InsertionOrder of(Graph graph, int[] order, int done, BuildWorkers workers) {
+  static InsertionOrder of(Graph graph, int[] order, int done, GraphBuildParallelLoop workers) {
     var tour = new InsertionOrder(graph);
     tour.enter();
     var visitors = IntStream.range(0, workers.threads()).mapToObj(_ -> tour.new Visitor()).toList();

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LinkRepair {
   private final Graph graph;
-  private final ReusableGraph inheritance;
+  private final MergeSourceGraph inheritance;
 
   /** Vectors for requantizing copied links' neighbors; null unless either graph is centered. */
   private final @Nullable QuantizedRows recodeFrom;
@@ -27,7 +27,7 @@ final class LinkRepair {
   private final int[] near;
   private final float[] scores;
 
-  LinkRepair(Graph graph, ReusableGraph inheritance, float[] lengths) {
+  LinkRepair(Graph graph, MergeSourceGraph inheritance, float[] lengths) {
     this.graph = graph;
     this.inheritance = inheritance;
     recodeFrom =

@@ -1,8 +1,8 @@
 package io.sampo.storage.index.sparse;
 
 import io.sampo.storage.io.AppendFile;
-import io.sampo.storage.io.ChecksummedLength;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FileLengthAndChecksums;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
@@ -41,7 +41,7 @@ public final class PostingsFile implements InvertedIndex {
     directory = end - (long) indices * ENTRY;
   }
 
-  public static PostingsFile open(Disk disk, Path path, ChecksummedLength extent) {
+  public static PostingsFile open(Disk disk, Path path, FileLengthAndChecksums extent) {
     return new PostingsFile(AppendFile.openSealed(disk, path, CHUNK, extent));
   }
 

@@ -35,7 +35,8 @@ class GraphIndexTest {
   private static final int ROWS = 4_000;
   private static final int QUERIES = 100;
   private static final int LIMIT = 10;
-  private static final BuildWorkers ALONE = new BuildWorkers(Runnable::run, 1, () -> false);
+  private static final GraphBuildParallelLoop ALONE =
+      new GraphBuildParallelLoop(Runnable::run, 1, () -> false);
 
   @TempDir Path folder;
 
@@ -115,15 +116,16 @@ class GraphIndexTest {
     return hits / (double) (QUERIES * LIMIT);
   }
 
-  private GraphIndex build(VectorRows rows, GraphSettings settings, BuildWorkers workers) {
+  private GraphIndex build(
+      VectorRows rows, GraphSettings settings, GraphBuildParallelLoop workers) {
     return build(rows, settings, Optional.empty(), workers);
   }
 
   private GraphIndex build(
       VectorRows rows,
       GraphSettings settings,
-      Optional<ReusableGraph> known,
-      BuildWorkers workers) {
+      Optional<MergeSourceGraph> known,
+      GraphBuildParallelLoop workers) {
     var members = IntStream.range(0, rows.count()).toArray();
     var file = folder.resolve(known.isPresent() ? "next" : "graph");
     return GraphIndex.build(
@@ -196,7 +198,10 @@ class GraphIndexTest {
       var rows = rows(arena, ROWS, 64, Distance.COSINE);
       var settings = new GraphSettings(24, 40, true);
       var alone = build(rows, settings, ALONE).file().extent();
-      assertThat(build(rows, settings, new BuildWorkers(threads, 4, () -> false)).file().extent())
+      assertThat(
+              build(rows, settings, new GraphBuildParallelLoop(threads, 4, () -> false))
+                  .file()
+                  .extent())
           .isEqualTo(alone);
     }
   }
@@ -221,7 +226,7 @@ class GraphIndexTest {
       var settings = new GraphSettings(16, 60, true);
       var old = build(rows, settings, ALONE);
       var turned = select(arena, rows, IntStream.range(0, ROWS).map(i -> ROWS - 1 - i).toArray());
-      var known = new ReusableGraph(old, ROWS, row -> ROWS - 1 - row);
+      var known = new MergeSourceGraph(old, ROWS, row -> ROWS - 1 - row);
       var links = build(turned, settings, Optional.of(known), ALONE).graph().links();
       for (int row = 0; row < ROWS; row++) {
         for (int place = 0; place < links.capacity(); place++) {
@@ -246,13 +251,15 @@ class GraphIndexTest {
       var kept = IntStream.range(0, ROWS).filter(row -> row >= before || row % 10 > 2).toArray();
       var rows = select(arena, all, kept);
       var known =
-          Optional.of(new ReusableGraph(old, kept.length, row -> Arrays.binarySearch(kept, row)));
+          Optional.of(
+              new MergeSourceGraph(old, kept.length, row -> Arrays.binarySearch(kept, row)));
       assertThat(known.orElseThrow().isWorth(settings)).isTrue();
 
       var index = build(rows, settings, known, ALONE);
       assertThat(recall(index, rows, 100, _ -> true)).isGreaterThan(0.97);
       var extent = index.file().extent();
-      var helped = build(rows, settings, known, new BuildWorkers(threads, 4, () -> false));
+      var helped =
+          build(rows, settings, known, new GraphBuildParallelLoop(threads, 4, () -> false));
       assertThat(helped.file().extent()).isEqualTo(extent);
     }
   }
@@ -389,7 +396,7 @@ class GraphIndexTest {
     try (var arena = Arena.ofConfined()) {
       var rows = rows(arena, ROWS, 32, Distance.COSINE);
       var asked = new int[1];
-      var workers = new BuildWorkers(Runnable::run, 1, () -> ++asked[0] > 20);
+      var workers = new GraphBuildParallelLoop(Runnable::run, 1, () -> ++asked[0] > 20);
       assertThatThrownBy(() -> build(rows, new GraphSettings(16, 100, true), workers))
           .isInstanceOf(CancellationException.class);
       assertThat(asked[0]).isLessThan(30);

@@ -19,20 +19,22 @@ public final class RequestLimits {
   /** The smallest polygon ring is a triangle that repeats its first point. */
   public static final int MIN_RING_POINTS = 4;
 
-  public static final Rule<Double> FRACTION = Rule.within(0.0, 1.0);
-  public static final Rule<Long> PERCENT = Rule.within(1L, 100L);
-  public static final Rule<Long> VECTOR_SIZE = Rule.within(1L, VectorParams.MAX_SIZE);
-  public static final Rule<Long> EF_CONSTRUCT = Rule.atLeast(4L);
-  public static final Rule<Long> FULL_SCAN_THRESHOLD_KB = Rule.atLeast(10L);
-  public static final Rule<Long> VACUUM_MIN_VECTORS = Rule.atLeast(100L);
-  public static final Rule<Double> QUANTILE = Rule.within(0.5, 1.0);
-  public static final Rule<Double> OVERSAMPLING = Rule.atLeast(1.0);
-  public static final Rule<Long> MMR_CANDIDATES = Rule.atMost(16_384L);
-  public static final Rule<Long> MIN_SHOULD_COUNT =
-      Rule.not(0L, "min_count must be greater than 0");
-  public static final Rule<Memory> PAYLOAD_MEMORY = notPinned("payload storage");
-  public static final Rule<Memory> DENSE_VECTOR_MEMORY = notPinned("dense vector storage");
-  public static final Rule<Datatype> SPARSE_DATATYPE =
+  public static final ValidationRule<Double> FRACTION = ValidationRule.within(0.0, 1.0);
+  public static final ValidationRule<Long> PERCENT = ValidationRule.within(1L, 100L);
+  public static final ValidationRule<Long> VECTOR_SIZE =
+      ValidationRule.within(1L, VectorParams.MAX_SIZE);
+  public static final ValidationRule<Long> EF_CONSTRUCT = ValidationRule.atLeast(4L);
+  public static final ValidationRule<Long> FULL_SCAN_THRESHOLD_KB = ValidationRule.atLeast(10L);
+  public static final ValidationRule<Long> VACUUM_MIN_VECTORS = ValidationRule.atLeast(100L);
+  public static final ValidationRule<Double> QUANTILE = ValidationRule.within(0.5, 1.0);
+  public static final ValidationRule<Double> OVERSAMPLING = ValidationRule.atLeast(1.0);
+  public static final ValidationRule<Long> MMR_CANDIDATES = ValidationRule.atMost(16_384L);
+  public static final ValidationRule<Long> MIN_SHOULD_COUNT =
+      ValidationRule.not(0L, "min_count must be greater than 0");
+  public static final ValidationRule<Memory> PAYLOAD_MEMORY = notPinned("payload storage");
+  public static final ValidationRule<Memory> DENSE_VECTOR_MEMORY =
+      notPinned("dense vector storage");
+  public static final ValidationRule<Datatype> SPARSE_DATATYPE =
       (violations, path, type) -> {
         if (type.name().startsWith("TURBO")) {
           var name = type.name().toLowerCase(Locale.ROOT);
@@ -92,7 +94,8 @@ public final class RequestLimits {
     return false;
   }
 
-  private static Rule<Memory> notPinned(String component) {
-    return Rule.not(Memory.PINNED, "`pinned` memory placement is not supported for " + component);
+  private static ValidationRule<Memory> notPinned(String component) {
+    return ValidationRule.not(
+        Memory.PINNED, "`pinned` memory placement is not supported for " + component);
   }
 }

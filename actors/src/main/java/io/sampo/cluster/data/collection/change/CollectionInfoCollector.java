@@ -3,7 +3,7 @@ package io.sampo.cluster.data.collection.change;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.collection.api.CollectionOptimizerReport;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
-import io.sampo.cluster.data.collection.routing.ShardStats;
+import io.sampo.cluster.data.collection.routing.ReplicaSummary;
 import io.sampo.cluster.data.strict.DataSize;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaState;
@@ -53,8 +53,8 @@ public record CollectionInfoCollector(
                     .reduce(DataSize.NONE, DataSize::plus));
   }
 
-  private CompletionStage<List<ShardStats>> all(CollectionEntry entry) {
-    var shards = new ArrayList<CompletableFuture<ShardStats>>();
+  private CompletionStage<List<ReplicaSummary>> all(CollectionEntry entry) {
+    var shards = new ArrayList<CompletableFuture<ReplicaSummary>>();
     for (var shard : entry.shardIds()) {
       shards.add(stats(entry, shard).toCompletableFuture());
     }
@@ -78,7 +78,7 @@ public record CollectionInfoCollector(
         executor);
   }
 
-  private CompletionStage<ShardStats> stats(CollectionEntry entry, ShardId shard) {
+  private CompletionStage<ReplicaSummary> stats(CollectionEntry entry, ShardId shard) {
     var id = entry.replica(shard);
     var local = replicas.find(id);
     var holders = new ArrayList<PeerId>();
@@ -97,7 +97,8 @@ public record CollectionInfoCollector(
         servingFirst(holders, entry, shard).iterator(),
         peer ->
             peer.equals(self)
-                ? CompletableFuture.supplyAsync(() -> ShardStats.of(local.orElseThrow()), executor)
+                ? CompletableFuture.supplyAsync(
+                    () -> ReplicaSummary.of(local.orElseThrow()), executor)
                 : others.stats(peer, id));
   }
 
@@ -110,15 +111,15 @@ public record CollectionInfoCollector(
         .toList();
   }
 
-  private static CompletionStage<ShardStats> first(
-      Iterator<PeerId> holders, Function<PeerId, CompletionStage<ShardStats>> ask) {
+  private static CompletionStage<ReplicaSummary> first(
+      Iterator<PeerId> holders, Function<PeerId, CompletionStage<ReplicaSummary>> ask) {
     return ask.apply(holders.next())
         .exceptionallyCompose(
             failure ->
                 holders.hasNext() ? first(holders, ask) : CompletableFuture.failedFuture(failure));
   }
 
-  static CollectionInfo sum(CollectionEntry entry, List<ShardStats> shards) {
+  static CollectionInfo sum(CollectionEntry entry, List<ReplicaSummary> shards) {
     var status = Status.GREEN;
     String error = null;
     long points = 0;

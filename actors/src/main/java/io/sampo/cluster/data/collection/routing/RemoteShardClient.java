@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 /** The client for remote replicas. Thread-safe; futures fail with {@code RejectedException}. */
 public interface RemoteShardClient {
   /** Fetches the statistics of a peer's replica. */
-  CompletionStage<ShardStats> stats(PeerId peer, ReplicaId replica);
+  CompletionStage<ReplicaSummary> stats(PeerId peer, ReplicaId replica);
 
   /**
    * Fetches up to which operation a replica's writes are visible to reads. The default uses its
@@ -56,7 +56,7 @@ public interface RemoteShardClient {
   static RemoteShardClient none() {
     return new RemoteShardClient() {
       @Override
-      public CompletionStage<ShardStats> stats(PeerId peer, ReplicaId replica) {
+      public CompletionStage<ReplicaSummary> stats(PeerId peer, ReplicaId replica) {
         return CompletableFuture.failedFuture(elsewhere(peer, replica));
       }
 

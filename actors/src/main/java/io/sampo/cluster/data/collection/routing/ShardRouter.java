@@ -119,7 +119,7 @@ public final class ShardRouter {
               "The replica set for shard %s on peer %s does not have enough active replicas"
                   .formatted(id.shard(), set.self())));
     }
-    return new ReplicaSetView(
+    return new ReplicaSetReadView(
         views, new ReadQuorum(Math.min(need.responses(), views.size()), need.majority()), spread);
   }
 
@@ -142,7 +142,7 @@ public final class ShardRouter {
   }
 
   private ShardView retrying(Supplier<ShardView> first, ReadOptions options) {
-    return new RetryingView(first, () -> view(options), dependencies.scheduler());
+    return new FailoverShardView(first, () -> view(options), dependencies.scheduler());
   }
 
   /**

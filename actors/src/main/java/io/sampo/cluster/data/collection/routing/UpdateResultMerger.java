@@ -45,7 +45,7 @@ public final class UpdateResultMerger {
     var first = failures.getFirst();
     if (failures.size() < responses.size() && first instanceof RejectedException rejected) {
       throw new RejectedException(
-          PartialFailure.of(failures.size(), responses.size(), rejected.rejection()));
+          PartialUpdateError.of(failures.size(), responses.size(), rejected.rejection()));
     }
     throw first instanceof RuntimeException e ? e : new CompletionException(first);
   }

@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.remote.client;
 
-import io.sampo.cluster.data.remote.codec.ChunkRequest;
+import io.sampo.cluster.data.remote.codec.FileChunkRequest;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.engine.ShardDownload.Chunk;
@@ -41,6 +41,6 @@ public final class PeerFileClient implements FileClient {
   @Override
   public CompletionStage<ByteBuffer> read(
       PeerId peer, long transfer, Chunk chunk, ByteBuffer place, Duration limit) {
-    return peers.askInto(place, peer, new ChunkRequest(transfer, chunk).encode(), limit);
+    return peers.askInto(place, peer, new FileChunkRequest(transfer, chunk).encode(), limit);
   }
 }

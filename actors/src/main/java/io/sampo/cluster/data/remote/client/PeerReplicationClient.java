@@ -14,7 +14,7 @@ import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
-import io.sampo.shard.port.RemoteWrite;
+import io.sampo.shard.port.RemoteWriteProgress;
 import io.sampo.shard.port.StaleLeaderException;
 import io.sampo.shard.port.WriteProgress;
 import io.sampo.shard.replication.ReplicaClient;
@@ -78,19 +78,19 @@ public final class PeerReplicationClient implements ReplicaClient {
   }
 
   @Override
-  public List<List<RemoteWrite>> send(
+  public List<List<RemoteWriteProgress>> send(
       List<PeerId> peers,
       ReplicaId replica,
       List<OperationLogged> operations,
       boolean await,
       Duration limit) {
     if (peers.isEmpty()) {
-      return operations.stream().map(_ -> List.<RemoteWrite>of()).toList();
+      return operations.stream().map(_ -> List.<RemoteWriteProgress>of()).toList();
     }
     var batch =
         new ReplicationCodec.Batch(replica, self, catalogIndex.getAsLong(), await, operations);
     var way = copies.send(batch, limit);
-    List<List<RemoteWrite>> sent = new ArrayList<>();
+    List<List<RemoteWriteProgress>> sent = new ArrayList<>();
     operations.forEach(_ -> sent.add(new ArrayList<>()));
     for (var peer : peers) {
       var running = calls.update(peer, replica);
@@ -103,7 +103,9 @@ public final class PeerReplicationClient implements ReplicaClient {
                   failure == null && all.stream().allMatch(result -> result.refusal().isEmpty())));
       for (int i = 0; i < operations.size(); i++) {
         sent.get(i)
-            .add(new RemoteWrite(peer, new WriteProgress(result(logged, i), result(applied, i))));
+            .add(
+                new RemoteWriteProgress(
+                    peer, new WriteProgress(result(logged, i), result(applied, i))));
       }
     }
     return sent.stream().map(List::copyOf).toList();

@@ -3,7 +3,7 @@ package io.sampo.cluster.data.remote.client;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.data.collection.routing.ForwardingDeadline;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
-import io.sampo.cluster.data.collection.routing.ShardStats;
+import io.sampo.cluster.data.collection.routing.ReplicaSummary;
 import io.sampo.cluster.data.collection.routing.ShardWrite;
 import io.sampo.cluster.data.remote.codec.FilterCodec;
 import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
@@ -17,8 +17,8 @@ import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRpcService;
-import io.sampo.cluster.wire.Protocol;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
@@ -59,13 +59,13 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
   }
 
   @Override
-  public CompletionStage<ShardStats> stats(PeerId peer, ReplicaId replica) {
+  public CompletionStage<ReplicaSummary> stats(PeerId peer, ReplicaId replica) {
     return ask(peer, replica, new ReadRequest.GetStats(), "Info", STATS_TIMEOUT);
   }
 
   @Override
   public CompletionStage<ReadWatermark> visibility(PeerId peer, ReplicaId replica) {
-    return protocolOf(peer) < Protocol.CURRENT
+    return protocolOf(peer) < PeerProtocolVersions.CURRENT
         ? RemoteShardClient.super.visibility(peer, replica)
         : ask(peer, replica, new ReadRequest.GetVisibility(), "Update", STATS_TIMEOUT);
   }
@@ -145,7 +145,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
         .peers()
         .of(peer)
         .map(at -> network.protocolOf(network.at(at.uri())))
-        .orElse(Protocol.CURRENT);
+        .orElse(PeerProtocolVersions.CURRENT);
   }
 
   private CompletionStage<ShardResponse> send(

@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.remote.codec;
 
-import io.sampo.cluster.data.collection.routing.ShardStats;
+import io.sampo.cluster.data.collection.routing.ReplicaSummary;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.FacetHit;
@@ -118,9 +118,9 @@ public sealed interface ReadRequest<R> extends ShardRequest<R> {
   }
 
   /** Requests the replica's status and counts, for collection info. */
-  record GetStats() implements ReadRequest<ShardStats> {
+  record GetStats() implements ReadRequest<ReplicaSummary> {
     @Override
-    public ResponseType<ShardStats> responseType() {
+    public ResponseType<ReplicaSummary> responseType() {
       return ResponseType.STATS;
     }
   }

@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.remote.codec;
 
 import io.sampo.cluster.data.collection.routing.PointsMovedException;
-import io.sampo.cluster.data.collection.routing.ShardStats;
+import io.sampo.cluster.data.collection.routing.ReplicaSummary;
 import io.sampo.cluster.data.remote.codec.ShardResponse.Amount;
 import io.sampo.cluster.data.remote.codec.ShardResponse.Digested;
 import io.sampo.cluster.data.remote.codec.ShardResponse.Downloaded;
@@ -43,7 +43,7 @@ public final class ResponseType<R> {
   static final ResponseType<List<ReplicatedPoint>> STATES =
       of(States.class, States::new, States::points);
   static final ResponseType<Digest> DIGEST = of(Digested.class, Digested::new, Digested::digest);
-  static final ResponseType<ShardStats> STATS = of(Stats.class, Stats::new, Stats::figures);
+  static final ResponseType<ReplicaSummary> STATS = of(Stats.class, Stats::new, Stats::figures);
   static final ResponseType<ReadWatermark> VISIBILITY =
       of(Visible.class, Visible::new, Visible::visibility);
   static final ResponseType<UpdateResult> UPDATE = of(Updated.class, Updated::new, Updated::result);

@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.remote.codec;
 
-import io.sampo.cluster.data.collection.routing.ShardStats;
+import io.sampo.cluster.data.collection.routing.ReplicaSummary;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.FacetHit;
@@ -26,7 +26,7 @@ public sealed interface ShardResponse {
   /** Nothing was written, because a resharding has moved the points to another shard. */
   record Moved() implements ShardResponse {}
 
-  record Stats(ShardStats figures) implements ShardResponse {}
+  record Stats(ReplicaSummary figures) implements ShardResponse {}
 
   record Visible(ReadWatermark visibility) implements ShardResponse {}
 

@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.remote.server;
 
-import io.sampo.cluster.data.remote.codec.ChunkRequest;
+import io.sampo.cluster.data.remote.codec.FileChunkRequest;
 import io.sampo.cluster.data.transfer.ReplicaCheckpointStore;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
@@ -18,7 +18,7 @@ public final class FileServer {
         body ->
             CompletableFuture.supplyAsync(
                 () -> {
-                  var request = ChunkRequest.decode(body);
+                  var request = FileChunkRequest.decode(body);
                   return frozen.read(request.transfer(), request.chunk());
                 },
                 executor));

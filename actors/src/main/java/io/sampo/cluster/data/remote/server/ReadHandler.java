@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.remote.server;
 
 import io.sampo.cluster.data.collection.routing.ReplicaNotServingException;
-import io.sampo.cluster.data.collection.routing.ShardStats;
+import io.sampo.cluster.data.collection.routing.ReplicaSummary;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.RequestEnvelope;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
@@ -91,7 +91,7 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
       }
       case ReadRequest.GetDigest r ->
           r.respondNow(replica.data().readSync(new ShardRead.ComputeDigest(), deadline));
-      case ReadRequest.GetStats r -> r.respondNow(ShardStats.of(replica));
+      case ReadRequest.GetStats r -> r.respondNow(ReplicaSummary.of(replica));
       case ReadRequest.GetVisibility r -> r.respondNow(replica.data().visibility());
       case ReadRequest.Metered r -> {
         var usage = new InMemoryUsageAccount();

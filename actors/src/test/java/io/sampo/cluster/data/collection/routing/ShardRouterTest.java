@@ -104,7 +104,7 @@ class ShardRouterTest {
   /** A stub of the replicas on other peers. */
   private final class StubRemoteReplicas implements RemoteShardClient {
     @Override
-    public CompletionStage<ShardStats> stats(PeerId peer, ReplicaId replica) {
+    public CompletionStage<ReplicaSummary> stats(PeerId peer, ReplicaId replica) {
       throw new UnsupportedOperationException();
     }
 
@@ -194,7 +194,7 @@ class ShardRouterTest {
     catalog.publish(state(2, ACTIVE, DEAD, DEAD));
     own.emptyViews = 1;
 
-    assertThat(router.view()).isInstanceOf(ReplicaSetView.class);
+    assertThat(router.view()).isInstanceOf(ReplicaSetReadView.class);
   }
 
   @Test

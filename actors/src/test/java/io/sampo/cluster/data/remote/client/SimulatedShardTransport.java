@@ -5,7 +5,7 @@ import io.sampo.cluster.control.coordinator.MetadataGateway;
 import io.sampo.cluster.data.collection.routing.ForwardingDeadline;
 import io.sampo.cluster.data.collection.routing.PointsMovedException;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
-import io.sampo.cluster.data.collection.routing.ShardStats;
+import io.sampo.cluster.data.collection.routing.ReplicaSummary;
 import io.sampo.cluster.data.collection.routing.ShardWrite;
 import io.sampo.cluster.data.remote.codec.ReplicationBatchResults;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec.Batch;
@@ -87,7 +87,7 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
   public RemoteShardClient replicas() {
     return new RemoteShardClient() {
       @Override
-      public CompletionStage<ShardStats> stats(PeerId peer, ReplicaId replica) {
+      public CompletionStage<ReplicaSummary> stats(PeerId peer, ReplicaId replica) {
         throw new UnsupportedOperationException();
       }
 

@@ -61,9 +61,9 @@ class ResponseTypeTest {
 
   @Test
   void aChunkRequestHasTheReleasedLayout() {
-    var request = new ChunkRequest(1, new Chunk("f", 2, 3));
+    var request = new FileChunkRequest(1, new Chunk("f", 2, 3));
     assertThat(HexFormat.of().formatHex(request.encode()))
         .isEqualTo("0000000000000001" + "0000000000000002" + "00000003" + "66");
-    assertThat(ChunkRequest.decode(request.encode())).isEqualTo(request);
+    assertThat(FileChunkRequest.decode(request.encode())).isEqualTo(request);
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.data.collection.routing.ForwardingDeadline;
-import io.sampo.cluster.data.collection.routing.ShardStats;
+import io.sampo.cluster.data.collection.routing.ReplicaSummary;
 import io.sampo.cluster.data.collection.routing.ShardWrite;
 import io.sampo.cluster.data.remote.server.ManagementRequestMatcher;
 import io.sampo.storage.digest.Digest;
@@ -213,7 +213,7 @@ class ShardCodecTest {
     return Stream.of(
         new ShardResponse.Rejected(new Rejection.Timeout("Query", Duration.ofSeconds(3))),
         new ShardResponse.Stats(
-            new ShardStats(
+            new ReplicaSummary(
                 CollectionInfo.Status.YELLOW, null, 1, 2, 3, 4, Map.of("a.b", 5L), 6, 0, 0)),
         new ShardResponse.Amount(Long.MAX_VALUE),
         new ShardResponse.Records(

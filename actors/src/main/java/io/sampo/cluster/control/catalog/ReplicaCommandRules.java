@@ -1,0 +1,157 @@
+package io.sampo.cluster.control.catalog;
+
+import io.sampo.cluster.control.catalog.CatalogCommand.DeclareDead;
+import io.sampo.cluster.control.catalog.CatalogCommand.DropReplica;
+import io.sampo.cluster.control.catalog.CatalogCommand.SetReplicaStates;
+import io.sampo.cluster.control.catalog.CatalogCommand.StartTransfer;
+import io.sampo.cluster.control.catalog.CatalogEvent.ReplicaStateSet;
+import io.sampo.cluster.control.catalog.CatalogEvent.TransferAborted;
+import io.sampo.shard.core.ReplicaSetRules;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import io.sampo.transfer.model.TransferMethod;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Decides the commands that change replica states, drop replicas or recreate lost shards. */
+final class ReplicaCommandRules {
+  private ReplicaCommandRules() {}
+
+  /**
+   * Decides a compare-and-set of replica states. Skips replicas in an unexpected state, and rejects
+   * deactivating the last replica that a shard could be recovered from.
+   */
+  static CatalogDecision setStates(CatalogState state, SetReplicaStates set) {
+    var found = TransferRules.entry(state, set.collection());
+    if (found.isEmpty()) {
+      return CatalogDecision.accept(false);
+    }
+    var entry = found.get();
+    var events = new ArrayList<CatalogEvent>();
+    for (var shard : set.shards()) {
+      if (set.from() == set.to()
+          || entry.stateAt(set.peer(), shard).filter(set.from()::isEquivalentTo).isEmpty()) {
+        continue;
+      }
+      if (set.to() == ReplicaState.ACTIVE && entry.isFilled(shard, set.peer())) {
+        continue; // only its transfer may activate it
+      }
+      if (!set.to().isActive()
+          && ReplicaSetRules.isLastSource(TransferRules.set(entry, shard), set.peer())) {
+        return CatalogDecision.reject(
+            new Rejection.BadRequest(
+                "Cannot deactivate the last active replica %s of shard %s"
+                    .formatted(set.peer(), shard)));
+      }
+      if (set.to() == ReplicaState.DEAD) {
+        TransferRules.abortAll(state, entry, shard, set.peer(), events);
+        if (isReplacement(entry, shard, set.peer())) {
+          continue; // aborting its move has removed it
+        }
+      }
+      events.add(
+          new ReplicaStateSet(
+              TransferRules.next(state, events),
+              entry.name(),
+              shard.value(),
+              set.peer().value(),
+              set.to()));
+    }
+    return new CatalogDecision(events, !events.isEmpty(), Optional.empty());
+  }
+
+  private static boolean isReplacement(CollectionEntry entry, ShardId shard, PeerId peer) {
+    return entry.transfers().stream()
+        .anyMatch(
+            transfer ->
+                transfer.shard() == shard.value()
+                    && transfer.to() == peer.value()
+                    && !transfer.sync());
+  }
+
+  /** Marks a replica Dead, unless the reporting peer's own replica is out of sync. */
+  static CatalogDecision declareDead(CatalogState state, DeclareDead dead) {
+    var by =
+        TransferRules.entry(state, dead.collection())
+            .flatMap(entry -> entry.stateAt(dead.by(), dead.shard()));
+    if (!dead.by().equals(dead.peer()) && by.isPresent() && !by.get().isUpdateTruth()) {
+      return CatalogDecision.reject(
+          new Rejection.Precondition(
+              "the replica of shard %s on peer %s is %s itself"
+                  .formatted(dead.shard(), dead.by(), by.get().label())));
+    }
+    return setStates(
+        state,
+        new SetReplicaStates(
+            dead.collection(), List.of(dead.shard()), dead.peer(), dead.from(), ReplicaState.DEAD));
+  }
+
+  /**
+   * Drops a replica and aborts its transfers. The drop is logged as a shard move to this replica
+   * that starts and aborts at once, since older peers already remove an aborted move's target.
+   */
+  static CatalogDecision drop(CatalogState state, DropReplica drop) {
+    var entry = TransferRules.entry(state, drop.collection()).orElse(null);
+    if (entry == null) {
+      return TransferRules.gone();
+    }
+    var shard = drop.shard();
+    if (entry.stateAt(drop.peer(), shard).isEmpty()) {
+      return TransferRules.reject(
+          "Peer %s has no replica of shard %s".formatted(drop.peer(), shard));
+    }
+    if (!entry.withoutReplica(shard.value(), drop.peer().value()).hasActive(shard)) {
+      return TransferRules.reject(
+          "Shard %s must have at least one active replica after removing %s"
+              .formatted(shard, drop.peer()));
+    }
+    var events = new ArrayList<CatalogEvent>();
+    TransferRules.abortAll(state, entry, shard, drop.peer(), events);
+    long number = TransferRules.next(state, events);
+    var move =
+        new StartTransfer(
+            entry.uuid(), shard, drop.peer(), drop.peer(), false, TransferMethod.STREAM_RECORDS);
+    events.add(TransferRules.started(number, entry, move));
+    events.add(new TransferAborted(number + 1, entry.name(), number));
+    return new CatalogDecision(events, true, Optional.empty());
+  }
+
+  /**
+   * Recreates a shard that has no in-sync replica left. If two peers do so concurrently, the later
+   * one wins and the other's replica becomes Dead.
+   */
+  static CatalogDecision revive(CatalogState state, CatalogCommand.ReviveShard revive) {
+    var shard = revive.shard();
+    var entry = TransferRules.entry(state, revive.collection()).orElse(null);
+    if (entry == null || !entry.shardIds().contains(shard)) {
+      return TransferRules.gone();
+    }
+    if (entry.isWholeBeside(revive.peer(), shard)) {
+      return TransferRules.reject("Shard %s is not lost: another peer has it".formatted(shard));
+    }
+    var events = new ArrayList<CatalogEvent>();
+    var now = entry;
+    for (var transfer : entry.transfers()) {
+      if (transfer.target() == shard.value()) {
+        events.add(
+            new TransferAborted(
+                TransferRules.next(state, events), entry.name(), transfer.number()));
+        now = TransferRules.aborted(now, transfer.number());
+      }
+    }
+    var next = new TreeMap<>(now.shards().getOrDefault(shard.value(), Map.of()));
+    next.replaceAll((_, _) -> ReplicaState.DEAD);
+    next.put(revive.peer().value(), ReplicaState.PARTIAL);
+    next.forEach(
+        (peer, to) ->
+            events.add(
+                new ReplicaStateSet(
+                    TransferRules.next(state, events), entry.name(), shard.value(), peer, to)));
+    return new CatalogDecision(events, true, Optional.empty());
+  }
+}

@@ -1,0 +1,16 @@
+package io.sampo.cluster.control.metadata;
+
+/** The result of applying a Raft log operation. */
+public sealed interface RaftLogResult {
+  /** The operation was applied. */
+  record Done() implements RaftLogResult {}
+
+  /** The caller owns the journal, and has all of it once this entry is applied locally. */
+  record Acquired(long epoch, long sequence) implements RaftLogResult {}
+
+  /** Rejected, because another coordinator has acquired the journal. */
+  record Fenced(long epoch) implements RaftLogResult {}
+
+  /** The operation was rejected for an outdated sequence, generation or incarnation number. */
+  record Conflict(long current) implements RaftLogResult {}
+}

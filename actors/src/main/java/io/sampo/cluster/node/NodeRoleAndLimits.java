@@ -1,0 +1,39 @@
+package io.sampo.cluster.node;
+
+import io.sampo.cluster.control.catalog.TransferPolicy;
+import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
+import io.sampo.storage.schema.OptimizersConfig;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * A node's role and operating limits.
+ *
+ * @param listener true if its replicas receive writes but serve no reads while another replica can
+ * @param recoveryMode the error message for point requests in recovery mode, which opens no shards;
+ *     empty in normal mode
+ * @param updatesAtOnce the limit on concurrent client updates; empty means unlimited
+ * @param resharding true if resharding is enabled
+ * @param transfers the transfer method and limits for replica recovery
+ * @param optimizers overrides of every collection's optimizer settings
+ * @param upkeep the settings for quotas and issues
+ */
+public record NodeRoleAndLimits(
+    boolean listener,
+    Optional<String> recoveryMode,
+    OptionalInt updatesAtOnce,
+    boolean resharding,
+    TransferPolicy transfers,
+    OptimizersConfig optimizers,
+    QuotasAndIssues.Settings upkeep) {
+  /** The default mode, without restrictions. */
+  public static final NodeRoleAndLimits NORMAL =
+      new NodeRoleAndLimits(
+          false,
+          Optional.empty(),
+          OptionalInt.empty(),
+          true,
+          TransferPolicy.DEFAULT,
+          OptimizersConfig.UNSET,
+          QuotasAndIssues.Settings.DEFAULTS);
+}

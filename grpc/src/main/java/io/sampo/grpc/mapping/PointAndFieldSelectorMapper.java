@@ -1,0 +1,48 @@
+package io.sampo.grpc.mapping;
+
+import io.sampo.grpc.error.InvalidArgumentException;
+import io.sampo.proto.Points;
+import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.PointSelector;
+import io.sampo.storage.model.VectorSelector;
+
+/** Maps the selectors for points, payload fields and vectors. */
+final class PointAndFieldSelectorMapper {
+  private PointAndFieldSelectorMapper() {}
+
+  static PointSelector points(Points.PointsSelector selector) {
+    return switch (selector.getPointsSelectorOneOfCase()) {
+      case POINTS -> new PointSelector.Ids(PointIdMapper.ids(selector.getPoints().getIdsList()));
+      case FILTER -> new PointSelector.Matching(FilterMapper.filter(selector.getFilter()));
+      case POINTSSELECTORONEOF_NOT_SET ->
+          throw new InvalidArgumentException("Malformed PointsSelector type");
+    };
+  }
+
+  static PayloadSelector payload(
+      boolean given, Points.WithPayloadSelector selector, PayloadSelector otherwise) {
+    if (!given) {
+      return otherwise;
+    }
+    return switch (selector.getSelectorOptionsCase()) {
+      case ENABLE -> selector.getEnable() ? PayloadSelector.ALL : PayloadSelector.NONE;
+      case INCLUDE ->
+          new PayloadSelector.Include(JsonPathMapper.paths(selector.getInclude().getFieldsList()));
+      case EXCLUDE ->
+          new PayloadSelector.Exclude(JsonPathMapper.paths(selector.getExclude().getFieldsList()));
+      case SELECTOROPTIONS_NOT_SET -> throw new InvalidArgumentException("No PayloadSelector");
+    };
+  }
+
+  static VectorSelector vectors(boolean given, Points.WithVectorsSelector selector) {
+    if (!given) {
+      return VectorSelector.NONE;
+    }
+    return switch (selector.getSelectorOptionsCase()) {
+      case ENABLE -> selector.getEnable() ? VectorSelector.ALL : VectorSelector.NONE;
+      case INCLUDE ->
+          new VectorSelector.Named(selector.getInclude().getNamesList().stream().toList());
+      case SELECTOROPTIONS_NOT_SET -> throw new InvalidArgumentException("No VectorsSelector");
+    };
+  }
+}

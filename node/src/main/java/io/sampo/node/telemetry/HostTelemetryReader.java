@@ -1,0 +1,91 @@
+package io.sampo.node.telemetry;
+
+import io.sampo.cluster.operations.telemetry.HostTelemetry;
+import io.sampo.cluster.operations.telemetry.HostTelemetry.ContainerRuntime;
+import java.io.IOException;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Reads information about the host for telemetry, without caching. Thread-safe. */
+public final class HostTelemetryReader implements Supplier<HostTelemetry> {
+  private static final long BYTES_PER_KIB = 1024;
+
+  /** The CPU features relevant to vector search, in the order in which they are reported. */
+  private static final List<String> FLAGS =
+      List.of("sse", "sse2", "avx", "avx2", "fma", "f16c", "avx512f", "avx512vl", "neon", "asimd");
+
+  private final LinuxSystemFileReader files;
+  private final Path storage;
+  private final Map<String, String> environment;
+
+  /** Creates a reader that reports the size of the disk that holds {@code storage}. */
+  public HostTelemetryReader(Path storage) {
+    this(Path.of("/"), storage, System.getenv());
+  }
+
+  HostTelemetryReader(Path root, Path storage, Map<String, String> environment) {
+    files = new LinuxSystemFileReader(root);
+    this.storage = storage;
+    this.environment = environment;
+  }
+
+  @Override
+  public HostTelemetry get() {
+    return new HostTelemetry(
+        release("ID", System.getProperty("os.name", "unknown")).toLowerCase(Locale.ROOT),
+        release("VERSION_ID", System.getProperty("os.version", "unknown")),
+        containerRuntime(),
+        Runtime.getRuntime().availableProcessors(),
+        files.number("proc/meminfo", "MemTotal", ":"),
+        diskKib(),
+        flags(),
+        ByteOrder.nativeOrder().equals(ByteOrder.LITTLE_ENDIAN));
+  }
+
+  private ContainerRuntime containerRuntime() {
+    if (environment.containsKey("KUBERNETES_SERVICE_HOST")) {
+      return ContainerRuntime.KUBERNETES;
+    }
+    if (files.exists(".dockerenv")) {
+      return ContainerRuntime.DOCKER;
+    }
+    return files.exists("run/.containerenv") ? ContainerRuntime.OTHER : ContainerRuntime.NONE;
+  }
+
+  private String release(String word, String otherwise) {
+    return files
+        .value("etc/os-release", word, "=")
+        .map(text -> text.replace("\"", ""))
+        .orElse(otherwise);
+  }
+
+  private OptionalLong diskKib() {
+    try {
+      return OptionalLong.of(Files.getFileStore(storage).getTotalSpace() / BYTES_PER_KIB);
+    } catch (IOException _) {
+      return OptionalLong.empty();
+    }
+  }
+
+  /**
+   * Returns the relevant CPU features, which {@code /proc/cpuinfo} lists under "flags" on x86 and
+   * "Features" on ARM.
+   */
+  private String flags() {
+    var known =
+        files
+            .value("proc/cpuinfo", "flags", ":")
+            .or(() -> files.value("proc/cpuinfo", "Features", ":"))
+            .map(text -> Set.of(text.split("\\s+")))
+            .orElse(Set.of());
+    return FLAGS.stream().filter(known::contains).collect(Collectors.joining(","));
+  }
+}

@@ -1,0 +1,83 @@
+package io.sampo.shard.core;
+
+import java.time.Duration;
+
+/**
+ * The physical-time source of a shard's hybrid logical clock (HLC): the wall clock plus an offset.
+ * Not thread-safe.
+ *
+ * <p>The offset is 0 unless the shard holds a timestamp from the far future. That would reduce the
+ * HLC to a mere counter: after a partition the replica with more writes would win, and no tombstone
+ * would expire. The offset is then the least multiple of {@link #ERA_MILLIS} that lifts the clock
+ * above that timestamp. Every replica derives the same offset from its data, without coordination
+ * and across restarts.
+ */
+public final class HlcPhysicalClock {
+  /**
+   * The unit by which the clock is moved past timestamps from the future. About 8.7 years: longer
+   * than a shard stays idle, and a timestamp has room for 500 of them.
+   */
+  static final long ERA_MILLIS = 1L << 38;
+
+  /** How far a timestamp may be ahead of the wall clock before an offset is added to the clock. */
+  static final Duration TOLERANCE = Duration.ofMinutes(10);
+
+  /**
+   * Minimum time between increases of the clock offset, so that two peers with disagreeing clocks
+   * cannot exhaust the timestamp range.
+   */
+  static final Duration MIN_ERA_AGE = Duration.ofMinutes(1);
+
+  /** How long writes stamped before the clock offset increased may still be in flight. */
+  static final Duration SETTLING = Duration.ofMinutes(10);
+
+  private static final int COUNTER_BITS = 16;
+  private static final long MAX_MILLIS = (Long.MAX_VALUE >> COUNTER_BITS) - ERA_MILLIS;
+
+  private long shiftMillis;
+  private long settledShiftMillis;
+  private long raisedAtMillis;
+
+  /** Returns the offset that lifts the clock above a timestamp from the future; normally 0. */
+  public static long shiftMillis(long latestHlt, long nowMillis) {
+    long aheadMillis = (latestHlt >> COUNTER_BITS) - nowMillis - TOLERANCE.toMillis();
+    if (aheadMillis <= 0) {
+      return 0;
+    }
+    long shift = Math.ceilDiv(aheadMillis, ERA_MILLIS) * ERA_MILLIS;
+    return nowMillis + shift <= MAX_MILLIS ? shift : 0;
+  }
+
+  /**
+   * Returns the wall time for a new timestamp, moved past {@code latestHlt} if that is far ahead.
+   */
+  public long forWrites(long latestHlt, long nowMillis) {
+    follow(latestHlt, nowMillis);
+    return nowMillis + shiftMillis;
+  }
+
+  /**
+   * Returns the time for tombstone expiry, which adopts a raised clock offset only after a delay.
+   */
+  public long forTombstones(long latestHlt, long nowMillis) {
+    follow(latestHlt, nowMillis);
+    if (nowMillis - raisedAtMillis >= SETTLING.toMillis()) {
+      settledShiftMillis = shiftMillis;
+    }
+    return nowMillis + Math.min(settledShiftMillis, shiftMillis);
+  }
+
+  public boolean isShifted() {
+    return shiftMillis > 0;
+  }
+
+  private void follow(long latestHlt, long nowMillis) {
+    long wanted = shiftMillis(latestHlt, nowMillis);
+    if (wanted <= shiftMillis) {
+      shiftMillis = wanted;
+    } else if (!isShifted() || Math.abs(nowMillis - raisedAtMillis) >= MIN_ERA_AGE.toMillis()) {
+      shiftMillis = wanted;
+      raisedAtMillis = nowMillis;
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package io.sampo.shard.model;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * An index from version vectors to positions in a replica's WAL, used to find where another
+ * replica's missing operations start. Checkpoints are dense near the WAL's end and sparser with
+ * age. Immutable.
+ *
+ * @param marks checkpoints in ascending order
+ * @param merged operations that arrived as merged points and so are not in this WAL
+ */
+public record VersionToWalOffsetIndex(List<Checkpoint> marks, VersionVector merged) {
+  /** WAL events between the newest checkpoints. Reading this many extra events is cheap. */
+  private static final long STEP = 256;
+
+  /** Spacing of old checkpoints: the gap between two is at most 1/8 of their age in events. */
+  private static final long PER_AGE = 8;
+
+  public static final VersionToWalOffsetIndex NONE =
+      new VersionToWalOffsetIndex(
+          List.of(new Checkpoint(0, VersionVector.NONE)), VersionVector.NONE);
+
+  /** The replica's version vector after the given event. */
+  public record Checkpoint(long operation, VersionVector versionVector) {}
+
+  public VersionToWalOffsetIndex {
+    marks = List.copyOf(marks);
+    if (marks.isEmpty()) {
+      throw new IllegalArgumentException("a log begins somewhere");
+    }
+  }
+
+  /** Returns the index after an event, with a new checkpoint if one is due. */
+  public VersionToWalOffsetIndex after(long operation, VersionVector versionVector) {
+    if (operation % STEP != 0) {
+      return this;
+    }
+    var kept = new ArrayList<Checkpoint>();
+    for (int at = 0; at < marks.size(); at++) {
+      long next = at + 1 < marks.size() ? marks.get(at + 1).operation() : operation;
+      long before = kept.isEmpty() ? 0 : kept.getLast().operation();
+      boolean needed = next - before > (operation - marks.get(at).operation()) / PER_AGE;
+      if (kept.isEmpty() || needed) {
+        kept.add(marks.get(at));
+      }
+    }
+    kept.add(new Checkpoint(operation, versionVector));
+    return new VersionToWalOffsetIndex(kept, merged);
+  }
+
+  /** Returns a copy that records operations received by point copy, which this WAL cannot serve. */
+  public VersionToWalOffsetIndex merged(VersionVector more) {
+    return new VersionToWalOffsetIndex(marks, merged.with(more));
+  }
+
+  /** Returns the index after an event emptied the shard, invalidating all earlier checkpoints. */
+  public VersionToWalOffsetIndex emptied(long operation) {
+    return new VersionToWalOffsetIndex(
+        List.of(new Checkpoint(operation, VersionVector.NONE)), VersionVector.NONE);
+  }
+
+  /**
+   * Returns the WAL position from which a replica with version vector {@code known} can catch up
+   * (exclusive), or -1 if this WAL may lack some of its missing operations.
+   *
+   * @param firstKept the oldest event that can still be read
+   */
+  public long from(VersionVector known, long firstKept) {
+    if (!known.covers(merged)) {
+      return -1;
+    }
+    long from = -1;
+    for (var mark : marks) {
+      if (!known.covers(mark.versionVector())) {
+        break;
+      }
+      if (mark.operation() >= firstKept - 1) {
+        from = mark.operation();
+      }
+    }
+    return from;
+  }
+}

@@ -1,6 +1,0 @@
-package io.sampo.shard.port;
-
-import io.sampo.storage.model.PeerId;
-
-/** The progress of a write at another peer's replica. */
-public record RemoteWrite(PeerId peer, WriteProgress progress) {}

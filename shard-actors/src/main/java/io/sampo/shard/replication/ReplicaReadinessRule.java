@@ -1,0 +1,126 @@
+package io.sampo.shard.replication;
+
+import io.sampo.shard.model.ReplicaState;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+
+/** A pure rule that decides from other replicas' responses if a returning one may serve reads. */
+final class ReplicaReadinessRule {
+  /** How long a replica delays serving reads to catch up from a peer that is still starting. */
+  static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(10);
+
+  /**
+   * How long a replica delays serving reads to catch up from a peer that does not respond. That
+   * peer may be alive, because connections take time right after a start.
+   */
+  static final Duration UNREACHABLE_TIMEOUT = Duration.ofSeconds(3);
+
+  private ReplicaReadinessRule() {}
+
+  /** Another replica's response to a catch-up request. */
+  enum CatchUpResponse {
+    /** This replica now has all operations of the other. */
+    CAUGHT_UP,
+    /** The responding peer considers the requesting replica out of sync and in need of recovery. */
+    NEEDS_RECOVERY,
+    /** The responder's WAL no longer holds the operations that the requester is missing. */
+    WAL_TRUNCATED,
+    /** The requesting peer cannot write the fetched operations to its WAL. */
+    LOG_FAILED,
+    /** The other peer is alive, but its replica is not open yet. */
+    NOT_OPEN,
+    /** The other peer is unreachable. */
+    UNREACHABLE,
+    /** The other replica is itself out of sync, so its response is ignored. */
+    OUT_OF_SYNC
+  }
+
+  /** This peer's connectivity to the rest of the cluster. */
+  enum Connectivity {
+    /** This peer receives committed metadata changes. */
+    FOLLOWS_LOG,
+    /** This peer reaches a quorum but gets no Raft updates, so it may miss being marked Dead. */
+    MAJORITY,
+    /** This peer reaches fewer peers than a quorum. */
+    NO_QUORUM
+  }
+
+  /** The next action for a replica that must catch up before it serves reads. */
+  enum Verdict {
+    SERVE,
+    ASK_AGAIN,
+    /** Retry after a longer delay: attempts transfer megabytes, and a full disk clears slowly. */
+    ASK_AGAIN_LATER,
+    /** Mark the replica Dead, so that a transfer recovers it. */
+    GIVE_UP
+  }
+
+  /**
+   * Returns true if a replica in this state should be marked Dead when it is too far behind. A Dead
+   * replica or a transfer target is already being recovered, and marking it Dead would abort every
+   * transfer.
+   */
+  static boolean mayMarkDead(ReplicaState own) {
+    return own != ReplicaState.DEAD && !own.isTransferLike();
+  }
+
+  /**
+   * Returns true if the catch-up responses prove that the local replica misses operations. {@code
+   * NEEDS_RECOVERY} does not, because the responder may not know of a new replica yet.
+   */
+  static boolean provesBehind(List<CatchUpResponse> responses) {
+    return responses.contains(CatchUpResponse.LOG_FAILED)
+        || responses.contains(CatchUpResponse.WAL_TRUNCATED);
+  }
+
+  /**
+   * Adjusts catch-up responses so that a replica known to miss operations does not serve merely
+   * because the peers that have them became unreachable.
+   *
+   * @param upToDate whether this peer has a quorum and current metadata
+   */
+  static List<CatchUpResponse> whileBehind(List<CatchUpResponse> responses, boolean upToDate) {
+    boolean silent =
+        responses.contains(CatchUpResponse.UNREACHABLE)
+            && !responses.contains(CatchUpResponse.CAUGHT_UP)
+            && !provesBehind(responses);
+    return silent && !upToDate ? List.of(CatchUpResponse.NEEDS_RECOVERY) : responses;
+  }
+
+  /**
+   * Decides whether to serve, retry or recover.
+   *
+   * @param responses the response of each other Active replica
+   * @param doubtedAgain whether the replica was marked stale again since the requests were sent
+   * @param connectivity this peer's connectivity; if a majority may have deactivated the replica
+   *     without its knowledge, it waits longer for silent peers
+   * @param upToDate whether no peer is known to have newer metadata; otherwise the replicas may
+   *     have moved
+   * @param waited time since the first attempt
+   */
+  static Verdict decide(
+      Collection<CatchUpResponse> responses,
+      boolean doubtedAgain,
+      Connectivity connectivity,
+      boolean upToDate,
+      Duration waited) {
+    if (responses.contains(CatchUpResponse.WAL_TRUNCATED)) {
+      return Verdict.GIVE_UP;
+    }
+    if (responses.contains(CatchUpResponse.LOG_FAILED)) {
+      return Verdict.ASK_AGAIN_LATER;
+    }
+    var silence = connectivity == Connectivity.MAJORITY ? STARTUP_TIMEOUT : UNREACHABLE_TIMEOUT;
+    boolean open =
+        doubtedAgain
+            || responses.contains(CatchUpResponse.NEEDS_RECOVERY)
+            || (connectivity != Connectivity.FOLLOWS_LOG
+                && responses.contains(CatchUpResponse.CAUGHT_UP))
+            || (!upToDate && !responses.isEmpty() && waited.compareTo(silence) < 0)
+            || (responses.contains(CatchUpResponse.NOT_OPEN)
+                && waited.compareTo(STARTUP_TIMEOUT) < 0)
+            || (responses.contains(CatchUpResponse.UNREACHABLE) && waited.compareTo(silence) < 0);
+    return open ? Verdict.ASK_AGAIN : Verdict.SERVE;
+  }
+}

@@ -1,0 +1,280 @@
+package io.sampo.shard.replication;
+
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.port.Scheduler;
+import io.sampo.shard.replication.ReplicaReadinessRule.CatchUpResponse;
+import io.sampo.shard.replication.ReplicaReadinessRule.Connectivity;
+import io.sampo.shard.replication.ReplicaReadinessRule.Verdict;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.shard.Failures;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Prevents stale reads from a replica that was offline. Before it serves, the replica fetches
+ * missing operations from all other replicas. The Active ones must respond, unless they stay
+ * unreachable for a while, so that a sole survivor can serve. Thread-safe.
+ */
+public final class StaleReplicaReadGuard {
+  private static final Logger LOG = LoggerFactory.getLogger(StaleReplicaReadGuard.class);
+
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  private static final Duration LATER_PAUSE = Duration.ofSeconds(1);
+
+  /** Timeout for fetching operations from an out-of-sync replica, which delays local reads. */
+  private static final Duration OUT_OF_SYNC_TIMEOUT = Duration.ofSeconds(2);
+
+  private final ReplicaRegistry replicas;
+  private final ReplicaSetTracker sets;
+  private final WalCatchUp catchUp;
+  private final ReplicaDeactivator deactivation;
+  private final ClusterMembershipView peers;
+  private final LongSupplier nanoTime;
+  private final Scheduler scheduler;
+  private final Executor executor;
+
+  /** For each replica being checked, when it was last marked stale. */
+  private final Map<ReplicaId, Long> staleSince = new ConcurrentHashMap<>();
+
+  /** The replicas being checked that are known to miss operations. */
+  private final Set<ReplicaId> behind = ConcurrentHashMap.newKeySet();
+
+  public StaleReplicaReadGuard(
+      ReplicaRegistry replicas,
+      ReplicaSetTracker sets,
+      WalCatchUp catchUp,
+      ReplicaDeactivator deactivation,
+      ClusterMembershipView peers,
+      LongSupplier nanoTime,
+      Scheduler scheduler,
+      Executor executor) {
+    this.nanoTime = nanoTime;
+    this.scheduler = scheduler;
+    this.replicas = replicas;
+    this.sets = sets;
+    this.catchUp = catchUp;
+    this.deactivation = deactivation;
+    this.peers = peers;
+    this.executor = executor;
+  }
+
+  /** Makes every replica that opens catch up with its peers before it serves reads. */
+  public void start() {
+    replicas.onOpened(this::confirm);
+    replicas.onMissedWrite(this::onMissedWrite);
+    replicas.all().keySet().forEach(this::confirm);
+  }
+
+  /** Marks a replica stale after it failed to log a replicated write, which reads would miss. */
+  private void onMissedWrite(ReplicaId id) {
+    if (sets.hasOthers(id)) {
+      replicas.find(id).ifPresent(ReplicaHandle::markStale);
+      confirm(id);
+    }
+  }
+
+  /**
+   * Marks all replicated shards stale, because this process was paused or lost contact with
+   * consensus and may have missed writes.
+   */
+  public void markAllStale() {
+    replicas
+        .all()
+        .forEach(
+            (id, replica) -> {
+              if (sets.hasOthers(id)) {
+                replica.markStale();
+                // Peer liveness is already known, so a shorter wait suffices.
+                confirm(
+                    id,
+                    nanoTime.getAsLong()
+                        - ReplicaReadinessRule.UNREACHABLE_TIMEOUT
+                            .dividedBy(3)
+                            .multipliedBy(2)
+                            .toNanos());
+              }
+            });
+  }
+
+  private void confirm(ReplicaId id) {
+    confirm(id, nanoTime.getAsLong());
+  }
+
+  /** Starts catching up a replica that is stale since {@code doubtedNanos}, unless under way. */
+  private void confirm(ReplicaId id, long doubtedNanos) {
+    if (replicas.find(id).filter(replica -> !replica.isCaughtUp()).isPresent()
+        && staleSince.put(id, doubtedNanos) == null) {
+      executor.execute(() -> attempt(id));
+    }
+  }
+
+  private void attempt(ReplicaId id) {
+    var set = sets.of(id);
+    if (!set.states().containsKey(set.self()) && replicas.find(id).isPresent()) {
+      // The replica was dropped. It must not serve until it is deleted or assigned again.
+      scheduler.later(PAUSE, executor, () -> attempt(id));
+      return;
+    }
+    if (sets.isBeingReplaced(id)) {
+      // A catch-up now would fetch operations that the running copy brings anyway.
+      replicas.find(id).filter(ReplicaHandle::isCaughtUp).ifPresent(ReplicaHandle::markStale);
+      sets.awaitCopy(id, LATER_PAUSE).whenCompleteAsync((_, _) -> attempt(id), executor);
+      return;
+    }
+    int epoch = replicas.find(id).map(ReplicaHandle::leadershipEpoch).orElse(0);
+    var asked =
+        set.states().entrySet().stream()
+            .filter(entry -> !entry.getKey().equals(set.self()))
+            .map(entry -> ask(id, entry.getKey(), entry.getValue()))
+            .toList();
+    CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+        .whenCompleteAsync(
+            (_, _) -> conclude(id, epoch, asked.stream().map(CompletableFuture::join).toList()),
+            executor);
+  }
+
+  private CompletableFuture<CatchUpResponse> ask(ReplicaId id, PeerId peer, ReplicaState state) {
+    return state.isActive() ? askComplete(id, peer) : askIncomplete(id, peer);
+  }
+
+  /** Catches up from an out-of-sync replica, which may have taken writes before it became Dead. */
+  private CompletableFuture<CatchUpResponse> askIncomplete(ReplicaId id, PeerId peer) {
+    if (!peers.isAlive(peer)) {
+      return CompletableFuture.completedFuture(CatchUpResponse.OUT_OF_SYNC);
+    }
+    var said =
+        catchUp
+            .from(peer, id)
+            .handle(
+                (result, failure) ->
+                    failure == null ? incomplete(result) : CatchUpResponse.OUT_OF_SYNC);
+    return scheduler
+        .within(OUT_OF_SYNC_TIMEOUT, said.toCompletableFuture())
+        .exceptionally(_ -> CatchUpResponse.OUT_OF_SYNC);
+  }
+
+  /**
+   * Classifies the result of a catch-up from a source replica that is listed as out of sync. The
+   * source's view of the local replica counts too, as this peer's metadata may be stale.
+   */
+  private CatchUpResponse incomplete(WalCatchUp.Result result) {
+    return switch (result) {
+      case WalCatchUp.Result.LogFailed _ -> CatchUpResponse.LOG_FAILED;
+      case WalCatchUp.Result.CaughtUp(_, var yours) -> incomplete(yours);
+      case WalCatchUp.Result.WalTruncated(var yours) -> incomplete(yours);
+    };
+  }
+
+  private CatchUpResponse incomplete(Optional<ReplicaState> yours) {
+    return peers.isInformed() || servesAs(yours)
+        ? CatchUpResponse.OUT_OF_SYNC
+        : CatchUpResponse.NEEDS_RECOVERY;
+  }
+
+  private static boolean servesAs(Optional<ReplicaState> yours) {
+    return yours.isEmpty() || yours.get().isActive();
+  }
+
+  private CompletableFuture<CatchUpResponse> askComplete(ReplicaId id, PeerId peer) {
+    return catchUp
+        .from(peer, id)
+        .handle(
+            (result, failure) ->
+                failure == null
+                    ? switch (result) {
+                      case WalCatchUp.Result.CaughtUp(_, var yours) ->
+                          servesAs(yours)
+                              ? CatchUpResponse.CAUGHT_UP
+                              : CatchUpResponse.NEEDS_RECOVERY;
+                      case WalCatchUp.Result.WalTruncated _ -> CatchUpResponse.WAL_TRUNCATED;
+                      case WalCatchUp.Result.LogFailed _ -> CatchUpResponse.LOG_FAILED;
+                    }
+                    : pending(peer, failure))
+        .toCompletableFuture();
+  }
+
+  private CatchUpResponse pending(PeerId peer, Throwable failure) {
+    var cause = Failures.cause(failure);
+    return cause instanceof RejectedException && peers.isAlive(peer)
+        ? CatchUpResponse.NOT_OPEN
+        : CatchUpResponse.UNREACHABLE;
+  }
+
+  private Connectivity hearing() {
+    if (peers.isInformed()) {
+      return Connectivity.FOLLOWS_LOG;
+    }
+    return peers.hasQuorum() ? Connectivity.MAJORITY : Connectivity.NO_QUORUM;
+  }
+
+  /** Decides from the peers' catch-up responses whether the replica serves, retries or is Dead. */
+  private void conclude(ReplicaId id, int epoch, List<CatchUpResponse> said) {
+    var local = replicas.find(id);
+    var since = staleSince.get(id);
+    if (local.isEmpty() || since == null) {
+      staleSince.remove(id);
+      behind.remove(id);
+      return;
+    }
+    if (ReplicaReadinessRule.provesBehind(said)) {
+      behind.add(id);
+    }
+    var verdict =
+        ReplicaReadinessRule.decide(
+            behind.contains(id) ? ReplicaReadinessRule.whileBehind(said, peers.isUpToDate()) : said,
+            local.get().leadershipEpoch() != epoch,
+            hearing(),
+            peers.isUpToDate(),
+            Duration.ofNanos(nanoTime.getAsLong() - since));
+    var own = sets.of(id).states().get(sets.self());
+    if (own == null) {
+      attempt(id);
+      return;
+    }
+    if (verdict == Verdict.GIVE_UP && ReplicaReadinessRule.mayMarkDead(own)) {
+      LOG.info("replica of {} lacks more than the logs of others have", id);
+      deactivation.deactivate(id, List.of(sets.self()));
+    }
+    if (verdict != Verdict.SERVE) {
+      if (local.get().isCaughtUp()) {
+        local.get().markStale();
+      }
+      var pause = verdict == Verdict.ASK_AGAIN_LATER ? LATER_PAUSE : PAUSE;
+      scheduler.later(pause, executor, () -> attempt(id));
+      return;
+    }
+    staleSince.remove(id);
+    behind.remove(id);
+    if (!local.get().markCaughtUp(epoch)) {
+      confirm(id);
+      return;
+    }
+    if (!said.isEmpty() && !peers.isInformed()) {
+      scheduler.later(LATER_PAUSE, executor, () -> recheck(id));
+    }
+  }
+
+  /** Repeats a serving replica's catch-up; used while this peer gets no Raft metadata updates. */
+  private void recheck(ReplicaId id) {
+    if (replicas.find(id).filter(ReplicaHandle::isCaughtUp).isPresent()
+        && staleSince.putIfAbsent(
+                id, nanoTime.getAsLong() - ReplicaReadinessRule.STARTUP_TIMEOUT.toNanos())
+            == null) {
+      attempt(id);
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.sampo.storage.index.graph;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+
+/**
+ * A cancellable parallel for-loop. The calling thread takes part, so the loop completes even if the
+ * executor is busy.
+ *
+ * @param threads maximum number of threads
+ * @param cancelled polled often
+ */
+public record GraphBuildParallelLoop(Executor executor, int threads, BooleanSupplier cancelled) {
+  /** Items that a thread claims at a time. */
+  private static final int SHARE = 16;
+
+  /** The loop body for a range of items, given the thread's own worker state. */
+  interface Work<T> {
+    void go(T worker, int from, int to);
+  }
+
+  /**
+   * Runs {@code work} on items {@code [0, count)} in parallel, and waits for it.
+   *
+   * @param each one worker state per thread
+   * @throws CancellationException if the build is cancelled
+   */
+  <T> void run(int count, List<T> each, Work<T> work) {
+    var next = new AtomicInteger();
+    int helpers = Math.min(threads, (count + SHARE - 1) / SHARE) - 1;
+    var helping = new ArrayList<Helper>();
+    for (int i = 1; i <= helpers; i++) {
+      var worker = each.get(i);
+      var helper = new Helper(() -> share(next, count, worker, work));
+      helping.add(helper);
+      helper.start(executor);
+    }
+    try {
+      share(next, count, each.getFirst(), work);
+    } finally {
+      // Wait for all helpers, as the caller may read or free what they write.
+      next.set(count);
+      helping.forEach(Helper::end);
+    }
+    helping.forEach(Helper::check);
+    check();
+  }
+
+  /** Throws a {@link CancellationException} if the build was cancelled. */
+  public void check() {
+    if (cancelled.getAsBoolean()) {
+      throw new CancellationException("the build was cancelled");
+    }
+  }
+
+  private <T> void share(AtomicInteger next, int count, T worker, Work<T> work) {
+    for (int from = next.getAndAdd(SHARE); from < count; from = next.getAndAdd(SHARE)) {
+      if (cancelled.getAsBoolean()) {
+        return;
+      }
+      work.go(worker, from, Math.min(count, from + SHARE));
+    }
+  }
+
+  /**
+   * One helper thread's task. It is cancelled if it has not started when the work is done: waiting
+   * for it could deadlock a saturated executor.
+   */
+  private static final class Helper {
+    private final FutureTask<Boolean> task;
+    private final AtomicBoolean taken = new AtomicBoolean();
+
+    Helper(Runnable work) {
+      task = new FutureTask<>(work, true);
+    }
+
+    void start(Executor executor) {
+      try {
+        executor.execute(
+            () -> {
+              if (taken.compareAndSet(false, true)) {
+                task.run();
+              }
+            });
+      } catch (RejectedExecutionException _) {
+        // The other threads take over its share.
+      }
+    }
+
+    /** Waits for the task, or cancels it if it has not started. */
+    void end() {
+      if (taken.compareAndSet(false, true)) {
+        task.cancel(false);
+        return;
+      }
+      boolean interrupted = false;
+      while (!task.isDone()) {
+        try {
+          task.get();
+        } catch (InterruptedException _) {
+          interrupted = true;
+        } catch (ExecutionException | CancellationException _) {
+          break; // `check` reports the failure
+        }
+      }
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    /** Rethrows the task's failure, if any. */
+    void check() {
+      if (task.state() == Future.State.FAILED) {
+        throw new IllegalStateException("a part of the build failed", task.exceptionNow());
+      }
+    }
+  }
+}

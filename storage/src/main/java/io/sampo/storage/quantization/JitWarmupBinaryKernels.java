@@ -1,0 +1,96 @@
+package io.sampo.storage.quantization;
+
+import java.lang.foreign.MemorySegment;
+import java.util.function.LongSupplier;
+
+/**
+ * Uses scalar 1-bit kernels until the JIT has compiled the Vector API ones, which are many times
+ * slower before that. Meanwhile a few blocks go to the SIMD kernels to warm them up and time them.
+ * Results are bit-identical either way.
+ */
+final class JitWarmupBinaryKernels implements BinaryQuantizedKernels {
+  /** During warm-up, one block in this many goes to the SIMD kernel. */
+  static final int BLOCKS_PER_PROBE = 32;
+
+  // Compiled kernels stay well below these limits, and interpreted ones far above.
+  private static final long MAX_NANOS_PER_BLOCK = 700;
+  private static final long MAX_NANOS_PER_DIMENSION = 6;
+
+  private final BinaryQuantizedKernels simd;
+  private final BinaryQuantizedKernels plain = new NonSimdBinaryKernels();
+  private final LongSupplier nanoTime;
+  private final Probes estimates = new Probes();
+  private final Probes bounds = new Probes();
+
+  JitWarmupBinaryKernels(BinaryQuantizedKernels simd, LongSupplier nanoTime) {
+    this.simd = simd;
+    this.nanoTime = nanoTime;
+  }
+
+  /** One kernel's warm-up state. Unsynchronized: a thread that misses an update probes again. */
+  private final class Probes {
+    private int calls;
+    private boolean isFast;
+
+    boolean isSpared() {
+      return !isFast && calls++ % BLOCKS_PER_PROBE != 0;
+    }
+
+    /** Marks the SIMD kernel as JIT-compiled if the timed call took less than {@code maxNanos}. */
+    void note(long startNanos, long maxNanos) {
+      if (!isFast && nanoTime.getAsLong() - startNanos < maxNanos) {
+        isFast = true;
+      }
+    }
+  }
+
+  /** Returns true once the SIMD estimate kernel has proved fast. */
+  boolean estimatesFast() {
+    return estimates.isFast;
+  }
+
+  /** Returns true once both SIMD kernels of a scan have proved fast. */
+  boolean isOver() {
+    return estimates.isFast && bounds.isFast;
+  }
+
+  @Override
+  public int estimate(
+      BinaryQuantizedQuery query, MemorySegment block, long offset, float middle, float floor) {
+    if (estimates.isSpared()) {
+      return plain.estimate(query, block, offset, middle, floor);
+    }
+    long start = nanoTime.getAsLong();
+    int above = simd.estimate(query, block, offset, middle, floor);
+    estimates.note(start, MAX_NANOS_PER_BLOCK + MAX_NANOS_PER_DIMENSION * query.rotated.length);
+    return above;
+  }
+
+  @Override
+  public float bound(
+      BinaryQuantizedQuery query,
+      MemorySegment errors,
+      long offset,
+      float slack,
+      float[] into,
+      int to) {
+    if (bounds.isSpared()) {
+      return plain.bound(query, errors, offset, slack, into, to);
+    }
+    long start = nanoTime.getAsLong();
+    float highest = simd.bound(query, errors, offset, slack, into, to);
+    bounds.note(start, MAX_NANOS_PER_BLOCK);
+    return highest;
+  }
+
+  @Override
+  public void encode(
+      float[] middle, float[] vector, MemorySegment block, long offset, int place, float[] sums) {
+    simd.encode(middle, vector, block, offset, place, sums);
+  }
+
+  @Override
+  public void butterfly(float[] numbers, int count, int half) {
+    simd.butterfly(numbers, count, half);
+  }
+}
