@@ -60,8 +60,8 @@ public interface ReplicaClient {
   CompletionStage<Boolean> requestCatchUp(PeerId peer, ReplicaId replica, Duration limit);
 
   /**
-   * Asks that peer's in-sync replica to merge the next pages of this peer's points. Call it until
-   * it returns true.
+   * Asks the in-sync replica on {@code peer} to pull more of the local replica's points and merge
+   * them by last-write-wins. Call it until it returns true.
    *
    * @param number an id that is the same in all calls of one merge and larger in the next merge
    */

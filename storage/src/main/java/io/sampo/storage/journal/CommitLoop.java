@@ -225,7 +225,7 @@ final class CommitLoop implements Runnable {
     }
   }
 
-  /** Evicts deleted but retained events, oldest first, until the disk has room for a commit. */
+  /** Evicts truncated but readable events, oldest first, until the disk has room for a commit. */
   private void makeRoom() throws IOException {
     lookAgainNanos = nanoTime.getAsLong() + DISK_CHECK_INTERVAL_NANOS;
     long needed = settings.reserveBytes() + settings.groupBytes();
@@ -236,7 +236,7 @@ final class CommitLoop implements Runnable {
   }
 
   /**
-   * Evicts the oldest WAL segment's deleted but retained events, and removes emptied segments.
+   * Evicts the oldest WAL segment's truncated but readable events, and removes emptied segments.
    *
    * @return false if there was nothing to evict
    */

@@ -151,7 +151,7 @@ final class LogCleaner {
     return size == null ? 0 : size - space.live(segment);
   }
 
-  /** Returns the oldest WAL segment with deleted but retained events; 0 if none or still open. */
+  /** Returns the oldest WAL segment with truncated but readable events; 0 if none or still open. */
   int oldestEvictableSegment(LogIndex index) {
     int oldest = index.space().oldestHistory();
     return log.closedSegments().containsKey(oldest) ? oldest : 0;

@@ -160,7 +160,7 @@ final class LogIndex implements AutoCloseable {
     return state == null ? 1 : state.keptFrom;
   }
 
-  /** Returns the bytes of live and of deleted but retained events in each WAL segment. */
+  /** Returns the bytes of live and of truncated but readable events in each WAL segment. */
   WalSpaceUsage space() {
     return space;
   }
@@ -279,7 +279,8 @@ final class LogIndex implements AutoCloseable {
   }
 
   /**
-   * Evicts a WAL segment's deleted but retained events, and older ones of the same persistence ids.
+   * Evicts a WAL segment's truncated but readable events, and older ones of the same persistence
+   * ids.
    *
    * @param maxEvents approximate limit per call; the caller repeats it while events remain
    */
@@ -344,7 +345,7 @@ final class LogIndex implements AutoCloseable {
   }
 
   /**
-   * Locates the first {@code max} WAL events in {@code from..to}, including deleted but retained
+   * Locates the first {@code max} WAL events in {@code from..to}, including truncated but readable
    * ones. A concurrent eviction may leave a gap, so the caller must then check {@link
    * #firstRetained}.
    */

@@ -7,19 +7,19 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Tracks the bytes of live events and of history (deleted but retained events) per WAL segment.
- * Commit thread only.
+ * Tracks the bytes of live events and of history (truncated events kept for catch-up) per WAL
+ * segment. Commit thread only.
  */
 final class WalSpaceUsage {
   private final Map<Integer, Long> live = new HashMap<>();
 
-  /** Bytes of deleted but retained events, by WAL segment and then by persistence id number. */
+  /** Bytes of truncated but readable events, by WAL segment and then by persistence id number. */
   private final NavigableMap<Integer, Map<Integer, Part>> history = new TreeMap<>();
 
   private final Map<Integer, Long> historyOf = new HashMap<>();
   private long historyBytes;
 
-  /** The size and last sequence number of one id's deleted but retained events in a segment. */
+  /** The size and last sequence number of one id's truncated but readable events in a segment. */
   private record Part(long bytes, long last) {}
 
   void clear() {
@@ -77,30 +77,30 @@ final class WalSpaceUsage {
     return live.keySet();
   }
 
-  /** Returns the bytes of deleted but retained events in a WAL segment. */
+  /** Returns the bytes of truncated but readable events in a WAL segment. */
   long history(int segment) {
     return historyOf.getOrDefault(segment, 0L);
   }
 
-  /** Returns the bytes of deleted but retained events in the whole WAL. */
+  /** Returns the bytes of truncated but readable events in the whole WAL. */
   long historyBytes() {
     return historyBytes;
   }
 
-  /** Returns the WAL segments that hold deleted but retained events, oldest first. */
+  /** Returns the WAL segments that hold truncated but readable events, oldest first. */
   Iterable<Integer> historySegments() {
     return history.keySet();
   }
 
-  /** Returns the oldest WAL segment with deleted but retained events, or 0 if there is none. */
+  /** Returns the oldest WAL segment with truncated but readable events, or 0 if there is none. */
   int oldestHistory() {
     return history.isEmpty() ? 0 : history.firstKey();
   }
 
-  /** The sequence number of a persistence id's last deleted but retained event in a segment. */
+  /** The sequence number of a persistence id's last truncated but readable event in a segment. */
   record HistoryEnd(int pidNumber, long last) {}
 
-  /** Returns each persistence id's last deleted but retained event in a WAL segment. */
+  /** Returns each persistence id's last truncated but readable event in a WAL segment. */
   List<HistoryEnd> lastOf(int segment) {
     return history.getOrDefault(segment, Map.of()).entrySet().stream()
         .map(part -> new HistoryEnd(part.getKey(), part.getValue().last))

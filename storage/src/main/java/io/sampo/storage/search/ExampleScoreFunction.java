@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Combines a point's similarities to several example vectors into one score.
  *
  * @param vectors the example vectors
- * @param positives for {@code best_score}, the number of positive examples, which come first; 0 if
- *     they do not bound the score
+ * @param positives for {@code best_score}, the number of positive examples, which come first; 0 for
+ *     other queries
  * @param weights the weights if the score is a weighted sum, otherwise {@code null}
  */
 record ExampleScoreFunction(

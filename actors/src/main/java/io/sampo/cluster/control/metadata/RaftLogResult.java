@@ -8,7 +8,7 @@ public sealed interface RaftLogResult {
   /** The caller owns the journal, and has all of it once this entry is applied locally. */
   record Acquired(long epoch, long sequence) implements RaftLogResult {}
 
-  /** Rejected, because another coordinator has acquired the journal. */
+  /** The append was rejected: a coordinator with a newer epoch now writes the catalog. */
   record Fenced(long epoch) implements RaftLogResult {}
 
   /** The operation was rejected for an outdated sequence, generation or incarnation number. */

@@ -14,16 +14,19 @@ import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CommandOutcome;
 import io.sampo.cluster.control.consensus.FakeGroup;
 import io.sampo.cluster.control.coordinator.Coordinator.Response;
+import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.shard.actor.SystemScheduler;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
@@ -56,7 +59,7 @@ class MetadataGatewayTest {
   /** How far each read of the fake clock advances it, so that real waits last only milliseconds. */
   private Duration perLook = Duration.ZERO;
 
-  /** The peer, if any, that cannot read compressed log entries. */
+  /** The peer, if any, that cannot read integers above 2^63 - 1 in metadata. */
   private Optional<String> tooOld = Optional.empty();
 
   private final MetadataGateway gateway =
@@ -167,7 +170,7 @@ class MetadataGatewayTest {
   void noCoordinatorIsAskedForWhatAPeerCouldNotRead() {
     responses.add(() -> respond(DONE));
     tooOld = Optional.of("7 at http://old:6335");
-    var large = new CatalogCommand.SetKey("k", "\"" + "x".repeat(70_000) + "\"");
+    var large = MetadataFixtures.collection("c", Map.of("n", BigInteger.ONE.shiftLeft(63)));
 
     assertThatThrownBy(() -> gateway.execute(large, null).toCompletableFuture().join())
         .hasMessageContaining("peer 7 at http://old:6335");
