@@ -60,6 +60,10 @@ public final class Logging extends ContextAwareBase implements Configurator {
             "org.apache.pekko.actor.CoordinatedShutdown")) {
       context.getLogger(chatty).setLevel(Level.WARN);
     }
+    // It reports each retry while a peer is slow. Sampo warns if a supervisor stays silent.
+    context
+        .getLogger("org.apache.pekko.cluster.sharding.DDataShardCoordinator")
+        .setLevel(Level.OFF);
     // It warns about routine elections and membership changes, which Sampo logs itself.
     context.getLogger("io.microraft").setLevel(Level.ERROR);
     // Sampo logs an unreachable peer once; these would log every connection attempt.
