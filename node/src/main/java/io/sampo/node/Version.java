@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 
 /** The versions that the server reports: its own, and the Qdrant version that clients check. */
 final class Version {
-  /** Sampo's version. */
-  static final String SAMPO = "0.1.0";
+  /** Sampo's version. A test keeps it equal to that of the root POM. */
+  static final String SAMPO = "0.2.0";
 
   /** The Qdrant API version that is served. Official clients compare it with their own. */
   static final String WIRE = "1.20.0";

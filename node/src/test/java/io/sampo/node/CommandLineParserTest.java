@@ -62,7 +62,8 @@ class CommandLineParserTest {
   void theVersionSaysWhoseInterfaceIsServed() {
     assertThat(parse("--version"))
         .isInstanceOfSatisfying(
-            Outcome.PrintAndExit.class, say -> assertThat(say.text()).startsWith("sampo 0.1.0"));
+            Outcome.PrintAndExit.class,
+            say -> assertThat(say.text()).startsWith("sampo " + Version.SAMPO));
   }
 
   private static Outcome parse(String... arguments) {

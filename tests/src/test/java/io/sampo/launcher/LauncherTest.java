@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LauncherTest {
   private static final Map<String, String> AS_BUILT = Map.of("SAMPO_BUILD", "never");
   private static final Pattern COUNT = Pattern.compile("\"count\":(\\d+)");
+  private static final Pattern VERSION = Pattern.compile("(?m)^sampo \\d+\\.\\d+\\.\\d+ ");
   private static final int BATCH = 10_000;
 
   @TempDir Path folder;
@@ -188,7 +189,7 @@ class LauncherTest {
         .satisfies(
             run -> {
               assertThat(run.exitCode()).isZero();
-              assertThat(run.output()).contains("sampo 0.1.0");
+              assertThat(run.output()).containsPattern(VERSION);
             });
     assertThat(LauncherRun.of(folder, Map.of(), "--help"))
         .satisfies(
@@ -205,7 +206,7 @@ class LauncherTest {
     var run = LauncherRun.of(link, folder, Map.of(), "--version");
 
     assertThat(run.exitCode()).isZero();
-    assertThat(run.output()).contains("sampo 0.1.0");
+    assertThat(run.output()).containsPattern(VERSION);
   }
 
   @Test
@@ -289,7 +290,7 @@ class LauncherTest {
     var run = LauncherRun.of(folder, Map.of("SAMPO_JAVA_OPTS", "-XX:+UseZGC"), "--version");
 
     assertThat(run.exitCode()).isZero();
-    assertThat(run.output().lines()).singleElement().asString().startsWith("sampo 0.1.0");
+    assertThat(run.output().lines()).singleElement().asString().containsPattern(VERSION);
   }
 
   @Test
