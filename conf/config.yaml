@@ -1,145 +1,269 @@
-# Every setting that has an effect, with its built-in value. Copy it to ./config/config.yaml and keep
-# what you change; what is missing keeps its built-in value.
+# Every setting that has an effect, with its default. Copy this file to ./config/config.yaml and
+# keep only what you change. Environment variables override it: QDRANT__SERVICE__HTTP_PORT=7333.
 #
-# Later sources win: config/config.yaml, config/$RUN_MODE.yaml (config/development.yaml), config/local.yaml,
-# the file of --config-path, environment QDRANT__SECTION__KEY, environment SAMPO__SECTION__KEY.
+# docs/reference/configuration.md is generated from the comment above each key.
 
-log_level: INFO # TRACE, DEBUG, INFO, WARN, ERROR, OFF
+# Minimum level of log messages.
+log_level: INFO
 
 logger:
-  format: text # or json: one object a line
+  # Format of the console log. `json` writes one object per line.
+  format: text
+  # Overrides the top-level `log_level`.
+  log_level: null
   on_disk:
+    # Also writes the log to a file.
     enabled: false
-    log_file: ./storage/sampo.log
-    log_level: INFO
+    # Path of the file. If unset, `sampo.log` in the storage directory.
+    log_file: null
+    # Minimum level for the file. If unset, the same as for the console.
+    log_level: null
+    # Format of the file.
     format: text
 
+service:
+  # Address on which REST, gRPC and the metrics port listen.
+  host: 0.0.0.0
+  # REST port. 0 selects a free port.
+  http_port: 6333
+  # gRPC port. 0 selects a free port, and `null` disables gRPC.
+  grpc_port: 6334
+  # Additional port that serves only `/metrics`, without authentication.
+  metrics_port: null
+  # Prefix for the names of Qdrant-compatible metrics, such as `qdrant_`.
+  metrics_prefix: null
+  # Maximum size of a JSON request body after decompression.
+  max_request_size_mb: 32
+  # Share of the heap above 48 MiB that requests, unapplied writes and indexes may reserve.
+  memory_budget_percent: 80
+  # Allows cross-origin requests from browsers.
+  enable_cors: true
+  # Adds the bytes that a request read, wrote and compared to its response.
+  hardware_reporting: false
+  # A slower read that filters on an unindexed field is reported in `GET /issues`.
+  slow_query_secs: 1.2
+  # Allows restoring a snapshot from a URL given in the request.
+  enable_snapshot_url_recovery: true
+  # Key with full access. If no key is set, requests are not authenticated.
+  api_key: null
+  # Second key with full access, for key rotation.
+  alt_api_key: null
+  # Key with read-only access.
+  read_only_api_key: null
+  # Accepts JSON Web Tokens signed with `api_key` or `alt_api_key`.
+  jwt_rbac: false
+  # Requires other peers to authenticate with `api_key` or `alt_api_key`, if one is set.
+  enforce_internal_auth: true
+  # Serves REST and gRPC over TLS. Requires `tls.cert` and `tls.key`.
+  enable_tls: false
+  # Requires REST clients to present a certificate signed by `tls.ca_cert`.
+  verify_https_client_certificate: false
+
+# PEM files for `service.enable_tls` and `cluster.p2p.enable_tls`.
+tls:
+  # This node's certificate, followed by any intermediate certificates.
+  cert: null
+  # The certificate's private key: RSA or EC, unencrypted.
+  key: null
+  # The CA that signs the certificates of peers and clients.
+  ca_cert: null
+  # Seconds after which the files are reloaded. `null` disables reloading.
+  cert_ttl: 3600
+
+audit:
+  # Logs every request except health checks as a line of JSON.
+  enabled: false
+  # Directory of the audit log. It does not follow `storage.storage_path`.
+  dir: ./storage/audit
+  # How often a new file starts.
+  rotation: daily
+  # Number of files to retain, at least two. 0 retains all.
+  max_log_files: 7
+  # Takes the client address from `X-Forwarded-For`. Use it only behind a proxy that sets it.
+  trust_forwarded_headers: false
+
 storage:
+  # Directory for all data.
   storage_path: ./storage
+  # Directory for snapshots and backups.
   snapshots_path: ./snapshots
+  # Maximum number of collections. If unset, unlimited.
+  max_collections: null
+  # Default for new collections. `false` preloads payloads into the page cache.
+  on_disk_payload: true
+  # Default transfer method. If unset, `wal_delta` for a Dead replica and `snapshot` for a new one.
+  shard_transfer_method: null
+  # Replicas on a `Listener` receive all writes, but serve no reads and delay no write.
+  node_type: Normal
+  # If set, the node opens no shard, and requests for points fail with this message.
+  recovery_mode: null
+  # Overrides `storage.optimizers` and the settings of every collection on this node.
+  optimizers_overwrite: null
+
+  payload:
+    # Default page cache policy for the payloads of new collections.
+    memory: null
+
   snapshots_config:
-    # local: archives in snapshots_path. links: folders of hard links there, made in moments and packed when fetched.
-    # s3: finished archives go to a bucket.
+    # `local` stores archives in `snapshots_path`, `links` stores directories of hard links there,
+    # and `s3` stores archives in a bucket.
     snapshots_storage: local
     s3_config:
+      # Name of the bucket. Required for `s3`.
       bucket: null
-      prefix: null # a folder in the bucket
-      region: null # null: AWS_REGION, AWS_DEFAULT_REGION, or else us-east-1
-      access_key: null # null: AWS_ACCESS_KEY_ID
-      secret_key: null # null: AWS_SECRET_ACCESS_KEY
-      endpoint_url: null # null: AWS_ENDPOINT, or else Amazon's; for others http://host:port
-  temp_path: null # null: beside the data
+      # Prefix of all object keys.
+      prefix: null
+      # If unset, `AWS_REGION`, then `AWS_DEFAULT_REGION`, then `us-east-1`.
+      region: null
+      # If unset, `AWS_ACCESS_KEY_ID`.
+      access_key: null
+      # If unset, `AWS_SECRET_ACCESS_KEY`.
+      secret_key: null
+      # If unset, `AWS_ENDPOINT`, then `AWS_ENDPOINT_URL`, then Amazon's endpoint for the region.
+      endpoint_url: null
 
-  quotas: # beyond them nodes take no more data; PUT /quotas changes them for all peers
+  # A node over a quota rejects new data. `PUT /quotas` overrides these values on all peers.
+  quotas:
+    # Enforces the quotas.
     enabled: false
-    max_resident_memory_percent: null # without mapped files
+    # Limit on resident memory without mapped files, relative to the machine or container.
+    max_resident_memory_percent: null
+    # Limit on the usage of the storage volume.
     max_disk_usage_percent: null
-    release_margin_percent: null # how far usage must fall below the limit again; null: 5
-
-  on_disk_payload: true
-  payload:
-    memory: null # of new collections: cold or cached
-  shard_transfer_method: null # stream_records, snapshot or wal_delta; null: the log for a Dead replica, files for a new one
-  node_type: Normal # Listener: replicas here follow the others' writes and answer nobody
-  recovery_mode: null # a text: no shard is opened, and who asks for points is told this text
+    # How far usage must fall below a limit before writes resume. If unset, 5.
+    release_margin_percent: null
 
   wal:
-    wal_capacity_mb: 32
-    wal_segments_ahead: 0
-    wal_retain_closed: 1
-    # When a logged write is forced to the disk. always: before it is acknowledged. interval: a few times
-    # a second, a power cut may lose the last ones. never: when the operating system likes.
+    # `always` syncs the WAL before a write is acknowledged. `interval` syncs a few times per
+    # second, and `never` leaves it to the operating system; both can lose writes on power failure.
     fsync: always
-    # What the log keeps at least behind the flushes of the shards, so that a replica that was away gets only
-    # what it missed. Up to 64 MiB more, and less where the disk is full. 0: nothing.
+    # WAL retained after a flush, from which lagging replicas catch up. The node retains up to
+    # 64 MiB more, and less when the disk is full.
     history_mb: 256
+    # Only reported in collection info.
+    wal_capacity_mb: 32
+    # Only reported in collection info.
+    wal_segments_ahead: 0
+    # Only reported in collection info.
+    wal_retain_closed: 1
 
   performance:
-    max_search_threads: 0 # 0: by the number of processors
-    optimizer_cpu_budget: 0 # 0: half of the processors, and all while nobody searches or writes; negative: leave that many processors free
-    update_rate_limit: null # requests of clients that change points, at one time; others wait; null: no limit
-    incoming_shard_transfers_limit: 1 # of a collection to one peer, beyond which no Dead replica is brought back; null: no limit
-    outgoing_shard_transfers_limit: 1 # the same from one peer
+    # Threads for reads. 0 means one per CPU.
+    max_search_threads: 0
+    # Timeout of a read that specifies none.
+    search_timeout_sec: 60
+    # CPUs for merges and index builds. 0 means half of them, or all while the node is idle. A
+    # negative value leaves that many free.
+    optimizer_cpu_budget: 0
+    # Maximum number of concurrent client updates; further ones wait. If unset, unlimited.
+    update_rate_limit: null
+    # Concurrent replica recoveries to one peer, per collection. `null` means unlimited.
+    incoming_shard_transfers_limit: 1
+    # Concurrent replica recoveries from one peer, per collection. `null` means unlimited.
+    outgoing_shard_transfers_limit: 1
 
-  optimizers_overwrite: null # keys of optimizers that hold on this node, whatever collections say
-
-  # What a collection gets where its creator says nothing.
+  # Defaults for `optimizers_config` of new collections. The suffix `_kb` is optional.
   optimizers:
-    deleted_threshold: 0.2 # share of deleted rows above which a segment is rewritten
+    # Fraction of deleted points above which a segment is vacuumed.
+    deleted_threshold: 0.2
+    # Minimum number of points in a segment that is vacuumed by point count.
     vacuum_min_vector_number: 1000
-    default_segment_number: 0 # 0: by the number of processors
+    # Target number of segments per shard. 0 means half the number of CPUs, from 2 to 8.
+    default_segment_number: 0
+    # Maximum size of a merged segment. If unset, it grows with the number of CPUs.
     max_segment_size_kb: null
+    # Only reported in collection info: vectors are always memory-mapped.
+    memmap_threshold_kb: null
+    # Size of a segment's vectors at which it gets a vector index. 0 disables indexing.
     indexing_threshold_kb: 10000
+    # Interval between flushes. It applies to all collections on this node.
     flush_interval_sec: 5
+    # 0 disables optimization. Otherwise each shard runs one optimization at a time.
     max_optimization_threads: null
+    # Hides points beyond the indexing threshold from reads until they are indexed.
+    prevent_unoptimized: null
+
+  # Defaults for `hnsw_config` of new collections. The suffix `_kb` is optional.
   hnsw_index:
+    # Connectivity of the graph: more improves recall and takes more space. 0 builds no graph.
     m: 16
+    # Beam width of a build, and of a search without `hnsw_ef`.
     ef_construct: 100
+    # A search scans instead of using the graph if the matching vectors are smaller than this.
     full_scan_threshold_kb: 10000
+    # Maximum number of threads that build one graph. 0 leaves it to `optimizer_cpu_budget`.
     max_indexing_threads: 0
+    # `true` means `memory: cold`, unless `memory` is set.
     on_disk: false
-    memory: null # cold, cached or pinned
+    # Page cache policy for the graph.
+    memory: null
+    # Additional links between the points of one tenant. If unset, none.
+    payload_m: null
+    # Stores quantized vectors beside the links, for faster searches and a larger index.
+    inline_storage: null
+
+  # Defaults for new collections.
   collection:
-    vectors:
-      on_disk: null
-      memory: null # cold or cached
-    quantization: null # as quantization_config, such as {scalar: {type: int8}}
+    # Replicas of each shard.
     replication_factor: 1
+    # Replicas that must log a write for it to succeed.
     write_consistency_factor: 1
-    shard_number: null # of a collection, or of each of its shard keys; null: by the number of peers, 1 for a shard key
-    shard_number_per_node: null # times the number of peers; null: 1
-    strict_mode: # limits for requests, by the names that strict_mode_config has; a collection's own count first
-      enabled: null
+    # Shards per collection or shard key. If unset, a collection follows `shard_number_per_node`,
+    # and a shard key gets one.
+    shard_number: null
+    # Shards of a collection per peer. If unset, 1.
+    shard_number_per_node: null
+    # Default `quantization_config`. Set one kind, such as `{scalar: {type: int8}}`.
+    quantization: null
+    # Default `strict_mode_config`. A collection's own values take precedence.
+    strict_mode: null
+    vectors:
+      # `true` means `memory: cold`, unless `memory` is set.
+      on_disk: null
+      # Page cache policy for dense vectors.
+      memory: null
 
-service:
-  host: 0.0.0.0
-  http_port: 6333
-  grpc_port: 6334 # null: no gRPC
-  max_request_size_mb: 32
-  memory_budget_percent: 80 # of the heap above 48 MiB; shared by requests, unapplied writes and indexes
-  enable_cors: true
-  hardware_reporting: false # answers tell the bytes that a request has read, written and compared
-  slow_query_secs: 1.2 # a read that takes longer for want of a payload index is told by GET /issues
-  enable_snapshot_url_recovery: true # snapshots may be restored from servers that a request names
-  api_key: null # clients show it as api-key: … or Authorization: Bearer …; null: everybody may do everything
-  alt_api_key: null # another one for the same, so that keys can be changed without a break
-  read_only_api_key: null # one for what changes nothing
-  jwt_rbac: false # true: tokens (JWT) that are signed with api_key or alt_api_key open what they name
-  enforce_internal_auth: true # the ports between peers demand api_key or alt_api_key, if one is set
-  enable_tls: false # of REST and gRPC; then tls.cert and tls.key are needed
-  verify_https_client_certificate: false # clients of REST must show a certificate of tls.ca_cert
-  metrics_port: null # a port for /metrics alone; http_port has it in any case
-  metrics_prefix: null # of the names of metrics, such as my_
-
-# Several nodes as one. The flags --uri and --bootstrap say where this node is and whom it joins.
 cluster:
+  # Runs the node as a peer. `--uri` gives its address, and `--bootstrap` a peer to join.
   enabled: false
-  peer_id: null # of the very first start; null: a random one
-  p2p:
-    host: null # the interface for other peers; null: service.host
-    port: 6335
-    control_port: 0 # of membership and metadata; 0: any free one, which peers tell each other
-    max_transfer_mb_per_sec: 0 # of files of replicas that come from other peers; 0: no limit
-    enable_tls: false # then all three files of tls are needed
-  zone: null # of this node; replicas of a shard go to different zones where there are enough
-  balance:
-    auto: plan # on: shards move by themselves so that all peers have equally much; plan: GET /cluster/plan tells what to move; off: nothing
-    max_transfers: 2 # that may go on when another one begins by itself
-  recovery:
-    grace_s: 600 # a peer that is silent for longer gets its replicas replaced by others; 0: never
-  consensus:
-    tick_period_ms: 100
-    compact_wal_entries: 128 # 0: never
-    bootstrap_timeout_sec: 15 # how long the peer to join is waited for
-    max_message_queue_size: 100
-    silence_limit_ms: 1500 # after this long without a word the others go on without a peer
-  grpc_timeout_ms: 60000 # of a request between peers
+  # Id that the peer takes on its first start. If unset, a random one.
+  peer_id: null
+  # Failure domain of this peer. Replicas of a shard go to different zones where possible.
+  zone: null
+  # Timeout of a request to another peer.
+  grpc_timeout_ms: 60000
+  # Timeout for connecting to another peer.
   connection_timeout_ms: 2000
-  resharding_enabled: true # whether clients may have the number of shards changed
-
-# PEM files of what this node shows to peers and clients.
-tls:
-  cert: null
-  key: null # not encrypted
-  ca_cert: null # whose certificates are trusted
-  cert_ttl: 3600 # seconds until the files are read again; null: never
+  # Allows clients to change the number of shards.
+  resharding_enabled: true
+  p2p:
+    # Address on which both peer ports listen. If unset, `service.host`.
+    host: null
+    # Port for data, Raft and heartbeats.
+    port: 6335
+    # Port of the control plane. 0 selects a free port; set it if a firewall separates the peers.
+    control_port: 0
+    # Uses mutual TLS between peers. Requires `tls.cert`, `tls.key` and `tls.ca_cert`.
+    enable_tls: false
+    # Rate limit for replica files that this peer downloads. 0 means unlimited.
+    max_transfer_mb_per_sec: 0
+  balance:
+    # `on` moves shards to balance the peers, `plan` only proposes moves in `GET /cluster/plan`,
+    # and `off` does neither.
+    auto: plan
+    # The balancer starts no transfer while this many are running.
+    max_transfers: 2
+  recovery:
+    # Seconds after which the replicas of an unreachable peer are rebuilt elsewhere. 0 means never.
+    grace_s: 600
+  consensus:
+    # Time without a heartbeat after which a peer is considered down.
+    silence_limit_ms: 1500
+    # How long a joining peer waits for the bootstrap peer.
+    bootstrap_timeout_sec: 15
+    # Number of applied entries after which the Raft log is compacted. 0 means never.
+    compact_wal_entries: 128
+    # Maximum number of Raft messages queued for one peer.
+    max_message_queue_size: 100
+    # Only reported in telemetry. Use `silence_limit_ms` to tune failure detection.
+    tick_period_ms: 100

@@ -1,9 +1,9 @@
-# For servers: RUN_MODE=production reads it from ./config/production.yaml.
+# Sample settings for a server. With RUN_MODE=production, Sampo reads ./config/production.yaml.
 
 log_level: INFO
 
 logger:
-  format: json # one object a line, for what collects logs
+  format: json # one object per line, for log collectors
 
 storage:
   storage_path: /var/lib/sampo/storage

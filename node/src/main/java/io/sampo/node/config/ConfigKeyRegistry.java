@@ -14,8 +14,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All configuration keys, with their types, defaults and whether they are implemented. The names
- * are Qdrant's; Sampo's own keys are marked.
+ * All configuration keys, with their types, defaults and whether they are implemented. Each
+ * implemented key is described in {@code conf/config.yaml}; the configuration reference is
+ * generated from both.
  */
 final class ConfigKeyRegistry {
   private static final long MAX = Long.MAX_VALUE;
@@ -43,7 +44,7 @@ final class ConfigKeyRegistry {
 
     add("storage.storage_path", new ConfigValueType.Text(), "./storage", EFFECTIVE);
     add("storage.snapshots_path", new ConfigValueType.Text(), "./snapshots", EFFECTIVE);
-    optional("storage.temp_path", new ConfigValueType.Text(), EFFECTIVE);
+    optional("storage.temp_path", new ConfigValueType.Text(), LATER);
     add(
         "storage.snapshots_config.snapshots_storage",
         new ConfigValueType.OneOf(words("local", "links", "s3")),
@@ -62,13 +63,11 @@ final class ConfigKeyRegistry {
     add("storage.wal.wal_capacity_mb", new ConfigValueType.IntegerRange(1, 4096), 32L, EFFECTIVE);
     add("storage.wal.wal_segments_ahead", new ConfigValueType.IntegerRange(0, 1024), 0L, EFFECTIVE);
     add("storage.wal.wal_retain_closed", new ConfigValueType.IntegerRange(1, 1024), 1L, EFFECTIVE);
-    // Sampo's own: when the WAL is fsynced.
     add(
         "storage.wal.fsync",
         new ConfigValueType.OneOf(words("always", "interval", "never")),
         "always",
         EFFECTIVE);
-    // Sampo's own: WAL retained after flushes, from which lagging replicas catch up.
     add("storage.wal.history_mb", new ConfigValueType.IntegerRange(0, 1 << 20), 256L, EFFECTIVE);
     add(
         "storage.node_type",
@@ -81,7 +80,6 @@ final class ConfigKeyRegistry {
         new ConfigValueType.IntegerRange(0, 1024),
         0L,
         EFFECTIVE);
-    // Negative: that many processors are left free.
     add(
         "storage.performance.optimizer_cpu_budget",
         new ConfigValueType.IntegerRange(-1024, 1024),
@@ -270,15 +268,12 @@ final class ConfigKeyRegistry {
     add("cluster.p2p.port", new ConfigValueType.IntegerRange(1, 65_535), 6335L, EFFECTIVE);
     add("cluster.p2p.enable_tls", new ConfigValueType.Flag(), false, EFFECTIVE);
     optional("cluster.p2p.connection_pool_size", new ConfigValueType.IntegerRange(1, 1024), LATER);
-    // Sampo's own: the port of the control plane; 0 selects a free one.
     add("cluster.p2p.control_port", new ConfigValueType.IntegerRange(0, 65_535), 0L, EFFECTIVE);
-    // Sampo's own: rate limit for incoming replica files; 0 for none.
     add(
         "cluster.p2p.max_transfer_mb_per_sec",
         new ConfigValueType.IntegerRange(0, 1 << 20),
         0L,
         EFFECTIVE);
-    // Sampo's own: re-replication and rebalancing.
     optional("cluster.zone", new ConfigValueType.Text(), EFFECTIVE);
     add(
         "cluster.balance.auto",
@@ -309,7 +304,6 @@ final class ConfigKeyRegistry {
         new ConfigValueType.IntegerRange(1, 1 << 20),
         100L,
         EFFECTIVE);
-    // Sampo's own: time without a heartbeat after which a peer is considered lost.
     add(
         "cluster.consensus.silence_limit_ms",
         new ConfigValueType.IntegerRange(500, 60_000),
@@ -328,7 +322,6 @@ final class ConfigKeyRegistry {
     add("cluster.resharding_enabled", new ConfigValueType.Flag(), true, EFFECTIVE);
     optional("cluster.peer", new ConfigValueType.Tree(), LATER);
 
-    // Used for peers with cluster.p2p.enable_tls, and for clients with service.enable_tls.
     optional("tls.cert", new ConfigValueType.Text(), EFFECTIVE);
     optional("tls.key", new ConfigValueType.Text(), EFFECTIVE);
     optional("tls.ca_cert", new ConfigValueType.Text(), EFFECTIVE);
