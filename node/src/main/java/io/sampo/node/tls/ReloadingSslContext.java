@@ -3,23 +3,16 @@ package io.sampo.node.tls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** An {@code SSLContext} that is periodically reloaded from PEM files. Thread-safe. */
 final class ReloadingSslContext {
   private static final Logger LOG = LoggerFactory.getLogger(ReloadingSslContext.class);
-
-  /** The password of the in-memory key stores. */
-  private static final char[] PASSWORD = new char[0];
 
   private final Files files;
   private final Optional<Duration> reload;
@@ -67,40 +60,11 @@ final class ReloadingSslContext {
   }
 
   private static SSLContext read(Files files) throws IOException, GeneralSecurityException {
-    var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    keys.init(own(files), PASSWORD);
-    var trust = TrustManagerFactory.getInstance("PKIX");
-    trust.init(files.authority().isPresent() ? trusted(files.authority().get()) : empty());
     var context = SSLContext.getInstance("TLS");
-    context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+    context.init(
+        PemKeyStores.keyManagers(files.certificate(), files.key()),
+        PemKeyStores.trustManagers(files.authority()),
+        null);
     return context;
-  }
-
-  private static KeyStore own(Files files) throws IOException, GeneralSecurityException {
-    var chain = PemFileReader.certificates(files.certificate());
-    var key = PemFileReader.key(files.key());
-    if (!PemFileReader.arePair(key, chain.getFirst().getPublicKey())) {
-      throw new GeneralSecurityException(
-          // can happen while the two files are being replaced
-          files.key() + " is not the key of " + files.certificate());
-    }
-    var store = empty();
-    store.setKeyEntry("own", key, PASSWORD, chain.toArray(X509Certificate[]::new));
-    return store;
-  }
-
-  private static KeyStore trusted(Path authority) throws IOException, GeneralSecurityException {
-    var store = empty();
-    int number = 0;
-    for (var certificate : PemFileReader.certificates(authority)) {
-      store.setCertificateEntry("authority-" + number++, certificate);
-    }
-    return store;
-  }
-
-  private static KeyStore empty() throws IOException, GeneralSecurityException {
-    var store = KeyStore.getInstance("PKCS12");
-    store.load(null, null);
-    return store;
   }
 }

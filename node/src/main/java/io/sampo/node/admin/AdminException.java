@@ -1,0 +1,56 @@
+package io.sampo.node.admin;
+
+/** A request or an administrative operation that failed. The message is meant for operators. */
+public final class AdminException extends Exception {
+  private static final long serialVersionUID = 1;
+
+  /** The cause of a failure. */
+  public enum Kind {
+    /** No connection was made, so the request had no effect. */
+    UNREACHABLE,
+    /** The TLS handshake failed. */
+    TLS,
+    /** The connection closed before the response. The request may have had an effect. */
+    DISCONNECTED,
+    /** The response did not arrive in time. The request may have had an effect. */
+    REQUEST_TIMEOUT,
+    /** The response is not one of the REST API. */
+    BAD_RESPONSE,
+    /** The API key is missing, wrong or lacks the permission. */
+    DENIED,
+    /** The collection or backup does not exist. */
+    NOT_FOUND,
+    /** The request is invalid in the current state of the cluster. */
+    REJECTED,
+    /** The server failed or is overloaded. */
+    UNAVAILABLE,
+    /** The operation was cancelled on the server before it finished. */
+    ABORTED,
+    /** The operation did not finish in time, and may still be running on the server. */
+    OPERATION_TIMEOUT;
+
+    /** Returns true if the same request may succeed later. */
+    public boolean isTransient() {
+      return switch (this) {
+        case UNREACHABLE, DISCONNECTED, REQUEST_TIMEOUT, UNAVAILABLE -> true;
+        case TLS, BAD_RESPONSE, DENIED, NOT_FOUND, REJECTED, ABORTED, OPERATION_TIMEOUT -> false;
+      };
+    }
+  }
+
+  private final Kind kind;
+
+  public AdminException(Kind kind, String message) {
+    super(message);
+    this.kind = kind;
+  }
+
+  public Kind kind() {
+    return kind;
+  }
+
+  @Override
+  public String getMessage() {
+    return String.valueOf(super.getMessage());
+  }
+}

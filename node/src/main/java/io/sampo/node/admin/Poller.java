@@ -1,0 +1,77 @@
+package io.sampo.node.admin;
+
+import io.sampo.node.admin.AdminException.Kind;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/** Paces the requests of one long operation: polling, retries, the deadline and progress. */
+public final class Poller {
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  /** Long enough for a leader election or the restart of a peer. */
+  private static final Duration MAX_OUTAGE = Duration.ofSeconds(60);
+
+  /** One or more requests that are safe to repeat. */
+  @FunctionalInterface
+  public interface Request<T> {
+    T send() throws AdminException, InterruptedException;
+  }
+
+  private final Ticker ticker;
+  private final Duration timeout;
+  private final Consumer<Progress> listener;
+  private final long startNanos;
+  private Progress last = Progress.indeterminate("");
+
+  /**
+   * Starts the operation's clock.
+   *
+   * @param timeout checked between requests, so one that is in flight may exceed it
+   * @param listener called whenever the progress changes
+   */
+  public Poller(Ticker ticker, Duration timeout, Consumer<Progress> listener) {
+    this.ticker = ticker;
+    this.timeout = timeout;
+    this.listener = listener;
+    this.startNanos = ticker.nanoTime();
+  }
+
+  /** Sends a request, and repeats it after transient failures for up to a minute. */
+  public <T> T retry(Request<T> request) throws AdminException, InterruptedException {
+    long firstNanos = ticker.nanoTime();
+    while (true) {
+      try {
+        return request.send();
+      } catch (AdminException e) {
+        if (!e.kind().isTransient()
+            || hasPassed(firstNanos, MAX_OUTAGE)
+            || hasPassed(startNanos, timeout)) {
+          throw e;
+        }
+        report(new Progress(last.done(), last.total(), "Retrying: " + e.getMessage()));
+        ticker.sleep(INTERVAL);
+      }
+    }
+  }
+
+  /** Waits until the next poll is due, or fails if the operation has timed out. */
+  void pause() throws AdminException, InterruptedException {
+    if (hasPassed(startNanos, timeout)) {
+      throw new AdminException(
+          Kind.OPERATION_TIMEOUT,
+          "Not finished after %s s. %s".formatted(timeout.toSeconds(), last.summary()).strip());
+    }
+    ticker.sleep(INTERVAL);
+  }
+
+  void report(Progress progress) {
+    if (!progress.equals(last)) {
+      last = progress;
+      listener.accept(progress);
+    }
+  }
+
+  private boolean hasPassed(long sinceNanos, Duration duration) {
+    return Duration.ofNanos(ticker.nanoTime() - sinceNanos).compareTo(duration) >= 0;
+  }
+}

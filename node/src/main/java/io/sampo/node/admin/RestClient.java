@@ -1,0 +1,187 @@
+package io.sampo.node.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sampo.node.admin.AdminException.Kind;
+import java.net.ConnectException;
+import java.net.ProtocolException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.channels.UnresolvedAddressException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+
+/**
+ * A blocking client of one node's REST API. Requests return the {@code result} of the response.
+ * Redirects are not followed, so the API key never goes to another host. Thread-safe.
+ */
+public final class RestClient implements AutoCloseable {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
+  /** Holds the telemetry of about 80,000 replicas, and fits a small heap when parsed. */
+  private static final int MAX_RESPONSE_BYTES = 16 << 20;
+
+  /** How much of a plain-text error is quoted. */
+  private static final int MAX_QUOTED_CHARS = 200;
+
+  private final String base;
+  private final Optional<String> apiKey;
+  private final Duration requestTimeout;
+  private final HttpClient http;
+
+  /**
+   * Creates a client without connecting.
+   *
+   * @param base the scheme, host and port, and a path prefix if a proxy needs one
+   * @param tls empty for the JDK's trust store and no client certificate
+   */
+  public RestClient(
+      URI base, Optional<String> apiKey, Optional<SSLContext> tls, Duration requestTimeout) {
+    this.base = base.toString().replaceFirst("/+$", "");
+    this.apiKey = apiKey;
+    this.requestTimeout = requestTimeout;
+    var builder =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(CONNECT_TIMEOUT);
+    tls.ifPresent(builder::sslContext);
+    this.http = builder.build();
+  }
+
+  /** Encodes a name as one path segment. Dots are encoded, so that {@code ..} stays a name. */
+  public static String segment(String name) {
+    return URLEncoder.encode(name, UTF_8).replace("+", "%20").replace(".", "%2E");
+  }
+
+  public JsonNode get(String path) throws AdminException, InterruptedException {
+    return send(request(path).GET(), requestTimeout);
+  }
+
+  public JsonNode delete(String path) throws AdminException, InterruptedException {
+    return delete(path, requestTimeout);
+  }
+
+  public JsonNode delete(String path, Duration timeout)
+      throws AdminException, InterruptedException {
+    return send(request(path).DELETE(), timeout);
+  }
+
+  public JsonNode post(String path, Map<String, ?> body)
+      throws AdminException, InterruptedException {
+    return post(path, body, requestTimeout);
+  }
+
+  public JsonNode post(String path, Map<String, ?> body, Duration timeout)
+      throws AdminException, InterruptedException {
+    var json = BodyPublishers.ofString(JSON.valueToTree(body).toString());
+    return send(request(path).header("Content-Type", "application/json").POST(json), timeout);
+  }
+
+  private HttpRequest.Builder request(String path) {
+    var request = HttpRequest.newBuilder(URI.create(base + path));
+    apiKey.ifPresent(key -> request.header("api-key", key));
+    return request;
+  }
+
+  private JsonNode send(HttpRequest.Builder request, Duration timeout)
+      throws AdminException, InterruptedException {
+    var response =
+        http.sendAsync(
+            request.build(),
+            BodyHandlers.limiting(BodyHandlers.ofString(UTF_8), MAX_RESPONSE_BYTES));
+    try {
+      // The timeout of HttpRequest would cover only the response's headers.
+      return result(response.get(timeout.toMillis(), TimeUnit.MILLISECONDS));
+    } catch (TimeoutException e) {
+      throw new AdminException(
+          Kind.REQUEST_TIMEOUT,
+          "%s did not respond within %s s".formatted(base, timeout.toSeconds()));
+    } catch (ExecutionException e) {
+      throw transportFailure(e);
+    } finally {
+      response.cancel(true);
+    }
+  }
+
+  private AdminException transportFailure(ExecutionException failure) {
+    var causes = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause).toList();
+    var reason = causes.getLast().getMessage();
+    var target = reason == null ? base : base + ": " + reason;
+    for (var cause : causes.reversed()) {
+      switch (cause) {
+        case UnresolvedAddressException _ -> {
+          return new AdminException(Kind.UNREACHABLE, "Cannot resolve the host of " + base);
+        }
+        case ConnectException _, HttpConnectTimeoutException _ -> {
+          return new AdminException(Kind.UNREACHABLE, "Cannot connect to " + target);
+        }
+        case SSLException _ -> {
+          return new AdminException(Kind.TLS, "TLS failed with " + target);
+        }
+        case ProtocolException _ -> {
+          return new AdminException(Kind.BAD_RESPONSE, base + " does not speak HTTP/1.1");
+        }
+        default -> {}
+      }
+    }
+    return new AdminException(Kind.DISCONNECTED, "Lost the connection to " + target);
+  }
+
+  private JsonNode result(HttpResponse<String> response) throws AdminException {
+    int status = response.statusCode();
+    var body = parse(response.body());
+    if (status == 200 && body.has("result")) {
+      return body.path("result");
+    }
+    var error = body.at("/status/error");
+    var kind =
+        switch (status) {
+          case 401, 403 -> Kind.DENIED;
+          case 408, 429, 500, 502, 503, 504 -> Kind.UNAVAILABLE;
+          case 404 -> error.isTextual() ? Kind.NOT_FOUND : Kind.BAD_RESPONSE;
+          default -> error.isTextual() ? Kind.REJECTED : Kind.BAD_RESPONSE;
+        };
+    throw new AdminException(kind, error.isTextual() ? error.asText() : describe(response));
+  }
+
+  private static String describe(HttpResponse<String> response) {
+    var text = response.body().strip().lines().findFirst().orElse("no body");
+    return "%s returned HTTP %s: %s"
+        .formatted(
+            response.uri(),
+            response.statusCode(),
+            text.substring(0, Math.min(text.length(), MAX_QUOTED_CHARS)));
+  }
+
+  private static JsonNode parse(String body) {
+    try {
+      return JSON.readTree(body);
+    } catch (JsonProcessingException e) {
+      return MissingNode.getInstance();
+    }
+  }
+
+  @Override
+  public void close() {
+    http.shutdownNow();
+  }
+}

@@ -1,0 +1,24 @@
+package io.sampo.node.admin;
+
+import java.time.Duration;
+
+/** A monotonic clock that can be slept on. */
+public interface Ticker {
+  /** The clock of the process. */
+  Ticker SYSTEM =
+      new Ticker() {
+        @Override
+        public long nanoTime() {
+          return System.nanoTime();
+        }
+
+        @Override
+        public void sleep(Duration duration) throws InterruptedException {
+          Thread.sleep(duration);
+        }
+      };
+
+  long nanoTime();
+
+  void sleep(Duration duration) throws InterruptedException;
+}

@@ -1,0 +1,55 @@
+package io.sampo.node.tls;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+
+/** Loads PEM files into the in-memory key stores that an {@code SSLContext} needs. */
+final class PemKeyStores {
+  private static final char[] PASSWORD = new char[0];
+
+  private PemKeyStores() {}
+
+  /** Returns key managers that present the certificate chain. */
+  static KeyManager[] keyManagers(Path certificate, Path keyFile)
+      throws IOException, GeneralSecurityException {
+    var chain = PemFileReader.certificates(certificate);
+    var key = PemFileReader.key(keyFile);
+    if (!PemFileReader.arePair(key, chain.getFirst().getPublicKey())) {
+      // This can happen while the two files are being replaced.
+      throw new GeneralSecurityException(keyFile + " is not the key of " + certificate);
+    }
+    var store = empty();
+    store.setKeyEntry("own", key, PASSWORD, chain.toArray(X509Certificate[]::new));
+    var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    factory.init(store, PASSWORD);
+    return factory.getKeyManagers();
+  }
+
+  /** Returns trust managers that accept only the CAs in the file, or none without a file. */
+  static TrustManager[] trustManagers(Optional<Path> authority)
+      throws IOException, GeneralSecurityException {
+    var store = empty();
+    if (authority.isPresent()) {
+      for (var certificate : PemFileReader.certificates(authority.get())) {
+        store.setCertificateEntry("authority-" + store.size(), certificate);
+      }
+    }
+    var factory = TrustManagerFactory.getInstance("PKIX");
+    factory.init(store);
+    return factory.getTrustManagers();
+  }
+
+  private static KeyStore empty() throws IOException, GeneralSecurityException {
+    var store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    return store;
+  }
+}
