@@ -89,6 +89,8 @@
         <exclusions>
           <exclusion><groupId>org.apache.pekko</groupId><artifactId>pekko-discovery_2.13</artifactId></exclusion>
           <exclusion><groupId>org.apache.pekko</groupId><artifactId>pekko-http-cors_2.13</artifactId></exclusion>
+          <!-- 10 MB that only its client uses. -->
+          <exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></exclusion>
         </exclusions>
       </dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><version>${netty.version}</version></dependency>
@@ -229,6 +231,14 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.2</version></plugin>
+        <!-- Bound to no phase: only ./dev package runs it. -->
+        <plugin>
+          <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version>
+          <configuration>
+            <projectType>application</projectType><outputFormat>json</outputFormat>
+            <includeProvidedScope>false</includeProvidedScope><includeLicenseText>true</includeLicenseText>
+          </configuration>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>

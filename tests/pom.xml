@@ -7,6 +7,7 @@
   <dependencies>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-node</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.qdrant</groupId><artifactId>client</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><scope>test</scope></dependency>
