@@ -200,6 +200,14 @@ class LauncherTest {
   }
 
   @Test
+  void aCommandRunsWithoutTheJvmOptionsOfTheServer() throws IOException {
+    var run = LauncherRun.of(folder, Map.of("SAMPO_JAVA_OPTS", "-XX:+NoSuchOption"), "nonsense");
+
+    assertThat(run.exitCode()).isEqualTo(2);
+    assertThat(run.output()).contains("nonsense").doesNotContain("WARNING");
+  }
+
+  @Test
   void worksThroughASymbolicLinkAndKeepsItsDataInTheWorkingFolder() throws IOException {
     var link = folder.resolve("elsewhere");
     Files.createSymbolicLink(link, SampoProcess.launcher().orElseThrow());
