@@ -143,7 +143,9 @@ public final class PekkoConfig {
     var own = new HashMap<String, Object>();
     own.put("pekko.loglevel", settings.log().level().map(PekkoConfig::pekkoLevel).orElse("OFF"));
     own.put("sampo.journal.dir", storage.storagePath().resolve("journal").toString());
-    own.put("sampo.journal.history-bytes", storage.historyBytes());
+    // Only other peers read the history.
+    own.put(
+        "sampo.journal.history-bytes", settings.cluster().enabled() ? storage.historyBytes() : 0L);
     own.put("sampo.journal.fsync", storage.fsync().name().toLowerCase(Locale.ROOT));
     return own;
   }

@@ -35,6 +35,13 @@ class PekkoConfigTest {
   }
 
   @Test
+  void aStandaloneNodeKeepsNoWalHistory() {
+    var config = PekkoConfig.data(settings(Map.of("QDRANT__CLUSTER__ENABLED", "false")));
+
+    assertThat(config.getMemorySize("sampo.journal.history-bytes").toBytes()).isZero();
+  }
+
+  @Test
   void noActorSystemBeginsWithWhatNobodyUses() {
     for (var config :
         List.of(
@@ -129,7 +136,7 @@ class PekkoConfigTest {
 
   private NodeSettings settings(Map<String, String> variables) {
     var environment = new HashMap<>(variables);
-    environment.put("QDRANT__CLUSTER__ENABLED", "true");
+    environment.putIfAbsent("QDRANT__CLUSTER__ENABLED", "true");
     var loaded = ConfigLoader.load(folder, environment, Optional.empty());
     assertThat(loaded).isInstanceOf(ConfigLoadResult.Valid.class);
     return ((ConfigLoadResult.Valid) loaded).settings();

@@ -312,7 +312,8 @@ final class CommitLoop implements Runnable {
 
   /** Flushes the appended records, fsyncs them if requested, and adds them to the index. */
   private void settle(CommitGroup group, boolean force) throws IOException {
-    if (log.pendingBytes() == 0 && !(force && log.isDirty())) {
+    boolean rolled = log.activeSegment() != syncedSegment;
+    if (log.pendingBytes() == 0 && !rolled && !(force && log.isDirty())) {
       return;
     }
     long bytes = log.pendingBytes();
@@ -321,7 +322,6 @@ final class CommitLoop implements Runnable {
       log.force();
       lastForceNanos = nanoTime.getAsLong();
     }
-    boolean rolled = log.activeSegment() != syncedSegment;
     boolean sync = reclaimer.isDropping() || rolled;
     changingIndex(() -> indexes.current().apply(group.changes, log.checkpoint(), sync));
     if (sync) {

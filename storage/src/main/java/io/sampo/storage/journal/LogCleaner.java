@@ -24,6 +24,9 @@ final class LogCleaner {
   /** Live fraction of a segment above which compaction is not worthwhile. */
   private static final double COPIED_SHARE = 0.5;
 
+  /** A dead active segment is replaced from 1/64 of the segment size on: 1 MiB by default. */
+  private static final int EARLY_ROLL_DIVISOR = 64;
+
   private final LogFiles files;
   private final JournalSettings settings;
   private final WalWriter log;
@@ -105,6 +108,10 @@ final class LogCleaner {
       if (drop(index, changes)) {
         return;
       }
+      if (isEarlyRollDue(index)) {
+        log.roll();
+        return;
+      }
       int old = mostlyDeadSegment(index);
       if (old == 0) {
         awake = false;
@@ -113,6 +120,14 @@ final class LogCleaner {
       copying = new Copying(files, old);
     }
     copy(index, copying, changes);
+  }
+
+  /** Returns true if the active segment holds only dead events, which an idle log would keep. */
+  private boolean isEarlyRollDue(LogIndex index) throws IOException {
+    return log.hasAppendedEvents() // deletion records alone would be carried forward forever
+        && log.end().offset() >= settings.segmentBytes() / EARLY_ROLL_DIVISOR
+        && isDead(log.activeSegment(), index)
+        && files.usableBytes() >= settings.reserveBytes();
   }
 
   /** Prepares to delete a WAL segment without needed events. Returns false if there is none. */

@@ -42,6 +42,9 @@ final class WalWriter implements AutoCloseable {
   private int lastRecordCrc;
   private long bytesSinceCommit;
 
+  /** The last segment that events were appended to, or that was active at startup. */
+  private int lastEventSegment;
+
   /**
    * Reopens a log for appending.
    *
@@ -63,6 +66,7 @@ final class WalWriter implements AutoCloseable {
     this.closedSegments = new TreeMap<>(closedSegments);
     this.buffer = allocate(settings.bufferBytes());
     this.segment = end.segment();
+    this.lastEventSegment = segment;
     this.file = files.open(segment);
     this.committed = end;
     cutAt(end);
@@ -91,6 +95,7 @@ final class WalWriter implements AutoCloseable {
       try {
         var encoded = encode(events);
         changes.addAll(encoded);
+        lastEventSegment = segment;
         return;
       } catch (BufferOverflowException tooSmall) {
         buffer.position(start);
@@ -173,9 +178,18 @@ final class WalWriter implements AutoCloseable {
   }
 
   private void rollWhenFull() throws IOException {
-    if (end().offset() < settings.segmentBytes()) {
-      return;
+    if (end().offset() >= settings.segmentBytes()) {
+      roll();
     }
+  }
+
+  /** Returns false if no event was appended since the active segment was started. */
+  boolean hasAppendedEvents() {
+    return lastEventSegment == segment;
+  }
+
+  /** Closes the active segment and starts the next one. */
+  void roll() throws IOException {
     flush();
     force();
     createSegment(files, segment + 1);

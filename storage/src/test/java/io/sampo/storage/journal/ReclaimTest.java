@@ -63,6 +63,28 @@ class ReclaimTest {
   }
 
   @Test
+  void aFullyTruncatedLogKeepsOnlyItsSequenceNumbers() throws IOException {
+    try (var journal = open(folder)) {
+      for (int id = 0; id < 40; id++) {
+        get(JournalFixture.writeLarge(journal, "id-" + id, 1, 1000));
+      }
+      for (int id = 0; id < 40; id++) {
+        get(journal.deleteTo("id-" + id, 1));
+      }
+      letReclaim(journal);
+      var settled = JournalFixture.segments(folder);
+      letReclaim(journal);
+
+      assertThat(bytes(folder)).isLessThan(4000);
+      assertThat(JournalFixture.segments(folder)).isEqualTo(settled);
+    }
+    try (var journal = open(folder)) {
+      assertThat(get(journal.highest("id-7"))).isEqualTo(1);
+      assertThat(numbers(journal, "id-7")).isEmpty();
+    }
+  }
+
+  @Test
   void idleIdsPinOnlyTheirOwnEvents() throws IOException {
     try (var journal = open(folder)) {
       for (int round = 0; round < 10; round++) {
