@@ -133,12 +133,16 @@ storage:
     # How far usage must fall below a limit before writes resume. If unset, 5.
     release_margin_percent: null
 
+  # Rate at which the checksums of sealed files are verified in the background, starting a minute
+  # after a shard opens and then weekly. 0 turns the scrub off.
+  scrub_mb_per_sec: 16
+
   wal:
     # `always` syncs the WAL before a write is acknowledged. `interval` syncs a few times per
     # second, and `never` leaves it to the operating system; both can lose writes on power failure.
     fsync: always
     # WAL retained after a flush, from which lagging replicas catch up. The node retains up to
-    # 64 MiB more, and less when the disk is full.
+    # 64 MiB more, and less when the disk is full. A standalone node retains none.
     history_mb: 256
     # Only reported in collection info.
     wal_capacity_mb: 32

@@ -90,6 +90,7 @@ final class ModuleSettingsFactory {
             settings.cluster().resharding(),
             storage.transfers(),
             storage.optimizersOverwrite(),
+            storage.scrubBytesPerSecond(),
             new QuotasAndIssues.Settings(
                 storage.quotas(),
                 new MemoryAndDiskUsageMeter(storage.storagePath()),

@@ -22,6 +22,7 @@ import io.sampo.shard.replication.ReplicaSetReplicator;
 import io.sampo.shard.replication.ReplicaSetTracker;
 import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.shard.replication.TombstoneRetention;
+import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FreeSpace;
 import io.sampo.storage.io.WriteOnceFiles;
@@ -59,6 +60,7 @@ final class DataPlane {
   private final ReplicationComponents replication;
   private final ActorRef<ReplicaHost.Command> host;
   private final HostedReplicaFileAccess files;
+  private final Scrubber scrubber;
 
   /** Starts the actor that hosts replicas. No shard is opened before {@link #openShards}. */
   DataPlane(ActorSystem<?> system, NodeContext node, Disk disk, ReshardingMergeThrottle moving) {
@@ -77,6 +79,7 @@ final class DataPlane {
     var committed = new CatalogReplicaStates(catalog);
     var sets = new ReplicaSetTracker(committed, self);
     replication = newReplication(sets, committed);
+    scrubber = Scrubber.start(settings.mode().scrubBytesPerSecond(), settings.nanoTime());
     var space = diskSpace();
     var idle = new IdleCpuExecutor(executors.background(), executors.spare(), settings.nanoTime());
     var setup =
@@ -123,7 +126,8 @@ final class DataPlane {
             settings.clock(),
             moving::pausesMerges,
             settings.memory()),
-        copies);
+        copies,
+        scrubber);
   }
 
   private ReplicaSettings replicaSettings(
@@ -189,6 +193,7 @@ final class DataPlane {
 
   /** Flushes and closes all shards. */
   CompletionStage<Void> stop() {
+    scrubber.close();
     var stopped = new CompletableFuture<Void>();
     host.tell(new ReplicaHost.Command.Stop(stopped));
     return stopped;

@@ -2,6 +2,7 @@ package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.catalog.TransferPolicy;
 import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
+import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.schema.OptimizersConfig;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -16,6 +17,7 @@ import java.util.OptionalInt;
  * @param resharding true if resharding is enabled
  * @param transfers the transfer method and limits for replica recovery
  * @param optimizers overrides of every collection's optimizer settings
+ * @param scrubBytesPerSecond rate at which sealed files are verified; 0 turns that off
  * @param upkeep the settings for quotas and issues
  */
 public record NodeRoleAndLimits(
@@ -25,6 +27,7 @@ public record NodeRoleAndLimits(
     boolean resharding,
     TransferPolicy transfers,
     OptimizersConfig optimizers,
+    long scrubBytesPerSecond,
     QuotasAndIssues.Settings upkeep) {
   /** The default mode, without restrictions. */
   public static final NodeRoleAndLimits NORMAL =
@@ -35,5 +38,6 @@ public record NodeRoleAndLimits(
           true,
           TransferPolicy.DEFAULT,
           OptimizersConfig.UNSET,
+          Scrubber.DEFAULT_BYTES_PER_SECOND,
           QuotasAndIssues.Settings.DEFAULTS);
 }

@@ -1,6 +1,7 @@
 package io.sampo.node.config;
 
 import io.sampo.node.config.ConfigKey.Support;
+import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.QuantizationConfig;
 import java.util.Arrays;
@@ -67,6 +68,11 @@ final class ConfigKeyRegistry {
         "storage.wal.fsync",
         new ConfigValueType.OneOf(words("always", "interval", "never")),
         "always",
+        EFFECTIVE);
+    add(
+        "storage.scrub_mb_per_sec",
+        new ConfigValueType.IntegerRange(0, 1 << 20),
+        Scrubber.DEFAULT_BYTES_PER_SECOND >> 20,
         EFFECTIVE);
     add("storage.wal.history_mb", new ConfigValueType.IntegerRange(0, 1 << 20), 256L, EFFECTIVE);
     add(

@@ -51,7 +51,7 @@ final class ReplicaActorTable {
   /**
    * Starts the replica's actor on its engine.
    *
-   * @param onFailure called on an apply thread when the engine fails
+   * @param onFailure called on any thread when the engine fails or finds damage
    */
   void start(HostedReplica hosted, ShardEngine engine, Consumer<StorageFailure> onFailure) {
     var id = hosted.id();
@@ -65,6 +65,7 @@ final class ReplicaActorTable {
                 new WalDeltaReader(setup.settings().history()),
                 setup.opens(),
                 new ApplyWorker.Setup(folder, setup.applies(), onFailure));
+    engine.onDamage(onFailure);
     if (hosted.desired().alone()) {
       replica.markCaughtUp();
     }

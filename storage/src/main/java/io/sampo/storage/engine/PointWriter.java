@@ -157,6 +157,7 @@ final class PointWriter {
   }
 
   private void copyVectors(Location from, Set<VectorField> but) {
+    from.segment().verify(from.row());
     shard.points().appender().copyVectors(from.segment(), from.row(), but);
   }
 

@@ -10,6 +10,7 @@ import io.sampo.storage.segment.IntColumn;
 import io.sampo.storage.segment.PayloadIndexBuilder;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentAppender;
+import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorIndexPolicy;
@@ -108,6 +109,11 @@ final class SegmentMerge {
 
   /** Copies the rows to the output. Returns false if cancelled, which is checked per batch. */
   boolean copy(BooleanSupplier cancelled) {
+    for (var source : sources()) {
+      if (!ShardIntegrity.verify(source, name -> !SegmentFiles.isPayloadIndex(name), cancelled)) {
+        return false;
+      }
+    }
     var appender = new SegmentAppender(merged, tally);
     var next =
         new PriorityQueue<Input>(

@@ -4,7 +4,9 @@ import static io.sampo.storage.segment.ManifestValidator.require;
 
 import io.sampo.storage.index.graph.GraphValidator;
 import io.sampo.storage.index.sparse.PostingsValidator;
+import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.SealedFileVerifier;
 import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.payload.CborValidator;
 import io.sampo.storage.schema.NewVector;
@@ -47,8 +49,12 @@ record SegmentValidator(Path folder, SegmentEntry entry, Layout layout, VectorSc
     checkDeletions(rows);
     length(SegmentFiles.PAYLOADS);
     layout.slots().forEach(field -> checkVectors(field, rows));
+    entry.files().extents().forEach(this::checkChecksums);
     var segment = open();
     try {
+      require(
+          entry.counts().isEmpty() || entry.counts().equals(segment.vectorCounts()),
+          "the vector counts do not match the rows");
       for (int row = 0; row < rows; row++) {
         checkRow(segment, row);
       }
@@ -82,6 +88,11 @@ record SegmentValidator(Path folder, SegmentEntry entry, Layout layout, VectorSc
     if (!WriteOnceFiles.isFile(file) || WriteOnceFiles.size(file) < lengthBytes) {
       throw ValidatedShardSnapshot.corrupt(file, "the file is missing or too short");
     }
+  }
+
+  private void checkChecksums(String name, FileLengthAndChecksums extent) {
+    new SealedFileVerifier(LocalDisk.INSTANCE, folder.resolve(name), extent)
+        .verifyOnce(0, extent.lengthBytes());
   }
 
   private boolean has(String name) {

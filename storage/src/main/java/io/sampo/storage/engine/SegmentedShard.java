@@ -5,6 +5,7 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
@@ -17,6 +18,7 @@ import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
+import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorIndexPolicy;
 import io.sampo.storage.segment.VectorSchema;
@@ -26,6 +28,7 @@ import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.ShardStats;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +38,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,11 +57,13 @@ public final class SegmentedShard implements ShardEngine {
   private final ShardWriter writer;
   private final OperationApplier applier;
   private final ShardFlush flush;
+  private final ShardIntegrity integrity;
   private final ShardOptimizer optimizer;
   private final EngineSettings settings;
   private final AtomicBoolean retrying = new AtomicBoolean();
   private volatile ShardSearcher current;
   private volatile @Nullable StorageException failed;
+  private Consumer<StorageFailure> damageListener = _ -> {};
 
   private SegmentedShard(
       ShardWriter writer,
@@ -65,6 +73,8 @@ public final class SegmentedShard implements ShardEngine {
       EngineSettings settings) {
     this.writer = writer;
     this.flush = flush;
+    integrity = new ShardIntegrity(settings.disk(), writer.folder());
+    writer.onReadFailure(this::reportIfDamaged);
     this.settings = settings;
     applier = new OperationApplier(writer);
     current = writer.snapshot(operation);
@@ -91,6 +101,11 @@ public final class SegmentedShard implements ShardEngine {
     @Override
     public ShardSearcher view() {
       return current;
+    }
+
+    @Override
+    public void mergeFailed(StorageException failure) {
+      reportIfDamaged(failure);
     }
 
     @Override
@@ -127,7 +142,8 @@ public final class SegmentedShard implements ShardEngine {
    * Opens the shard in {@code folder}, or durably creates an empty one.
    *
    * @param config the collection's configuration; an existing shard retains its own vector schema
-   * @throws StorageException {@code Corrupt} if a file differs from what was flushed
+   * @throws StorageException {@code Corrupt} if a growing file differs from what was flushed, or a
+   *     sealed one is too short or known to be damaged
    */
   public static SegmentedShard open(Path folder, CollectionConfig config, EngineSettings settings) {
     var disk = settings.disk();
@@ -136,7 +152,7 @@ public final class SegmentedShard implements ShardEngine {
     if (disk.exists(file)) {
       var manifest = ManifestCodec.decode(file, disk.read(file));
       ShardFlush.deleteOrphans(disk, folder, manifest);
-      var writer = ShardWriter.open(folder, settings, manifest, indexing(config));
+      var writer = openWriter(folder, settings, manifest, config);
       var shard =
           new SegmentedShard(
               writer,
@@ -159,6 +175,21 @@ public final class SegmentedShard implements ShardEngine {
     var flush = new ShardFlush(folder, settings, manifest);
     flush.writeNow(manifest, writer.segments());
     return new SegmentedShard(writer, flush, 0, config, settings);
+  }
+
+  private static ShardWriter openWriter(
+      Path folder, EngineSettings settings, Manifest manifest, CollectionConfig config) {
+    var integrity = new ShardIntegrity(settings.disk(), folder);
+    integrity.verifyMarked(manifest);
+    try {
+      return ShardWriter.open(folder, settings, manifest, indexing(config));
+    } catch (StorageException | RejectedException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      // Headers are parsed unverified. If one is damaged, report its file instead of the symptom.
+      integrity.verifyListed(manifest, _ -> true);
+      throw e;
+    }
   }
 
   /** Returns true if any segment directory has row data, even without a manifest. */
@@ -203,6 +234,7 @@ public final class SegmentedShard implements ShardEngine {
       optimizer.wake();
       return rejection;
     } catch (StorageException e) {
+      reportIfDamaged(e);
       failed = e;
       throw e;
     } finally {
@@ -233,6 +265,76 @@ public final class SegmentedShard implements ShardEngine {
   @Override
   public ShardSearcher view() {
     return current;
+  }
+
+  @Override
+  public void onDamage(Consumer<StorageFailure> listener) {
+    writing.lock();
+    try {
+      damageListener = listener;
+      var before = failed;
+      if (before != null && before.failure() instanceof StorageFailure.Corrupt damage) {
+        listener.accept(damage);
+      }
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  private void reportIfDamaged(StorageException failure) {
+    writing.lock();
+    try {
+      if (failure.failure() instanceof StorageFailure.Corrupt damage && isServing()) {
+        failed = failure;
+        integrity.mark(damage);
+        damageListener.accept(damage);
+      }
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  private boolean isServing() {
+    return failed == null && !optimizer.isClosed();
+  }
+
+  /**
+   * Verifies all sealed files, and reports damage to the {@linkplain #onDamage listener}. Blocks.
+   *
+   * @param pace receives the size of each verified block, and returns false to stop
+   * @throws StorageException if a file is damaged or cannot be opened
+   */
+  void scrub(IntPredicate pace) {
+    // The second round covers segments that appeared meanwhile, which may link unverified files.
+    var visited = new HashSet<Integer>();
+    for (int round = 0; round < 2; round++) {
+      for (int number : segments().map(Segment::number).filter(visited::add).toList()) {
+        segments()
+            .filter(segment -> segment.number() == number)
+            .findFirst()
+            .ifPresent(segment -> scrub(segment, pace));
+      }
+    }
+  }
+
+  private void scrub(Segment segment, IntPredicate pace) {
+    try {
+      ShardIntegrity.scrub(
+          segment, bytes -> pace.test(bytes) && segments().anyMatch(segment::equals));
+    } catch (StorageException e) {
+      if (segments().anyMatch(segment::equals)) { // otherwise a merge has deleted its files
+        reportIfDamaged(e);
+        throw e;
+      }
+    }
+  }
+
+  /** Returns the current segments, or none if the shard has failed or is closed. */
+  private Stream<Segment> segments() {
+    var view = current;
+    return Stream.concat(view.segments().stream(), view.tombstones().stream())
+        .filter(_ -> isServing())
+        .map(SegmentView::segment);
   }
 
   @Override
@@ -281,7 +383,7 @@ public final class SegmentedShard implements ShardEngine {
   private void buildMissingIndexes() {
     writing.lock();
     try {
-      if (failed == null && !optimizer.isClosed()) {
+      if (isServing()) {
         writer.indexes().retry(writer.points().segments());
       }
     } catch (StorageException e) {

@@ -119,9 +119,11 @@ public final class ShardDownload implements AutoCloseable {
   }
 
   private record OwnSegment(Path folder, SegmentFiles files) {
-    /** Returns true if this segment has the same file, other than the growing deletion log. */
+    /** Returns true if this segment has the same file, undamaged and no longer growing. */
     boolean has(String name, FileLengthAndChecksums extent) {
-      return !name.equals(SegmentFiles.DELETED) && extent.equals(files.extents().get(name));
+      return !name.equals(SegmentFiles.DELETED)
+          && extent.equals(files.extents().get(name))
+          && ResumableDownload.isComplete(DISK, folder.resolve(name), extent);
     }
   }
 

@@ -75,6 +75,9 @@ final class ShardOptimizer {
 
     /** Reports that the set of segments has changed. */
     void segmentsChanged();
+
+    /** Reports the storage error that ended a merge. Called without the lock. */
+    void mergeFailed(StorageException failure);
   }
 
   private static final class RunningMerge {
@@ -220,7 +223,10 @@ final class ShardOptimizer {
     } catch (CancellationException _) {
       // `cancelled` holds the reason.
     } catch (StorageException e) {
-      outcome = fail(e.failure().describe());
+      if (isOfCurrentSegments(now.merge)) { // otherwise a reset has deleted the sources
+        outcome = fail(e.failure().describe());
+        owner.mergeFailed(e);
+      }
     } catch (RejectedException e) {
       outcome = fail(e.rejection().text());
     } catch (RuntimeException | Error e) {
@@ -237,6 +243,15 @@ final class ShardOptimizer {
           outcome instanceof Outcome.Cancelled && why != null
               ? new Outcome.Cancelled(why)
               : outcome);
+    }
+  }
+
+  private boolean isOfCurrentSegments(SegmentMerge merge) {
+    writing.lock();
+    try {
+      return merge.group().contains(merge.sources());
+    } finally {
+      writing.unlock();
     }
   }
 

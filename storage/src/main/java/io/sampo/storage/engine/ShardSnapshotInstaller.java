@@ -82,7 +82,8 @@ public final class ShardSnapshotInstaller {
               segment.sealed(),
               segment.sorted(),
               segment.vectors(),
-              segment.files()));
+              segment.files(),
+              segment.counts()));
     }
     return renumbered;
   }

@@ -1,6 +1,7 @@
 package io.sampo.storage.engine;
 
 import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.ReplicatedPoint;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A shard's mutable points, tombstones, vector schema and payload indexes. Not thread-safe. */
@@ -45,6 +47,7 @@ final class ShardWriter {
   private VectorSchema schema;
   private volatile VectorIndexPolicy indexing;
   private int nextSegment;
+  private Consumer<StorageException> readFailures = _ -> {};
 
   /** Offset from WAL positions to operation numbers; nonzero after installing a snapshot. */
   private long shift;
@@ -144,6 +147,15 @@ final class ShardWriter {
   private SegmentIo place(int number) {
     return new SegmentIo(
         settings.disk(), SegmentFiles.folder(folder, number), settings.vectorChunkBytes(), usage);
+  }
+
+  Path folder() {
+    return folder;
+  }
+
+  /** Sets the listener to which later views report the storage errors of exporting points. */
+  void onReadFailure(Consumer<StorageException> listener) {
+    readFailures = listener;
   }
 
   VectorSchema schema() {
@@ -344,7 +356,8 @@ final class ShardWriter {
         deferred,
         views(tombstones, operation),
         settings,
-        usage);
+        usage,
+        readFailures);
   }
 
   /** Returns the client-visible version of a view, without rows hidden until indexed. */
@@ -392,7 +405,8 @@ final class ShardWriter {
               segment.isSealed(),
               segment.order().isSorted(),
               segment.layout().slots(),
-              SegmentFiles.of(segment.files())));
+              SegmentFiles.of(segment.files()),
+              segment.vectorCounts()));
     }
     return entries;
   }

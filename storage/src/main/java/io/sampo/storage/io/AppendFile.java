@@ -6,6 +6,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Nothing is durable before {@link #force}.
  */
 public final class AppendFile implements AutoCloseable {
+  private final Disk disk;
   private final Path path;
   private final long chunkBytes;
   private final Checksums checksums;
@@ -24,17 +26,21 @@ public final class AppendFile implements AutoCloseable {
   /** One mapping of the entire sealed file, of which the chunks are slices. */
   private volatile MemorySegment whole = MemorySegment.NULL;
 
-  private volatile boolean sealed;
+  /** Set when the file is sealed. */
+  private volatile @Nullable SealedFileVerifier verifier;
+
   private volatile boolean dirty;
   private volatile long lengthBytes;
 
   private AppendFile(
+      Disk disk,
       Path path,
       long chunkBytes,
       @Nullable DiskFile file,
       Checksums checksums,
       MemorySegment[] chunks,
       long lengthBytes) {
+    this.disk = disk;
     this.path = path;
     this.chunkBytes = chunkBytes;
     this.file = file;
@@ -45,7 +51,7 @@ public final class AppendFile implements AutoCloseable {
 
   public static AppendFile create(Disk disk, Path path, long chunkBytes) {
     return new AppendFile(
-        path, chunkBytes, disk.create(path), new Checksums(), new MemorySegment[0], 0);
+        disk, path, chunkBytes, disk.create(path), new Checksums(), new MemorySegment[0], 0);
   }
 
   /** Opens a file for appending, verifies its checksums and truncates it to the given length. */
@@ -57,7 +63,7 @@ public final class AppendFile implements AutoCloseable {
       file.truncate(extent.lengthBytes());
       var opened =
           new AppendFile(
-              path, chunkBytes, file, checksums, new MemorySegment[0], extent.lengthBytes());
+              disk, path, chunkBytes, file, checksums, new MemorySegment[0], extent.lengthBytes());
       opened.mapUpTo(extent.lengthBytes());
       return opened;
     } catch (StorageException e) {
@@ -66,18 +72,20 @@ public final class AppendFile implements AutoCloseable {
     }
   }
 
-  /** Opens a finished file read-only, after verifying its checksums and truncating any excess. */
+  /** Opens a finished file read-only, without reading or {@linkplain #verify verifying} it. */
   public static AppendFile openSealed(
       Disk disk, Path path, long chunkBytes, FileLengthAndChecksums extent) {
     try (var file = disk.open(path)) {
-      var checksums = Checksums.verify(file, extent);
       var length = extent.lengthBytes();
+      Checksums.requireLength(file, length);
       if (file.size() > length) {
         file.truncate(length);
       }
-      var opened = new AppendFile(path, chunkBytes, null, checksums, new MemorySegment[0], length);
+      var opened =
+          new AppendFile(
+              disk, path, chunkBytes, null, new Checksums(), new MemorySegment[0], length);
       opened.mapWhole(file);
-      opened.sealed = true;
+      opened.verifier = new SealedFileVerifier(disk, path, extent);
       return opened;
     }
   }
@@ -97,7 +105,28 @@ public final class AppendFile implements AutoCloseable {
 
   /** Returns the current length and checksums. Writer thread only. */
   public FileLengthAndChecksums extent() {
-    return new FileLengthAndChecksums(lengthBytes, checksums.values());
+    var sealed = verifier;
+    return sealed != null
+        ? sealed.extent()
+        : new FileLengthAndChecksums(lengthBytes, checksums.values());
+  }
+
+  /** Returns the verifier of a sealed file. A growing file was verified when it was opened. */
+  public Optional<SealedFileVerifier> verifier() {
+    return Optional.ofNullable(verifier);
+  }
+
+  /** Verifies the checksums of the blocks that have not been verified yet. Thread-safe. */
+  public void verify() {
+    verify(0, lengthBytes);
+  }
+
+  /** Like {@link #verify()}, for the blocks that overlap a range. */
+  public void verify(long offsetBytes, long rangeBytes) {
+    var sealed = verifier;
+    if (sealed != null) {
+      sealed.verifyOnce(offsetBytes, rangeBytes);
+    }
   }
 
   /** Appends the remaining bytes of the buffer. */
@@ -152,7 +181,7 @@ public final class AppendFile implements AutoCloseable {
 
   private DiskFile writable() {
     var open = file;
-    if (open == null || sealed) {
+    if (open == null || verifier != null) {
       throw new IllegalStateException(path + " is sealed");
     }
     return open;
@@ -204,12 +233,12 @@ public final class AppendFile implements AutoCloseable {
     writable().truncate(lengthBytes);
     dirty = true;
     mapWhole(writable());
-    sealed = true;
+    verifier = new SealedFileVerifier(disk, path, extent());
   }
 
   /** Makes all earlier appends durable. */
   public void force() {
-    var wasSealed = sealed;
+    var wasSealed = verifier != null;
     var open = file;
     if (open != null) {
       if (dirty) {

@@ -2,6 +2,7 @@ package io.sampo.storage.io;
 
 import io.sampo.storage.memory.LargePages;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -11,7 +12,7 @@ import java.util.zip.CRC32C;
  */
 final class Checksums {
   /** Read buffer size, small enough to stay in the CPU cache until it is checksummed. */
-  private static final int CHUNK = 256 << 10;
+  static final int CHUNK = 256 << 10;
 
   /** Read-ahead size, small enough to stay in the page cache until it is read. */
   private static final long FETCHED = 32L << 20;
@@ -23,11 +24,7 @@ final class Checksums {
   /** Reads a file and returns its checksums. Throws if they differ from {@code extent}'s. */
   static Checksums verify(DiskFile file, FileLengthAndChecksums extent) {
     var length = extent.lengthBytes();
-    if (file.size() < length) {
-      throw new StorageException(
-          new StorageFailure.Corrupt(
-              file.path(), file.size(), "the file should have " + length + " bytes"));
-    }
+    requireLength(file, length);
     var checksums = new Checksums();
     var buffer = ByteBuffer.allocateDirect((int) Math.min(CHUNK, Math.max(length, 1)));
     for (long at = 0; at < length; at += buffer.limit()) {
@@ -41,9 +38,17 @@ final class Checksums {
     }
     checksums.checkBlocks(file, extent);
     if (!checksums.values().equals(extent.blockCrcs())) {
-      throw damaged(file, extent.blockCrcs().size() - 1);
+      throw damaged(file.path(), extent.blockCrcs().size() - 1);
     }
     return checksums;
+  }
+
+  static void requireLength(DiskFile file, long length) {
+    if (file.size() < length) {
+      throw new StorageException(
+          new StorageFailure.Corrupt(
+              file.path(), file.size(), "the file should have " + length + " bytes"));
+    }
   }
 
   /** Returns the checksums of a partial file's leading whole blocks that match {@code extent}. */
@@ -77,14 +82,14 @@ final class Checksums {
 
   private void checkBlocks(DiskFile file, FileLengthAndChecksums extent) {
     if (!isLastBlockGood(extent)) {
-      throw damaged(file, full.size() - 1);
+      throw damaged(file.path(), full.size() - 1);
     }
   }
 
-  private static StorageException damaged(DiskFile file, int block) {
+  static StorageException damaged(Path file, int block) {
     return new StorageException(
         new StorageFailure.Corrupt(
-            file.path(),
+            file,
             (long) block * FileLengthAndChecksums.BLOCK,
             "checksum mismatch in the block at this offset"));
   }

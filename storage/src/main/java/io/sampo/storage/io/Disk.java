@@ -2,8 +2,10 @@ package io.sampo.storage.io;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The file system interface, through which tests inject disk faults. All methods are thread-safe
@@ -15,6 +17,17 @@ public interface Disk {
 
   /** Opens an existing file for reading and writing. */
   DiskFile open(Path file);
+
+  /**
+   * Passes a range of a file to {@code chunks}, reading from the device and leaving the page cache
+   * as it is, where the file system allows. A range that cannot be read is {@code Corrupt}.
+   *
+   * @param offsetBytes a multiple of 1 MiB
+   */
+  default void readUncached(
+      Path file, long offsetBytes, long lengthBytes, Consumer<ByteBuffer> chunks) {
+    DirectReader.read(file, offsetBytes, lengthBytes, chunks);
+  }
 
   /**
    * Allocates zeroed memory backed by an unlinked temporary file, so that the OS can page it out.

@@ -1,5 +1,6 @@
 package io.sampo.storage.memory;
 
+import io.sampo.storage.system.LibcFunction;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -13,6 +14,9 @@ public final class PageCacheControl {
   /** Bytes preloaded between cancellation checks, about 10 ms on a fast disk. */
   private static final long PART = 32L << 20;
 
+  /** The {@code madvise} code of Linux that ends the use of huge pages. */
+  private static final int NO_HUGE_PAGES = 15;
+
   private static final AtomicBoolean WARNED = new AtomicBoolean();
 
   private PageCacheControl() {}
@@ -22,6 +26,9 @@ public final class PageCacheControl {
     if (mapped.byteSize() > 0) {
       MemorySyscalls.unlock(mapped);
       MemorySyscalls.advise(mapped, MemorySyscalls.RANDOM);
+      if (LibcFunction.IS_LINUX) { // after a preload, each fault would still read 2 MiB
+        MemorySyscalls.advise(mapped, NO_HUGE_PAGES);
+      }
     }
   }
 
@@ -36,7 +43,11 @@ public final class PageCacheControl {
   /** Preloads the mapping into the page cache, polling {@code cancelled} periodically. */
   public static void warm(MemorySegment mapped, BooleanSupplier cancelled) {
     for (long at = 0; at < mapped.byteSize() && !cancelled.getAsBoolean(); at += PART) {
-      mapped.asSlice(at, Math.min(PART, mapped.byteSize() - at)).load();
+      var part = mapped.asSlice(at, Math.min(PART, mapped.byteSize() - at));
+      if (part.byteSize() >= LargePages.SIZE) {
+        LargePages.fetch(part);
+      }
+      part.load();
     }
   }
 

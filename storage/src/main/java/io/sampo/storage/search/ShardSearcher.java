@@ -3,6 +3,7 @@ package io.sampo.storage.search;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.digest.DigestBuilder;
 import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.AllocationCharger;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.Filter;
@@ -34,6 +35,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  * @param deferred number of points whose latest version is hidden from clients
  * @param tombstones the tombstone segments, which point reads ignore
  * @param usage meters the bytes read
+ * @param failures receives the storage errors of exporting points to other replicas
  */
 public record ShardSearcher(
     long operation,
@@ -56,7 +59,8 @@ public record ShardSearcher(
     long deferred,
     List<SegmentView> tombstones,
     EngineSettings settings,
-    ShardIoUsageMeter usage)
+    ShardIoUsageMeter usage,
+    Consumer<StorageException> failures)
     implements LocalShardView {
   /** Heap bytes per collected point id: the object plus the references to it. */
   private static final int BYTES_PER_LISTED_ID = 40;
@@ -97,7 +101,8 @@ public record ShardSearcher(
             deferred,
             tombstones,
             settings,
-            usage.charging(account));
+            usage.charging(account),
+            failures);
   }
 
   private <A> A respond(ShardRead.SingleThreaded<A> request, Deadline deadline) {
@@ -134,7 +139,8 @@ public record ShardSearcher(
   public ShardSearcher stored() {
     return deferred == 0
         ? this
-        : new ShardSearcher(operation, schema, segments, segments, 0, tombstones, settings, usage);
+        : new ShardSearcher(
+            operation, schema, segments, segments, 0, tombstones, settings, usage, failures);
   }
 
   @Override
@@ -287,6 +293,7 @@ public record ShardSearcher(
       while (states.size() < limit
           && scroll.next(
               (view, row) -> {
+                view.segment().verify(row);
                 if (after == null || view.segment().rows().compareId(row, after) > 0) {
                   states.add(PointStateMerger.read(view.segment(), row, schema, tally));
                 }
@@ -294,6 +301,9 @@ public record ShardSearcher(
         deadline.check();
       }
       return states;
+    } catch (StorageException e) {
+      failures.accept(e);
+      throw e;
     }
   }
 

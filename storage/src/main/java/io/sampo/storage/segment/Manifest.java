@@ -56,11 +56,30 @@ public record Manifest(
    *
    * @param sorted true if the rows are sorted by id
    * @param vectors the vector fields in slot order
+   * @param counts the vector count of each slot; empty if the rows have to be counted
    */
   public record SegmentEntry(
-      int number, boolean sealed, boolean sorted, List<VectorField> vectors, SegmentFiles files) {
+      int number,
+      boolean sealed,
+      boolean sorted,
+      List<VectorField> vectors,
+      SegmentFiles files,
+      List<VectorCount> counts) {
     public SegmentEntry {
+      counts = List.copyOf(counts);
       vectors = List.copyOf(vectors);
     }
+
+    public SegmentEntry(
+        int number, boolean sealed, boolean sorted, List<VectorField> vectors, SegmentFiles files) {
+      this(number, sealed, sorted, vectors, files, List.of());
+    }
   }
+
+  /**
+   * How many rows of a segment have a named vector, including deleted rows.
+   *
+   * @param firstMissing the first row without it, or {@link Integer#MAX_VALUE}
+   */
+  public record VectorCount(int rows, int firstMissing) {}
 }

@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 /** Encodes a {@link Manifest} as JSON, wrapped in an object with its CRC32C. */
 public final class ManifestCodec {
   /** The current format version. Increment it when older releases cannot read the output. */
-  private static final long FORMAT = 3;
+  private static final long FORMAT = 4;
 
-  /** The previous format version, still written if operation numbers equal WAL positions. */
+  /** The last format in which operation numbers always equal WAL positions. */
   private static final long FORMAT_WITHOUT_SHIFT = 2;
 
   /** The first format, which has neither tombstones nor per-field write timestamps. */
@@ -74,11 +74,9 @@ public final class ManifestCodec {
 
   private static void write(Manifest manifest, JsonGenerator json) throws IOException {
     json.writeStartObject();
-    json.writeNumberField("format", manifest.shift() == 0 ? FORMAT_WITHOUT_SHIFT : FORMAT);
+    json.writeNumberField("format", FORMAT);
     json.writeNumberField("operation", manifest.operation());
-    if (manifest.shift() != 0) {
-      json.writeNumberField("shift", manifest.shift());
-    }
+    json.writeNumberField("shift", manifest.shift());
     json.writeStringField("replica_state", base64(manifest.replicaState()));
     json.writeNumberField("next_segment", manifest.nextSegment());
     json.writeNumberField("next_vector", manifest.schema().nextNumber());
@@ -103,6 +101,7 @@ public final class ManifestCodec {
       json.writeBooleanField("sealed", segment.sealed());
       json.writeBooleanField("sorted", segment.sorted());
       writeVectors(segment.vectors(), json);
+      writeCounts(segment.counts(), json);
       json.writeObjectFieldStart("files");
       for (var file : segment.files().extents().entrySet()) {
         json.writeObjectFieldStart(file.getKey());
@@ -115,6 +114,18 @@ public final class ManifestCodec {
         json.writeEndObject();
       }
       json.writeEndObject();
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+  }
+
+  private static void writeCounts(List<Manifest.VectorCount> counts, JsonGenerator json)
+      throws IOException {
+    json.writeArrayFieldStart("vector_counts");
+    for (var count : counts) {
+      json.writeStartObject();
+      json.writeNumberField("rows", count.rows());
+      json.writeNumberField("first_missing", count.firstMissing());
       json.writeEndObject();
     }
     json.writeEndArray();
@@ -200,7 +211,7 @@ public final class ManifestCodec {
     }
     return new Manifest(
         members.number("operation"),
-        format < FORMAT ? 0 : members.number("shift"),
+        format <= FORMAT_WITHOUT_SHIFT ? 0 : members.number("shift"),
         Base64.getDecoder().decode(members.text("replica_state")),
         Math.toIntExact(members.number("next_segment")),
         new VectorSchema(vectors(members), Math.toIntExact(members.number("next_vector"))),
@@ -233,7 +244,15 @@ public final class ManifestCodec {
         members.flag("sealed"),
         members.flag("sorted"),
         vectors(members),
-        new SegmentFiles(extents));
+        new SegmentFiles(extents),
+        members.values.containsKey("vector_counts")
+            ? members.list("vector_counts").stream().map(count -> count(Members.of(count))).toList()
+            : List.of());
+  }
+
+  private static Manifest.VectorCount count(Members members) {
+    return new Manifest.VectorCount(
+        Math.toIntExact(members.number("rows")), Math.toIntExact(members.number("first_missing")));
   }
 
   private static List<VectorField> vectors(Members members) {

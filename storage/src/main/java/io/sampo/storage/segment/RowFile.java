@@ -75,6 +75,11 @@ public final class RowFile {
     return file;
   }
 
+  /** Verifies the checksum of the block that holds a row. */
+  void verify(int row) {
+    file.verify((long) row * strideBytes, strideBytes);
+  }
+
   /** Returns the number of rows. Writer thread only. */
   int rows() {
     return Math.toIntExact(file.lengthBytes() / strideBytes);

@@ -108,7 +108,10 @@ public final class Segment {
     return opened;
   }
 
-  /** Opens the segment of a manifest entry and verifies its checksums. Loads no payload indexes. */
+  /**
+   * Opens the segment of a manifest entry and verifies its growing files, but not its sealed ones.
+   * Loads no payload indexes.
+   */
   public static Segment open(SegmentIo place, Manifest.SegmentEntry entry, Layout layout) {
     var disk = place.disk();
     var files = entry.files();
@@ -151,12 +154,13 @@ public final class Segment {
     opened.namesForced = true;
     for (int row = 0; row < opened.rowCount; row++) {
       opened.ids.put(row);
-      for (int slot = 0; slot < layout.slots().size(); slot++) {
-        if (rows.hasVector(row, slot)) {
-          opened.vectors(slot).added(1, Integer.MAX_VALUE);
-        } else {
-          opened.vectors(slot).added(0, row);
-        }
+    }
+    for (int slot = 0; slot < layout.slots().size(); slot++) {
+      if (entry.counts().isEmpty()) {
+        opened.vectors(slot).countIn(rows, slot);
+      } else {
+        var count = entry.counts().get(slot);
+        opened.vectors(slot).added(count.rows(), count.firstMissing());
       }
     }
     opened.vectors.forEach(slot -> slot.openIndex(place, files));
@@ -181,6 +185,7 @@ public final class Segment {
     var file = indexFile;
     indexes = FieldIndexes.empty(memory);
     if (file != null && !wanted.isEmpty()) {
+      file.file().verify();
       indexes = file.read(wanted, memory);
       tally.indexesRead(file.file().lengthBytes());
     }
@@ -252,6 +257,22 @@ public final class Segment {
     }
   }
 
+  /** Returns the vector count of each slot. Writer thread only. */
+  public List<Manifest.VectorCount> vectorCounts() {
+    return vectors.stream().map(VectorFieldStorage::vectorCount).toList();
+  }
+
+  /**
+   * Verifies a row and its vectors before they are copied to where they get new checksums. Payloads
+   * are verified by every read.
+   */
+  public void verify(int row) {
+    if (sealed) {
+      rows.verify(row);
+      vectors.forEach(slot -> slot.verify(row));
+    }
+  }
+
   /** Returns the number of fully written rows. Writer thread only. */
   public int rowCount() {
     return rowCount;
@@ -281,8 +302,8 @@ public final class Segment {
 
   /** Seals the segment against further appends. */
   public void seal() {
-    sealed = true;
     growingFiles().forEach(AppendFile::seal);
+    sealed = true;
   }
 
   /** Returns the number of live rows. Writer thread only. */

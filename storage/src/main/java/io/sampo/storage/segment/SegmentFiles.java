@@ -52,6 +52,11 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
     return "groups-" + field.number();
   }
 
+  /** Returns true for a file that holds payload indexes. */
+  public static boolean isPayloadIndex(String name) {
+    return name.startsWith("index");
+  }
+
   /** Returns a segment's directory within the shard directory. */
   public static Path folder(Path shard, int number) {
     return shard.resolve(FOLDER + number);

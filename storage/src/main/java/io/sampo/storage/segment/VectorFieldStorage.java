@@ -11,6 +11,7 @@ import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,36 @@ public abstract sealed class VectorFieldStorage
   /** Counts the rows with the vector, including deleted rows and those beyond any view. */
   final int count() {
     return count.get();
+  }
+
+  final Manifest.VectorCount vectorCount() {
+    return new Manifest.VectorCount(count(), firstMissing);
+  }
+
+  /** Restores the vector count by reading every row, for a manifest that does not record it. */
+  final void countIn(RowFile rows, int slot) {
+    rows.file().verify();
+    for (int row = 0; row < rows.rows(); row++) {
+      if (rows.hasVector(row, slot)) {
+        added(1, Integer.MAX_VALUE);
+      } else {
+        added(0, row);
+      }
+    }
+  }
+
+  /** Verifies the checksums of the blocks that hold a row's vector. The segment must be sealed. */
+  final void verify(int row) {
+    var files = rowFiles();
+    var ends = files.get(SegmentFiles.ends(field));
+    if (ends != null) {
+      ends.verify(Math.max(0, row - 1L) * Long.BYTES, 2L * Long.BYTES);
+    }
+    var content = Objects.requireNonNull(files.get(SegmentFiles.vectors(field)));
+    var vector = memory(row);
+    if (vector.byteSize() > 0) {
+      content.verify(vector.address() - content.whole().address(), vector.byteSize());
+    }
   }
 
   /** Returns true if all rows below {@code bound} have the vector. */

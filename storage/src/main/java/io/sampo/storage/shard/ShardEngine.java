@@ -1,5 +1,6 @@
 package io.sampo.storage.shard;
 
+import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Stamp;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * The storage engine of one local shard replica.
@@ -72,6 +74,12 @@ public interface ShardEngine extends AutoCloseable {
 
   /** Rebuilds failed indexes in the background if memory now allows. Cheap and thread-safe. */
   default void retryIndexes() {}
+
+  /**
+   * Sets the listener for damage that a scrub, a merge or a transfer finds. The shard then rejects
+   * operations, and does not reopen while the file is damaged. The listener must not block.
+   */
+  default void onDamage(Consumer<StorageFailure> listener) {}
 
   /** Applies changed optimizer and index settings. Does not modify points. */
   void configure(CollectionConfig config);

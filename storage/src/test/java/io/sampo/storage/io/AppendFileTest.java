@@ -99,9 +99,10 @@ class AppendFileTest {
       extent = file.extent();
       assertThat(read(file, 2_999_999, 3)).containsExactly(0, 0, 2);
     }
-    AppendFile.openSealed(LocalDisk.INSTANCE, path, 1 << 20, extent).close();
+    AppendFile.openSealed(LocalDisk.INSTANCE, path, 1 << 20, extent).verify();
     Files.write(path, new byte[] {1, 0, 0, 5}, StandardOpenOption.WRITE);
-    assertThatThrownBy(() -> AppendFile.openSealed(LocalDisk.INSTANCE, path, 1 << 20, extent))
+    assertThatThrownBy(
+            () -> AppendFile.openSealed(LocalDisk.INSTANCE, path, 1 << 20, extent).verify())
         .isInstanceOf(StorageException.class);
   }
 

@@ -38,8 +38,10 @@ class ManifestCodecTest {
     var now = new String(ManifestCodec.encode(manifest(List.of())), StandardCharsets.UTF_8);
     var body =
         now.substring(now.indexOf("\"shard\":") + 8, now.length() - 1)
-            .replace("\"format\":2", "\"format\":1")
-            .replace(",\"graves\":[]", "");
+            .replace("\"format\":4", "\"format\":1")
+            .replace(",\"graves\":[]", "")
+            .replace(",\"shift\":0", "")
+            .replace(",\"vector_counts\":[]", "");
     var crc = new CRC32C();
     crc.update(body.getBytes(StandardCharsets.UTF_8));
     var before = "{\"crc32c\":\"%08x\",\"shard\":%s}".formatted(crc.getValue(), body);

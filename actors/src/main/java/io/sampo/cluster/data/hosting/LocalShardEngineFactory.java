@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.hosting;
 
 import io.sampo.shard.port.EngineFactory;
+import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.engine.SegmentedShard;
 import io.sampo.storage.engine.ShardSnapshotInstaller;
 import io.sampo.storage.schema.CollectionConfig;
@@ -14,10 +15,13 @@ import java.util.function.BinaryOperator;
 public final class LocalShardEngineFactory implements EngineFactory {
   private final EngineSettings settings;
   private final CollectionInfoFileWriter copies;
+  private final Scrubber scrubber;
 
-  public LocalShardEngineFactory(EngineSettings settings, CollectionInfoFileWriter copies) {
+  public LocalShardEngineFactory(
+      EngineSettings settings, CollectionInfoFileWriter copies, Scrubber scrubber) {
     this.settings = settings;
     this.copies = copies;
+    this.scrubber = scrubber;
   }
 
   @Override
@@ -28,6 +32,7 @@ public final class LocalShardEngineFactory implements EngineFactory {
   @Override
   public ShardEngine open(Path folder, CollectionConfig config) {
     var shard = SegmentedShard.open(folder, config, settings);
+    scrubber.add(shard);
     copies.refresh();
     return shard;
   }

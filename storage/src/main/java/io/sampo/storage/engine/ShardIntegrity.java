@@ -1,0 +1,112 @@
+package io.sampo.storage.engine;
+
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.SealedFileVerifier;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.segment.Manifest;
+import io.sampo.storage.segment.Segment;
+import io.sampo.storage.segment.SegmentFiles;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds and records damage to the sealed files of a shard. A marker file names the damaged file,
+ * and the shard does not open again until that file matches its checksums or is no longer part of
+ * it.
+ */
+record ShardIntegrity(Disk disk, Path folder) {
+  static final String MARKER = "damaged";
+
+  private static final Logger LOG = LoggerFactory.getLogger(ShardIntegrity.class);
+
+  /**
+   * Verifies the named sealed files before a merge gives their content new checksums, even if they
+   * were verified earlier. Returns false if cancelled.
+   */
+  static boolean verify(Segment segment, Predicate<String> names, BooleanSupplier cancelled) {
+    for (var file : verifiers(segment, names)) {
+      for (int block = 0; block < file.blocks(); block++) {
+        if (cancelled.getAsBoolean()) {
+          return false;
+        }
+        file.verify(block);
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Verifies a segment's sealed files on the device.
+   *
+   * @param proceed receives the size of each verified block, and returns false to stop
+   */
+  static void scrub(Segment segment, IntPredicate proceed) {
+    for (var file : verifiers(segment, _ -> true)) {
+      try {
+        for (int block = 0; block < file.blocks(); block++) {
+          if (!proceed.test(file.verifyUncached(block))) {
+            return;
+          }
+        }
+      } catch (StorageException e) {
+        if (verifiers(segment, _ -> true).contains(file)) { // otherwise its index was dropped
+          throw e;
+        }
+      }
+    }
+  }
+
+  private static List<SealedFileVerifier> verifiers(Segment segment, Predicate<String> names) {
+    return segment.files().entrySet().stream()
+        .filter(file -> names.test(file.getKey()))
+        .flatMap(file -> file.getValue().verifier().stream())
+        .toList();
+  }
+
+  /** Logs the damage and writes the marker. */
+  void mark(StorageFailure.Corrupt damage) {
+    LOG.error("Checksum verification failed: {}", damage.describe());
+    try {
+      disk.replace(
+          folder.resolve(MARKER), relative(damage.file()).getBytes(StandardCharsets.UTF_8));
+    } catch (StorageException e) {
+      LOG.warn("Cannot mark {} as damaged: {}", folder, e.getMessage());
+    }
+  }
+
+  /** Verifies the file that the marker names, if there is one, and then removes the marker. */
+  void verifyMarked(Manifest manifest) {
+    var marker = folder.resolve(MARKER);
+    if (disk.exists(marker)) {
+      var marked = new String(disk.read(marker), StandardCharsets.UTF_8);
+      verifyListed(manifest, file -> relative(file).equals(marked));
+      disk.delete(marker);
+    }
+  }
+
+  /** Verifies the selected files of a manifest on the device. */
+  void verifyListed(Manifest manifest, Predicate<Path> selected) {
+    for (var segment : manifest.allSegments()) {
+      for (var listed : segment.files().extents().entrySet()) {
+        var path = SegmentFiles.folder(folder, segment.number()).resolve(listed.getKey());
+        if (selected.test(path)) {
+          var file = new SealedFileVerifier(disk, path, listed.getValue());
+          for (int block = 0; block < file.blocks(); block++) {
+            file.verifyUncached(block);
+          }
+        }
+      }
+    }
+  }
+
+  private String relative(Path file) {
+    return folder.relativize(file).toString();
+  }
+}

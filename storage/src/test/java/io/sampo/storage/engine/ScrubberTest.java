@@ -1,0 +1,161 @@
+package io.sampo.storage.engine;
+
+import static io.sampo.storage.engine.SegmentedShardTest.point;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.segment.SegmentFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that damage to sealed files, which a start does not read, is found and never spreads. */
+class ScrubberTest {
+  private static final int POINTS = 1200;
+  private static final int DIMENSIONS = 256;
+
+  @TempDir Path folder;
+  private final List<StorageFailure> reported = new ArrayList<>();
+  private final AtomicLong nanos = new AtomicLong();
+  private final Scrubber scrubber = new Scrubber(1 << 20, nanos::get);
+  private EngineHarness rig;
+
+  @BeforeEach
+  void sealOneSegment() {
+    rig = new EngineHarness(folder.resolve("shard"), EngineHarness.plain(DIMENSIONS, Distance.DOT));
+    rig.apply(
+        new UpdateOperation.Upsert(
+            LongStream.range(0, POINTS).mapToObj(id -> point(id, new float[DIMENSIONS])).toList()));
+    rig.flush();
+  }
+
+  @AfterEach
+  void close() {
+    rig.close();
+  }
+
+  private Path file(String name) {
+    return SegmentFiles.folder(rig.folder(), 0).resolve(name);
+  }
+
+  private void flipBit(String name) throws IOException {
+    var bytes = Files.readAllBytes(file(name));
+    bytes[bytes.length / 2 + 24] ^= 1;
+    Files.write(file(name), bytes, StandardOpenOption.WRITE);
+  }
+
+  private void restart() {
+    rig.reopen();
+    rig.engine().onDamage(reported::add);
+    scrubber.add(rig.engine());
+  }
+
+  private void deleteHalfAndMerge() {
+    rig.apply(
+        new UpdateOperation.DeletePoints(
+            LongStream.range(0, POINTS / 2).mapToObj(PointId::num).toList()));
+    rig.runBackground();
+  }
+
+  private void assertOutOfService(String name) {
+    assertThat(reported).singleElement().asString().contains(file(name).toString());
+    assertThatThrownBy(rig::reopen).hasMessageContaining(file(name) + " is damaged");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"payloads", "vectors-0"})
+  void aDamagedShardStaysClosedUntilItsFileIsRepaired(String name) throws IOException {
+    flipBit(name);
+    restart();
+
+    scrubber.scrubDue(_ -> true);
+
+    assertOutOfService(name);
+    flipBit(name);
+    restart();
+    assertThat(rig.all()).hasSize(POINTS);
+    assertThat(rig.folder().resolve(ShardIntegrity.MARKER)).doesNotExist();
+  }
+
+  @Test
+  void aPassIsPacedAndRepeatsWeekly() throws IOException {
+    restart();
+    var pauses = new ArrayList<Duration>();
+    scrubber.scrubDue(pauses::add);
+    assertThat(pauses.stream().mapToLong(Duration::toMillis).sum()).isBetween(1200L, 2000L);
+
+    flipBit("rows");
+    scrubber.scrubDue(_ -> true);
+    assertThat(reported).isEmpty();
+
+    nanos.addAndGet(Scrubber.PASS_INTERVAL.toNanos());
+    scrubber.scrubDue(_ -> true);
+    assertOutOfService("rows");
+  }
+
+  @Test
+  void filesThatAMergeDeletesDuringAPassAreNotDamaged() {
+    restart();
+
+    scrubber.scrubDue(
+        _ -> {
+          deleteHalfAndMerge();
+          rig.flush();
+          return true;
+        });
+
+    assertThat(file("rows")).doesNotExist();
+    assertThat(reported).isEmpty();
+  }
+
+  @Test
+  void aMergeRejectsDamageThatFollowedTheLastScrub() throws IOException {
+    restart();
+    scrubber.scrubDue(_ -> true);
+    flipBit("vectors-0");
+
+    deleteHalfAndMerge();
+
+    assertOutOfService("vectors-0");
+  }
+
+  @Test
+  void damagedPointsAreNotSentToOtherReplicas() throws IOException {
+    flipBit("vectors-0");
+    restart();
+
+    assertThatThrownBy(() -> rig.engine().view().states(null, POINTS, EngineHarness.LATE))
+        .isInstanceOf(StorageException.class);
+
+    assertOutOfService("vectors-0");
+  }
+
+  @Test
+  void aSnapshotKeepsTheOriginalChecksums() throws IOException {
+    flipBit("vectors-0");
+    restart();
+    var frozen = folder.resolve("frozen");
+
+    rig.engine().freeze(frozen, new byte[0]).toCompletableFuture().join();
+
+    assertThatThrownBy(() -> ValidatedShardSnapshot.of(frozen))
+        .hasMessageContaining("vectors-0 is damaged");
+  }
+}
