@@ -47,6 +47,7 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.3</assertj.version>
     <archunit.version>1.5.0</archunit.version>
+    <commonmark.version>0.24.0</commonmark.version>
 
     <!-- Flags that every Sampo JVM needs: the server, the tests and the tools. -->
     <jvm.flags>--add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
@@ -165,6 +166,7 @@
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
+      <dependency><groupId>org.commonmark</groupId><artifactId>commonmark</artifactId><version>${commonmark.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
 
