@@ -4,10 +4,7 @@ import io.sampo.storage.index.graph.GraphBuildParallelLoop;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.MergeSourceGraph;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.IntColumn;
-import io.sampo.storage.segment.PayloadIndexBuilder;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentAppender;
 import io.sampo.storage.segment.SegmentFiles;
@@ -16,7 +13,6 @@ import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorIndexPolicy;
 import io.sampo.storage.segment.WritableSegmentSet;
 import java.util.List;
-import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -107,7 +103,10 @@ final class SegmentMerge {
     return merged;
   }
 
-  /** Copies the rows to the output. Returns false if cancelled, which is checked per batch. */
+  /**
+   * Copies the rows to the output and seals it. Returns false if cancelled, which is checked per
+   * batch.
+   */
   boolean copy(BooleanSupplier cancelled) {
     for (var source : sources()) {
       if (!ShardIntegrity.verify(source, name -> !SegmentFiles.isPayloadIndex(name), cancelled)) {
@@ -139,6 +138,7 @@ final class SegmentMerge {
       }
     }
     write(appender);
+    merged.seal();
     return true;
   }
 
@@ -151,25 +151,17 @@ final class SegmentMerge {
   }
 
   private void write(SegmentAppender appender) {
-    appender.write(row -> merged.ids().put(row));
-    tally.publish();
-  }
-
-  /** Creates and drops payload indexes of the output to match {@code schemas}. */
-  void adjust(Map<JsonPath, FieldSchema> schemas) {
-    PayloadIndexBuilder.adjust(merged, schemas, tally);
+    appender.write(_ -> {});
     tally.publish();
   }
 
   /**
-   * Seals the output, builds its vector indexes and fsyncs it.
+   * Builds the output's vector indexes and fsyncs it.
    *
    * @throws CancellationException if the merge is cancelled
    */
   void finish(VectorIndexPolicy indexing, GraphBuildParallelLoop workers) {
-    merged.writeIndexes(tally);
-    tally.publish();
-    merged.seal();
+
     merged.indexVectors(indexing, this::inheritance, workers);
     for (var file : merged.files().values()) {
       if (workers.cancelled().getAsBoolean()) {

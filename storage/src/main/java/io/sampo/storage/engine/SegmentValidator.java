@@ -8,7 +8,9 @@ import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.SealedFileVerifier;
 import io.sampo.storage.io.WriteOnceFiles;
+import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.payload.CborValidator;
+import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.FieldWriteTimestamps;
@@ -18,6 +20,7 @@ import io.sampo.storage.segment.RowFile;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.segment.SegmentFiles.Layout;
+import io.sampo.storage.segment.SegmentIndexFiles;
 import io.sampo.storage.segment.ShardIoUsageMeter;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorSchema;
@@ -33,7 +36,12 @@ import java.util.Map;
  * Validates one segment for {@link ValidatedShardSnapshot}: first the lengths and row numbers that
  * determine allocations when it is opened, then the content of the open segment.
  */
-record SegmentValidator(Path folder, SegmentEntry entry, Layout layout, VectorSchema schema) {
+record SegmentValidator(
+    Path folder,
+    SegmentEntry entry,
+    Layout layout,
+    VectorSchema schema,
+    Map<JsonPath, FieldSchema> indexes) {
   private static final ValueLayout.OfLong LONG =
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
@@ -46,6 +54,10 @@ record SegmentValidator(Path folder, SegmentEntry entry, Layout layout, VectorSc
   void run() {
     entry.files().extents().forEach((name, extent) -> checkPresent(name, extent.lengthBytes()));
     int rows = records(SegmentFiles.ROWS, RowFile.strideBytes(layout.slots().size()));
+    require(
+        entry.sealed()
+            || entry.files().extents().keySet().stream().noneMatch(SegmentIndexFiles::isIndexFile),
+        "an appendable segment has index files");
     checkDeletions(rows);
     length(SegmentFiles.PAYLOADS);
     layout.slots().forEach(field -> checkVectors(field, rows));
@@ -58,6 +70,7 @@ record SegmentValidator(Path folder, SegmentEntry entry, Layout layout, VectorSc
       for (int row = 0; row < rows; row++) {
         checkRow(segment, row);
       }
+      segment.indexFiles().validate(indexes);
       for (int slot = 0; slot < layout.slots().size(); slot++) {
         if (segment.vectors(slot) instanceof GraphIndexedFieldStorage linked) {
           require(
@@ -80,7 +93,7 @@ record SegmentValidator(Path folder, SegmentEntry entry, Layout layout, VectorSc
             new ShardIoUsageMeter());
     var sealed =
         new SegmentEntry(entry.number(), true, entry.sorted(), entry.vectors(), entry.files());
-    return Segment.open(place, sealed, layout, Map.of());
+    return Segment.open(place, sealed, layout);
   }
 
   private void checkPresent(String name, long lengthBytes) {

@@ -59,6 +59,7 @@ public final class SegmentedShard implements ShardEngine {
   private final ShardFlush flush;
   private final ShardIntegrity integrity;
   private final ShardOptimizer optimizer;
+  private final IndexFileMaintenance maintenance;
   private final EngineSettings settings;
   private final AtomicBoolean retrying = new AtomicBoolean();
   private volatile ShardSearcher current;
@@ -77,6 +78,7 @@ public final class SegmentedShard implements ShardEngine {
     writer.onReadFailure(this::reportIfDamaged);
     this.settings = settings;
     applier = new OperationApplier(writer);
+    maintenance = new IndexFileMaintenance(settings.memory(), settings.clock());
     current = writer.snapshot(operation);
     optimizer =
         new ShardOptimizer(writing, writer, settings, thresholds(config), new OptimizerOwner());
@@ -111,7 +113,7 @@ public final class SegmentedShard implements ShardEngine {
     @Override
     public void segmentsChanged() {
       current = writer.snapshot(current.operation());
-      retryIndexes();
+
       var durable = flush.durable();
       if (!writer.retired().isEmpty() && current.operation() == durable.operation()) {
         // No pending operation will trigger a flush, so flush now to delete the old files.
@@ -161,6 +163,7 @@ public final class SegmentedShard implements ShardEngine {
               config,
               settings);
       shard.placeFiles(true);
+      shard.retryIndexes();
       shard.configure(config);
       return shard;
     }
@@ -370,28 +373,72 @@ public final class SegmentedShard implements ShardEngine {
 
   @Override
   public void retryIndexes() {
-    if (!writer.indexes().isRetryDue() || !retrying.compareAndSet(false, true)) {
+    boolean isDue =
+        writer.indexes().isRetryDue() || IndexFileMaintenance.isDue(current) || hasUnlistedFiles();
+    if (!isDue || !retrying.compareAndSet(false, true)) {
       return;
     }
     try {
-      settings.background().execute(this::buildMissingIndexes);
+      settings.background().execute(this::maintainIndexes);
     } catch (RejectedExecutionException _) {
       // The node is shutting down.
     }
   }
 
-  private void buildMissingIndexes() {
+  private void maintainIndexes() {
+    try {
+      if (isServing()) {
+        if (maintenance.hasBecomeIdle(current)) {
+          sealAppendable();
+        }
+        maintenance.run(current);
+        finishIndexMaintenance();
+      }
+    } catch (StorageException e) {
+      reportIfDamaged(e);
+    } finally {
+      retrying.set(false);
+    }
+  }
+
+  private void sealAppendable() {
+    writing.lock();
+    try {
+      if (isServing()) {
+        writer.points().roll();
+        current = writer.snapshot(current.operation());
+        optimizer.wake();
+      }
+    } catch (StorageException e) {
+      // On a full disk the next segment could not be created, and this one is unchanged.
+      if (!(e.failure() instanceof StorageFailure.DiskFull)) {
+        failed = e;
+      }
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  private void finishIndexMaintenance() {
     writing.lock();
     try {
       if (isServing()) {
         writer.indexes().retry(writer.points().segments());
+        if (hasUnlistedFiles()) {
+          startFlush(flush.durable().replicaState());
+        }
       }
-    } catch (StorageException e) {
-      failed = e;
     } finally {
-      retrying.set(false);
       writing.unlock();
     }
+  }
+
+  /** Returns true if index files have changed and no pending operation will trigger a flush. */
+  private boolean hasUnlistedFiles() {
+    var durable = flush.durable();
+    return flush.isIdle()
+        && current.operation() == durable.operation()
+        && IndexFileMaintenance.hasChangedSince(durable, current);
   }
 
   @Override

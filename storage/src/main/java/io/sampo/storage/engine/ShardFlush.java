@@ -8,10 +8,12 @@ import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
+import io.sampo.storage.segment.SegmentIndexFiles;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +31,7 @@ final class ShardFlush {
   private final Path folder;
   private final EngineSettings settings;
   private volatile Manifest durable;
-  private CompletableFuture<Long> last = CompletableFuture.completedFuture(0L);
+  private volatile CompletableFuture<Long> last = CompletableFuture.completedFuture(0L);
 
   ShardFlush(Path folder, EngineSettings settings, Manifest durable) {
     this.folder = folder;
@@ -50,6 +52,7 @@ final class ShardFlush {
    */
   CompletableFuture<Long> start(
       Manifest manifest, List<Segment> segments, List<Segment> retired, Owner owner) {
+    var cleanups = indexFileCleanups(manifest, segments);
     last =
         last.handleAsync(
             (_, _) -> {
@@ -60,6 +63,7 @@ final class ShardFlush {
                 throw e;
               }
               replace(manifest);
+              cleanups.forEach(Runnable::run);
               for (var segment : retired) {
                 segment.close();
                 settings.disk().delete(segment.place().folder());
@@ -69,6 +73,20 @@ final class ShardFlush {
             },
             settings.flush());
     return last;
+  }
+
+  /** Returns actions that delete the index files which neither this nor a later manifest lists. */
+  private static List<Runnable> indexFileCleanups(Manifest manifest, List<Segment> segments) {
+    var listed =
+        manifest.allSegments().stream()
+            .collect(Collectors.toMap(Manifest.SegmentEntry::number, Manifest.SegmentEntry::files));
+    return segments.stream()
+        .map(
+            segment ->
+                segment
+                    .indexFiles()
+                    .cleanupAfter(Objects.requireNonNull(listed.get(segment.number()))))
+        .toList();
   }
 
   /**
@@ -92,6 +110,11 @@ final class ShardFlush {
 
     /** Reports that the manifest is durable and the given segments are deleted. */
     void flushed(List<Segment> gone);
+  }
+
+  /** Returns true if no flush is running or queued. Thread-safe. */
+  boolean isIdle() {
+    return last.isDone();
   }
 
   /** Waits for the running flush, up to a timeout. */
@@ -123,7 +146,10 @@ final class ShardFlush {
     durable = manifest;
   }
 
-  /** Deletes segment directories that the manifest does not list, left by a crash or a merge. */
+  /**
+   * Deletes the segments and index files that the manifest does not list, left by a crash or a
+   * merge.
+   */
   static void deleteOrphans(Disk disk, Path folder, @Nullable Manifest manifest) {
     var named =
         manifest == null
@@ -135,6 +161,18 @@ final class ShardFlush {
       var path = folder.resolve(name);
       if (SegmentFiles.isSegment(name) && !named.contains(path)) {
         disk.delete(path);
+      }
+    }
+    if (manifest != null) {
+      manifest.allSegments().forEach(entry -> deleteOrphanIndexes(disk, folder, entry));
+    }
+  }
+
+  private static void deleteOrphanIndexes(Disk disk, Path shard, Manifest.SegmentEntry entry) {
+    var folder = SegmentFiles.folder(shard, entry.number());
+    for (var name : disk.list(folder)) {
+      if (SegmentIndexFiles.isIndexFile(name) && !entry.files().extents().containsKey(name)) {
+        disk.delete(folder.resolve(name));
       }
     }
   }

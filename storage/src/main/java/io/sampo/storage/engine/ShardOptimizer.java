@@ -5,12 +5,14 @@ import io.sampo.storage.index.graph.GraphSettings;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.optimizer.MergePolicy;
 import io.sampo.storage.optimizer.MergeTask;
 import io.sampo.storage.optimizer.MergeThresholds;
+import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.PayloadIndexBuilder;
@@ -23,6 +25,7 @@ import io.sampo.storage.shard.ShardStats.Optimizations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -289,6 +292,7 @@ final class ShardOptimizer {
     }
     now.tracker.progress(merge.merged().rowCount());
     now.tracker.begin(Work.INDEX, 0);
+    writeIndexFiles(now, writer.schemas(merge));
     merge.finish(
         writer.indexing(),
         new GraphBuildParallelLoop(
@@ -303,7 +307,22 @@ final class ShardOptimizer {
     }
     SegmentPageCachePolicy.release(merge.sources(), writer.indexing());
     SegmentPageCachePolicy.place(merge.merged(), writer.indexing(), true, () -> closed);
+    merge.merged().indexFiles().applyMemoryModes(writer.indexing().config().params().idTracker());
     return true;
+  }
+
+  /** Gives the merge output its id index and exactly these payload indexes. */
+  private void writeIndexFiles(RunningMerge now, Map<JsonPath, FieldSchema> schemas) {
+    now.merge
+        .merged()
+        .indexFiles()
+        .adjust(
+            schemas,
+            settings.memory(),
+            () -> {
+              awaitUnpaused();
+              return isOver(now);
+            });
   }
 
   /** Blocks while the node has paused merges. Must not hold the lock. */
@@ -382,7 +401,7 @@ final class ShardOptimizer {
         writing.unlock();
       }
       // The set of payload indexes changed meanwhile; adjust it outside the lock, as that is slow.
-      merge.adjust(schemas);
+      writeIndexFiles(now, schemas);
     }
     return false;
   }

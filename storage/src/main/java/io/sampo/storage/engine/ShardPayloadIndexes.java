@@ -1,9 +1,8 @@
 package io.sampo.storage.engine;
 
-import io.sampo.storage.index.field.FieldIndexes;
 import io.sampo.storage.index.field.FieldIndexes.Failure;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.operation.LoggedOperation;
@@ -13,50 +12,55 @@ import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.WritableSegmentSet;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The payload indexes of a shard, and which of them have failed. An index that fails in one segment
- * is unloaded in all, which leaves the memory to other indexes, and is built again when there is
- * room. Used under the shard's lock, except where noted.
+ * The payload indexes of a shard, and which of them have failed. An index that fails in a segment
+ * is unloaded there, and is built again when there is room or the segment is sealed. Used under the
+ * shard's lock, except where noted.
  */
 final class ShardPayloadIndexes {
   private static final Logger LOG = LoggerFactory.getLogger(ShardPayloadIndexes.class);
 
   private final Path folder;
+  private final MemoryBudget budget;
   private final Reservation memory;
   private final UsageCounter tally;
   private final Map<JsonPath, LoggedOperation> creations = new LinkedHashMap<>();
+  private volatile Map<JsonPath, FieldSchema> schemas = Map.of();
 
-  /** The failed indexes, each with the bytes that it needed across all segments. */
-  private final Map<JsonPath, Failure> failures = new ConcurrentHashMap<>();
+  /** The failure of each index in the newest segment where it has failed. */
+  private volatile Map<JsonPath, Failure> failures = Map.of();
 
-  /** True if a merged segment lacks one of the shard's indexes. */
-  private volatile boolean incomplete;
-
-  ShardPayloadIndexes(Path folder, Reservation memory, UsageCounter tally) {
+  ShardPayloadIndexes(Path folder, MemoryBudget budget, Reservation memory, UsageCounter tally) {
     this.folder = folder;
+    this.budget = budget;
     this.memory = memory;
     this.tally = tally;
   }
 
+  /** Returns the schemas in the order of their creation. Thread-safe. */
   Map<JsonPath, FieldSchema> schemas() {
-    return PayloadIndexBuilder.schemas(creations.values());
+    return Collections.unmodifiableMap(schemas);
   }
 
   List<LoggedOperation> creations() {
     return List.copyOf(creations.values());
   }
 
-  /** Registers an index from the manifest; {@link #restore} loads it. */
+  /** Registers an index without building it. */
   void declare(LoggedOperation creation) {
     creations.put(PayloadIndexBuilder.creation(creation).field(), creation);
+    schemas = PayloadIndexBuilder.schemas(creations.values());
   }
 
   /** Returns the operation that created the field's index, or {@code null}. */
@@ -66,100 +70,113 @@ final class ShardPayloadIndexes {
 
   /** Creates or replaces an index. It becomes visible atomically per segment. */
   void create(LoggedOperation creation, List<Segment> segments) {
+    declare(creation);
     var create = PayloadIndexBuilder.creation(creation);
-    creations.put(create.field(), creation);
-    failures.remove(create.field());
-    build(create.field(), create.schema(), segments);
+    segments.forEach(
+        segment -> segment.indexFiles().create(create.field(), create.schema(), budget));
+    updateFailures(segments);
   }
 
   void drop(JsonPath field, List<Segment> segments) {
     creations.remove(field);
-    failures.remove(field);
-    segments.forEach(segment -> segment.indexes().drop(field));
+    schemas = PayloadIndexBuilder.schemas(creations.values());
+    segments.forEach(segment -> segment.indexFiles().drop(field));
+    updateFailures(segments);
   }
 
-  /** Returns empty indexes for a new segment. */
-  FieldIndexes empty() {
-    var indexes = FieldIndexes.empty(memory);
-    schemas()
-        .forEach(
-            (field, schema) -> {
-              var failure = failures.get(field);
-              if (failure == null) {
-                indexes.create(field, schema, 0, _ -> Payload.EMPTY);
-              } else {
-                indexes.unload(field, schema, failure);
-              }
-            });
-    return indexes;
+  /** Creates the indexes of a new appendable segment. */
+  void addTo(Segment segment) {
+    schemas.forEach((field, schema) -> PayloadIndexBuilder.create(segment, field, schema, tally));
   }
 
-  /** Loads or rebuilds the indexes of the most recently opened segment, the last in the list. */
-  void restore(List<Segment> opened) {
-    var segment = opened.getLast();
-    var wanted = schemas();
-    wanted.keySet().removeAll(failures.keySet());
-    segment.readIndexes(wanted, tally);
-    schemas()
-        .forEach(
-            (field, schema) -> {
-              var failure = failures.get(field);
-              if (failure != null) {
-                segment.indexes().unload(field, schema, failure);
-              } else if (segment.indexes().failure(field) == null) {
-                PayloadIndexBuilder.restore(segment, field, schema, tally);
-              }
-              noticeFailure(field, segment, opened);
-            });
+  /** Opens the segments' indexes, and builds on the heap those that have no file. */
+  void restore(List<Segment> segments) {
+    var denied = new HashMap<JsonPath, Failure>();
+    // Newest first: only the appendable segment cannot get a file if the heap runs out.
+    for (var segment : segments.reversed()) {
+      segment.readIndexes(schemas, tally);
+      schemas.forEach(
+          (field, schema) -> {
+            var earlier = denied.get(field);
+            if (earlier == null) {
+              PayloadIndexBuilder.restore(segment, field, schema, tally);
+              denied.computeIfAbsent(field, segment.indexes()::failure);
+            } else if (!segment.indexes().isLoaded(field, schema)) {
+              segment.indexes().unload(field, schema, earlier);
+            }
+          });
+    }
     tally.publish();
+    updateFailures(segments);
   }
 
-  /** Unloads from all segments any payload index that failed on the rows just appended. */
+  /**
+   * Writes the index files of the segment that was just sealed, if indexes take a quarter of the
+   * memory budget. This slows down a writer that outruns the background work.
+   */
+  void limitHeap(List<Segment> segments) {
+    if (schemas.isEmpty() || budget.usedBytes(MemoryBudget.Use.INDEX) < budget.limitBytes() / 4) {
+      return;
+    }
+    try {
+      IndexFileMaintenance.complete(segments.get(segments.size() - 2), budget);
+    } catch (CancellationException _) {
+      // The background work has taken over.
+    }
+    updateFailures(segments);
+  }
+
+  /** Records any payload index that failed on the rows just appended. */
   void noticeFailures(WritableSegmentSet points) {
     for (var field : creations.keySet()) {
-      var segment = points.appender().segment();
-      if (segment.indexes().failure(field) != null && !failures.containsKey(field)) {
-        noticeFailure(field, segment, points.segments());
+      var failure = points.appender().segment().indexes().failure(field);
+      if (failure != null && !failure.equals(failures.get(field))) {
+        updateFailures(points.segments());
       }
     }
   }
 
-  /** Schedules a rebuild of any payload index that did not fit in memory during a merge. */
-  void merged(Segment merged, List<Segment> sources) {
-    schemas()
-        .forEach(
-            (field, schema) -> {
-              var failure = failures.get(field);
-              if (failure != null) {
-                merged.indexes().unload(field, schema, failure);
-              } else if (merged.indexes().failure(field) != null) {
-                incomplete = true;
-                sources.forEach(source -> source.indexes().unloadAll());
-              }
-            });
+  /** Collects the failed indexes of all segments, and logs what has changed. */
+  void updateFailures(List<Segment> segments) {
+    var current = new LinkedHashMap<JsonPath, Failure>();
+    for (var field : creations.keySet()) {
+      var failure =
+          segments.reversed().stream()
+              .map(segment -> segment.indexes().failure(field))
+              .filter(Objects::nonNull)
+              .findFirst()
+              .orElse(null);
+      if (failure != null) {
+        current.put(field, failure);
+      }
+      if (failure == null && failures.containsKey(field)) {
+        LOG.info("{}: rebuilt the payload index of `{}`", folder, field);
+      } else if (failure != null && !failures.containsKey(field)) {
+        LOG.atWarn()
+            .setCause(failure.cause() instanceof RejectedException ? null : failure.cause())
+            .log("{}: {}", folder, describe(field, failure));
+      }
+    }
+    failures = current;
   }
 
   /** Returns true if a missing payload index may now fit in memory. Thread-safe. */
   boolean isRetryDue() {
-    return incomplete || failures.values().stream().anyMatch(this::mayFit);
+    return failures.values().stream().anyMatch(this::mayFit);
   }
 
-  /** Builds the missing payload indexes that may now fit in memory. */
+  /** Builds the appendable segment's missing indexes that may now fit in memory. */
   void retry(List<Segment> segments) {
-    incomplete = false;
-    schemas()
-        .forEach(
-            (field, schema) -> {
-              var failure = failures.get(field);
-              if (failure == null || mayFit(failure)) {
-                failures.remove(field);
-                build(field, schema, segments);
-                if (failure != null && !failures.containsKey(field)) {
-                  LOG.info("{}: rebuilding the payload index of `{}`", folder, field);
-                }
-              }
-            });
+    var appendable = segments.getLast();
+    schemas.forEach(
+        (field, schema) -> {
+          var failure = appendable.indexes().failure(field);
+          if (failure != null && mayFit(failure)) {
+            PayloadIndexBuilder.create(appendable, field, schema, tally);
+          }
+        });
     tally.publish();
+    updateFailures(segments);
   }
 
   /** Returns true if an index that was denied memory would now fit, with 25% headroom. */
@@ -170,35 +187,6 @@ final class ShardPayloadIndexes {
     }
     memory.shrink(bytes);
     return true;
-  }
-
-  private void build(JsonPath field, FieldSchema schema, List<Segment> segments) {
-    for (var segment : segments) {
-      PayloadIndexBuilder.create(segment, field, schema, tally);
-      if (segment.indexes().failure(field) != null) {
-        noticeFailure(field, segment, segments);
-        return;
-      }
-    }
-  }
-
-  private void noticeFailure(JsonPath field, Segment failed, List<Segment> segments) {
-    var first = failed.indexes().failure(field);
-    var creation = creations.get(field);
-    if (first == null || creation == null || failures.containsKey(field)) {
-      return;
-    }
-    long neededBytes = first.neededBytes();
-    for (var segment : segments) {
-      neededBytes += segment.indexes().bytes(field);
-    }
-    var failure = new Failure(first.cause(), neededBytes);
-    failures.put(field, failure);
-    var schema = PayloadIndexBuilder.creation(creation).schema();
-    segments.forEach(segment -> segment.indexes().unload(field, schema, failure));
-    LOG.atWarn()
-        .setCause(first.cause() instanceof RejectedException ? null : first.cause())
-        .log("{}: {}", folder, describe(field, failure));
   }
 
   /** Returns an error message for each failed index. Thread-safe. */

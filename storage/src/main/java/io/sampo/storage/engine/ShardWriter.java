@@ -74,7 +74,7 @@ final class ShardWriter {
     this.nextSegment = nextSegment;
     memory = settings.memory().open(MemoryBudget.Use.INDEX);
     memory.force(ShardHeapOverhead.SHARD_BYTES);
-    indexes = new ShardPayloadIndexes(folder, memory, tally);
+    indexes = new ShardPayloadIndexes(folder, settings.memory(), memory, tally);
     points = new WritableSegmentSet(this::newAppendable, settings.sealBytes(), tally);
     tombstones = new WritableSegmentSet(() -> newSegment(true), settings.sealBytes(), tally);
   }
@@ -109,11 +109,8 @@ final class ShardWriter {
   }
 
   private void restore(Manifest manifest) {
-    var opened = new ArrayList<Segment>();
-    for (var entry : manifest.segments()) {
-      opened.add(reopen(points, entry, Layout.points(entry.vectors())));
-      indexes.restore(opened);
-    }
+    manifest.segments().forEach(entry -> reopen(points, entry, Layout.points(entry.vectors())));
+    indexes.restore(points.segments());
     manifest.tombstones().forEach(entry -> reopen(tombstones, entry, Layout.TOMBSTONES));
     // A segment written by an older release may lack slots for some vector types.
     if (!points.appender().segment().layout().holds(schema.fields())) {
@@ -121,25 +118,23 @@ final class ShardWriter {
     }
   }
 
-  private Segment reopen(WritableSegmentSet group, Manifest.SegmentEntry entry, Layout layout) {
+  private void reopen(WritableSegmentSet group, Manifest.SegmentEntry entry, Layout layout) {
     var segment = Segment.open(place(entry.number()), entry, layout).reserving(memory);
     group.restore(List.of(segment));
-    return segment;
   }
 
+  /** Creates a segment without payload indexes. */
   private Segment newSegment(boolean ofTombstones) {
     var number = nextSegment++;
-    var segment =
-        ofTombstones
-            ? Segment.create(number, place(number), Layout.TOMBSTONES, FieldIndexes.empty())
-            : Segment.create(
-                number, place(number), Layout.points(schema.fields()), indexes.empty());
-    return segment.reserving(memory);
+    var layout = ofTombstones ? Layout.TOMBSTONES : Layout.points(schema.fields());
+    return Segment.create(number, place(number), layout, FieldIndexes.empty(memory))
+        .reserving(memory);
   }
 
   /** Creates an appendable point segment with the {@code prevent_unoptimized} size limits. */
   private Segment newAppendable() {
     var segment = newSegment(false);
+    indexes.addTo(segment);
     segment.seen().limit(PointsHiddenUntilIndexed.limits(indexing, segment.layout()));
     return segment;
   }
@@ -226,7 +221,9 @@ final class ShardWriter {
 
   /** Rolls each appendable segment that has reached the seal threshold. */
   void sealWhenLarge() {
-    points.sealWhenLarge();
+    if (points.sealWhenLarge()) {
+      indexes.limitHeap(points.segments());
+    }
     tombstones.sealWhenLarge();
   }
 
@@ -300,6 +297,7 @@ final class ShardWriter {
     retired.addAll(points.clear());
     retired.addAll(tombstones.clear());
     points.appender();
+    indexes.updateFailures(points.segments());
   }
 
   /**
@@ -312,7 +310,7 @@ final class ShardWriter {
     return new SegmentMerge(group, newSegment(group == tombstones), sources, operation);
   }
 
-  /** Returns the payload indexes that the merge output must have. */
+  /** Returns the payload indexes that the merge output must have. Thread-safe. */
   Map<JsonPath, FieldSchema> schemas(SegmentMerge merge) {
     return merge.group() == tombstones ? Map.of() : indexes.schemas();
   }
@@ -324,12 +322,11 @@ final class ShardWriter {
     }
     merge.catchUp();
     retired.addAll(merge.sources());
-    if (merge.group() == points) {
-      indexes.merged(merge.merged(), merge.sources());
-    }
+
     if (!merge.group().replace(merge.sources(), merge.merged())) {
       retired.add(merge.merged());
     }
+    indexes.updateFailures(points.segments());
     return true;
   }
 
@@ -413,8 +410,8 @@ final class ShardWriter {
 
   void close() {
     // Readers hold the last view while the shard reopens, and two sets of indexes may not fit.
-    segments().forEach(segment -> segment.indexes().unloadAll());
     segments().forEach(Segment::close);
+    segments().forEach(segment -> segment.indexes().unloadAll());
     retired.forEach(Segment::close);
     memory.close();
   }

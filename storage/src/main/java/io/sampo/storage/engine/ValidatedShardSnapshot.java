@@ -45,17 +45,17 @@ public final class ValidatedShardSnapshot {
 
   /** Validates a snapshot whose manifest is not on disk yet. */
   static ValidatedShardSnapshot of(Path frozen, Manifest manifest) {
-    attempt(
-        frozen.resolve(Manifest.NAME),
-        () ->
-            FieldIndexes.ofOneRow(PayloadIndexBuilder.schemas(manifest.indexes()), Payload.EMPTY));
+    var indexes = PayloadIndexBuilder.schemas(manifest.indexes());
+    attempt(frozen.resolve(Manifest.NAME), () -> FieldIndexes.ofOneRow(indexes, Payload.EMPTY));
     for (var entry : manifest.allSegments()) {
       var folder = SegmentFiles.folder(frozen, entry.number());
       var layout =
           manifest.tombstones().contains(entry)
               ? Layout.TOMBSTONES
               : Layout.points(entry.vectors());
-      attempt(folder, () -> new SegmentValidator(folder, entry, layout, manifest.schema()).run());
+      attempt(
+          folder,
+          () -> new SegmentValidator(folder, entry, layout, manifest.schema(), indexes).run());
     }
     return new ValidatedShardSnapshot(manifest);
   }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The collection settings that define its vectors, sharding and replication.
  *
- * @param idTracker memory placement of point ids; only stored and returned to clients
+ * @param idTracker memory placement of the id indexes of sealed segments
  * @param createdMicros creation time in epoch microseconds; {@code null} for collections from older
  *     releases
  */

@@ -7,6 +7,7 @@ import io.sampo.storage.io.WriteBuffer;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.Objects;
 
 /**
  * Tracks which operation deleted or overwrote each row of a segment: in memory for readers, and on
@@ -22,7 +23,7 @@ public final class DeletedRows {
   private static final int RECORD = 16;
 
   private final AppendFile log;
-  private final LongColumn deletedBy = new LongColumn();
+  private final SparseLongColumn deletedBy = new SparseLongColumn();
   private final WriteBuffer batch = new WriteBuffer(RECORD * 64);
   private int count;
 
@@ -39,9 +40,10 @@ public final class DeletedRows {
 
   static DeletedRows open(Disk disk, Path path, FileLengthAndChecksums extent, int rows) {
     var opened = new DeletedRows(AppendFile.open(disk, path, CHUNK, extent));
-    opened.deletedBy.grow(rows);
+
     for (int index = 0; index < extent.lengthBytes() / RECORD; index++) {
-      opened.deletedBy.set(opened.deletedRow(index), opened.deletingOperation(index));
+      opened.deletedBy.set(
+          Objects.checkIndex(opened.deletedRow(index), rows), opened.deletingOperation(index));
       opened.count++;
     }
     opened.written = opened.count;
@@ -50,11 +52,6 @@ public final class DeletedRows {
 
   AppendFile file() {
     return log;
-  }
-
-  /** Extends the table to {@code rows} rows; new rows are live. */
-  void grow(int rows) {
-    deletedBy.grow(rows);
   }
 
   /** Returns the number of the operation that deleted the row, or 0 if the row is live. */

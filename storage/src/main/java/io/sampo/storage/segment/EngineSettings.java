@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
  * @param buildThreads maximum number of threads per graph build
  * @param vectorChunkBytes size of one memory mapping of a vector file
  * @param sealBytes size of vectors, payloads and rows at which the appendable segment is sealed
- * @param clock wall clock, used only for statistics
+ * @param clock wall clock, used only for statistics and to detect idle segments
  * @param mergesPaused returns true while merges should pause to free the CPU; polled often
  * @param memory the node's budget, from which indexes and merges reserve their heap
  */

@@ -1,6 +1,10 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.index.field.LegacyIndexReader;
+import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.AppendFileInputStream;
+import io.sampo.storage.memory.PageCacheControl;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.UpdateOperation;
@@ -8,12 +12,19 @@ import io.sampo.storage.operation.LoggedOperation;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.shard.Deadline;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Builds the payload indexes of a segment from its payloads. */
+/** Builds payload indexes on the heap, for segments that have no mapped ones. */
 public final class PayloadIndexBuilder {
+  private static final Logger LOG = LoggerFactory.getLogger(PayloadIndexBuilder.class);
+
   private PayloadIndexBuilder() {}
 
   /** Casts a logged operation to the index creation that it must be. */
@@ -40,7 +51,10 @@ public final class PayloadIndexBuilder {
     segment.indexes().create(field, schema, segment.rowCount(), row -> segment.payload(row, tally));
   }
 
-  /** Builds an index at startup. Skips deleted rows, as no view can see them. */
+  /**
+   * Builds an index at startup if it is missing. Skips deleted rows, as no view can see them,
+   * unless the index is nested: all indexes of an array must number its elements alike.
+   */
   public static void restore(
       Segment segment, JsonPath field, FieldSchema schema, UsageCounter tally) {
     segment
@@ -50,26 +64,26 @@ public final class PayloadIndexBuilder {
             schema,
             segment.rowCount(),
             row ->
-                segment.deleted().deletedBy(row) == 0
+                segment.deleted().deletedBy(row) == 0 || schema.params().nested() != null
                     ? segment.payload(row, tally)
                     : Payload.EMPTY);
   }
 
-  /** Creates and drops a segment's payload indexes so that they match {@code schemas}. */
-  public static void adjust(
-      Segment segment, Map<JsonPath, FieldSchema> schemas, UsageCounter tally) {
-    var present = segment.indexes().schemas();
-    for (var field : present.keySet()) {
-      if (!schemas.containsKey(field)) {
-        segment.indexes().drop(field);
-      }
+  /** Loads indexes from the file of an earlier release. The caller rebuilds those that fail. */
+  static void readLegacy(
+      Segment segment, AppendFile file, Map<JsonPath, FieldSchema> wanted, UsageCounter tally) {
+    PageCacheControl.reset(file.whole());
+    file.verify();
+    var bytes = new AppendFileInputStream(file, file.lengthBytes());
+    try (var in = new DataInputStream(new BufferedInputStream(bytes))) {
+      LegacyIndexReader.read(in, wanted, segment.rowCount(), segment.indexes());
+    } catch (IOException | RuntimeException e) {
+      LOG.warn(
+          "{}: cannot load the payload indexes, rebuilding them: {}",
+          file.path(),
+          e.getClass().getSimpleName());
     }
-    schemas.forEach(
-        (field, schema) -> {
-          if (!schema.equals(present.get(field))) {
-            create(segment, field, schema, tally);
-          }
-        });
+    tally.indexesRead(file.lengthBytes());
   }
 
   /**

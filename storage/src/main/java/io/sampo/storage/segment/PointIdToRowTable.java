@@ -1,20 +1,20 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.model.PointId;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
 
 /**
- * Maps point ids to rows in one segment. An off-heap, insert-only hash table, at most two thirds
- * full. Each 8-byte slot holds a 32-bit hash and the id's newest row; the ids themselves are
- * compared in the {@link RowFile}. Older rows of an id are chained from the newest.
+ * Maps point ids to rows in a segment that has no {@link PointIdFile} yet. An off-heap, insert-only
+ * hash table, at most two thirds full. Each 8-byte slot holds a 32-bit hash and the id's newest
+ * row; the ids themselves are compared in the {@link RowFile}. Older rows of an id are chained from
+ * the newest.
  *
  * <p>One writer thread, any number of readers. A reader finds at least the rows that were added
  * before its view was published.
  */
-public final class PointIdToRowTable {
+final class PointIdToRowTable implements PointIdIndex {
   private static final VarHandle PLACE = ValueLayout.JAVA_LONG.arrayElementVarHandle();
   private static final int MIN_CAPACITY = 1 << 8;
 
@@ -40,15 +40,8 @@ public final class PointIdToRowTable {
     return (int) (places.byteSize() / Long.BYTES);
   }
 
-  /** Returns the newest row with this id, or -1. */
-  int newest(PointId id) {
-    return switch (id) {
-      case PointId.Num(var value) -> newest(0, value, false);
-      case PointId.Uuid(var high, var low) -> newest(high, low, true);
-    };
-  }
-
-  int newest(long high, long low, boolean uuid) {
+  @Override
+  public int newest(long high, long low, boolean uuid) {
     var table = places;
     var mask = size(table) - 1;
     var hash = hash(high, low, uuid);
@@ -63,13 +56,18 @@ public final class PointIdToRowTable {
     }
   }
 
-  /** Returns the previous row with the same id as {@code row}, or -1. */
-  int older(int row) {
+  @Override
+  public int older(int row) {
     return older.get(row) - 1;
   }
 
+  @Override
+  public long anonymousBytes() {
+    return places.byteSize() + (long) rows.rows() * Integer.BYTES;
+  }
+
   /** Indexes an appended row by its id. Returns the id's previous row, or -1. */
-  public int put(int row) {
+  int put(int row) {
     if (used >= size(places) / 3 * 2) {
       places = twice(places);
     }
@@ -121,7 +119,8 @@ public final class PointIdToRowTable {
     return (int) place - 1;
   }
 
-  private static int hash(long high, long low, boolean uuid) {
+  /** Hashes an id. Part of the format of {@link PointIdFile}. */
+  static int hash(long high, long low, boolean uuid) {
     // MurmurHash3 finalizer over both halves, so that sequential ids do not cluster.
     var mixed = low ^ Long.rotateLeft(high, 32) * 0x9E3779B97F4A7C15L ^ (uuid ? 1L << 63 : 0);
     mixed = (mixed ^ mixed >>> 33) * 0xFF51AFD7ED558CCDL;

@@ -1,14 +1,15 @@
 package io.sampo.storage.segment;
 
+import io.sampo.storage.index.column.Ints;
 import io.sampo.storage.model.PointId;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A segment's rows sorted by point id. Built lazily and extended as the segment grows; a segment
- * written in id order needs no extra memory. Thread-safe.
+ * written in id order needs no extra memory, and a sealed one has the order in its {@link
+ * PointIdFile}. Thread-safe.
  */
 public final class RowsById {
   private final RowFile rows;
@@ -29,7 +30,7 @@ public final class RowsById {
   /** The first {@code count} rows in id order; {@code byId} is null if that is the row order. */
   public record Sorted(int count, @Nullable MemorySegment byId) {
     public int row(int place) {
-      return byId == null ? place : byId.getAtIndex(ValueLayout.JAVA_INT, place);
+      return byId == null ? place : byId.getAtIndex(Ints.LAYOUT, place);
     }
   }
 
@@ -40,6 +41,11 @@ public final class RowsById {
     }
     var order = known;
     return order.count() >= bound ? order : extend(bound);
+  }
+
+  /** Replaces the order in memory with the stored order of all rows. */
+  synchronized void use(Sorted stored) {
+    known = stored;
   }
 
   private synchronized Sorted extend(int bound) {
@@ -83,7 +89,7 @@ public final class RowsById {
       var takeOld =
           young == added.length
               || (old < from && rows.compareIds(order.row(old), rows, added[young]) <= 0);
-      merged.setAtIndex(ValueLayout.JAVA_INT, i, takeOld ? order.row(old++) : added[young++]);
+      merged.setAtIndex(Ints.LAYOUT, i, takeOld ? order.row(old++) : added[young++]);
     }
     return new Sorted(bound, merged);
   }

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A set of point rows with their own files and indexes. Rows are immutable: one operation appends a
@@ -39,11 +38,11 @@ public final class Segment {
   private final PayloadFile payloads;
   private final List<VectorFieldStorage> vectors;
   private final DeletedRows deleted;
-  private final PointIdToRowTable ids;
+  private volatile PointIdIndex ids;
   private final RowsById order;
   private final ReshardingRowFilterCache ranges;
   private volatile FieldIndexes indexes;
-  private volatile @Nullable PayloadIndexFile indexFile;
+  private final SegmentIndexFiles indexFiles = new SegmentIndexFiles(this);
   private volatile boolean namesForced;
   private final UnindexedRowVisibility seen = new UnindexedRowVisibility();
   private final DeletedBytesCounter deadBytes = new DeletedBytesCounter();
@@ -73,7 +72,7 @@ public final class Segment {
     this.indexes = indexes;
     this.sealed = sealed;
     rowCount = rows.rows();
-    ids = new PointIdToRowTable(rows, rowCount);
+    ids = new PointIdToRowTable(rows, 0);
     order = new RowsById(rows, sorted);
     ranges = new ReshardingRowFilterCache(rows::id);
   }
@@ -95,19 +94,6 @@ public final class Segment {
         false);
   }
 
-  /** Opens a segment and loads its stored payload indexes, without a memory budget. */
-  public static Segment open(
-      SegmentIo place,
-      Manifest.SegmentEntry entry,
-      Layout layout,
-      Map<JsonPath, FieldSchema> wanted) {
-    var opened = open(place, entry, layout);
-    try (var tally = place.usage().tally()) {
-      opened.readIndexes(wanted, tally);
-    }
-    return opened;
-  }
-
   /**
    * Opens the segment of a manifest entry and verifies its growing files, but not its sealed ones.
    * Loads no payload indexes.
@@ -123,11 +109,6 @@ public final class Segment {
             layout.slots().size(),
             files.extent(SegmentFiles.ROWS),
             growing);
-    var indexFile =
-        files.extents().containsKey(SegmentFiles.INDEXES)
-            ? PayloadIndexFile.open(
-                disk, place.file(SegmentFiles.INDEXES), files.extent(SegmentFiles.INDEXES))
-            : null;
     var opened =
         new Segment(
             entry.number(),
@@ -150,11 +131,9 @@ public final class Segment {
             FieldIndexes.empty(),
             entry.sorted(),
             entry.sealed());
-    opened.indexFile = indexFile;
+
     opened.namesForced = true;
-    for (int row = 0; row < opened.rowCount; row++) {
-      opened.ids.put(row);
-    }
+    opened.openIds(files);
     for (int slot = 0; slot < layout.slots().size(); slot++) {
       if (entry.counts().isEmpty()) {
         opened.vectors(slot).countIn(rows, slot);
@@ -165,6 +144,27 @@ public final class Segment {
     }
     opened.vectors.forEach(slot -> slot.openIndex(place, files));
     return opened;
+  }
+
+  /** Maps the id index, or builds it in memory if the segment has no file for it. */
+  private void openIds(SegmentFiles files) {
+    var stored = sealed ? indexFiles.open(files) : null;
+    if (stored != null) {
+      useIds(stored);
+    } else {
+      ids = new PointIdToRowTable(rows, rowCount);
+      IntStream.range(0, rowCount).forEach(this::indexId);
+    }
+  }
+
+  void useIds(PointIdFile stored) {
+    ids = stored;
+    order.use(stored.order());
+  }
+
+  /** Indexes an appended row by its id. Returns the id's previous row, or -1. */
+  int indexId(int row) {
+    return ((PointIdToRowTable) ids).put(row);
   }
 
   /** Charges the segment's heap to the shard's reservation. Call before first use. */
@@ -180,15 +180,13 @@ public final class Segment {
     return this;
   }
 
-  /** Loads those of the wanted payload indexes that the segment has on disk. */
+  /** Opens those of the wanted payload indexes that are on disk, and leaves the others unloaded. */
   public void readIndexes(Map<JsonPath, FieldSchema> wanted, UsageCounter tally) {
-    var file = indexFile;
     indexes = FieldIndexes.empty(memory);
-    if (file != null && !wanted.isEmpty()) {
-      file.file().verify();
-      indexes = file.read(wanted, memory);
-      tally.indexesRead(file.file().lengthBytes());
-    }
+    // Declare all first: their order decides which field has per-value graphs.
+    var pending = new FieldIndexes.Failure(new IllegalStateException("not loaded yet"), 0);
+    wanted.forEach((field, schema) -> indexes.unload(field, schema, pending));
+    indexFiles.load(wanted, tally);
   }
 
   public int number() {
@@ -211,7 +209,11 @@ public final class Segment {
     return deleted;
   }
 
-  public PointIdToRowTable ids() {
+  public SegmentIndexFiles indexFiles() {
+    return indexFiles;
+  }
+
+  public PointIdIndex ids() {
     return ids;
   }
 
@@ -225,10 +227,6 @@ public final class Segment {
 
   public FieldIndexes indexes() {
     return indexes;
-  }
-
-  void indexes(FieldIndexes replacement) {
-    indexes = replacement;
   }
 
   public PayloadFile payloads() {
@@ -289,15 +287,6 @@ public final class Segment {
   /** Returns the tracker of rows hidden from clients until indexed. Writer thread only. */
   public UnindexedRowVisibility seen() {
     return seen;
-  }
-
-  /** Writes the payload indexes to disk. No rows may be added afterwards. */
-  public void writeIndexes(UsageCounter tally) {
-    if (!indexes.schemas().isEmpty()) {
-      var written = PayloadIndexFile.write(place.disk(), place.file(SegmentFiles.INDEXES), indexes);
-      tally.indexesWritten(written.file().lengthBytes());
-      indexFile = written;
-    }
   }
 
   /** Seals the segment against further appends. */
@@ -389,10 +378,7 @@ public final class Segment {
     vectors.forEach(slot -> files.putAll(slot.rowFiles()));
     files.put(SegmentFiles.DELETED, deleted.file());
     vectors.forEach(slot -> files.putAll(slot.indexFiles()));
-    var index = indexFile;
-    if (index != null) {
-      files.put(SegmentFiles.INDEXES, index.file());
-    }
+    files.putAll(indexFiles.files());
     return files;
   }
 
@@ -417,6 +403,7 @@ public final class Segment {
 
   /** Closes the files for writing. Running reads are unaffected. */
   public void close() {
+    indexFiles.close();
     releaseMemory();
     files().values().forEach(AppendFile::close);
   }

@@ -113,7 +113,7 @@ public final class SegmentAppender {
     segment.rows().file().append(rows.content());
     var indexes = segment.indexes();
     var row = segment.rowCount();
-    segment.deleted().grow(row + pending.size());
+
     for (var payload : pending) {
       indexes.add(row, payload);
       added.accept(row);

@@ -16,6 +16,9 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
   public static final String ROWS = "rows";
   public static final String PAYLOADS = "payloads";
   public static final String DELETED = "deleted";
+  public static final String IDS = "ids";
+
+  /** The file in which earlier releases stored all payload indexes. */
   public static final String INDEXES = "indexes";
 
   private static final String FOLDER = "segment-";

@@ -191,7 +191,7 @@ public final class WritableSegmentSet {
 
   private void replace(Location row, @Nullable Location old, long operation) {
     // If the id occurs twice in this batch, `old` does not point to the earlier occurrence.
-    var earlier = new Location(row.segment(), row.segment().ids().put(row.row()));
+    var earlier = new Location(row.segment(), row.segment().indexId(row.row()));
     var isLater = endIfAlive(earlier, operation);
     var isChange = old != null && endIfAlive(old, operation);
     deferral.added(row, isLater ? earlier : isChange ? old : null);
@@ -222,11 +222,13 @@ public final class WritableSegmentSet {
     }
   }
 
-  /** Rolls to a new appendable segment if the current one has reached the seal threshold. */
-  public void sealWhenLarge() {
-    if (appender != null && appender.segment().bytes() >= sealBytes) {
+  /** Rolls the appendable segment if it has reached the seal threshold, and then returns true. */
+  public boolean sealWhenLarge() {
+    boolean isLarge = appender != null && appender.segment().bytes() >= sealBytes;
+    if (isLarge) {
       roll();
     }
+    return isLarge;
   }
 
   /** Seals the appendable segment and starts a new one. */

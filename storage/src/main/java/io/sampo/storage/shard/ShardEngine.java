@@ -72,7 +72,10 @@ public interface ShardEngine extends AutoCloseable {
     return Map.of();
   }
 
-  /** Rebuilds failed indexes in the background if memory now allows. Cheap and thread-safe. */
+  /**
+   * Starts the background work on id and payload indexes that is due: writing their files, and
+   * rebuilding failed ones. Call it periodically. Cheap and thread-safe.
+   */
   default void retryIndexes() {}
 
   /**

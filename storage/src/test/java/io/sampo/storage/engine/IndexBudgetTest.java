@@ -142,10 +142,11 @@ class IndexBudgetTest {
       leave(64 << 10);
 
       rig.runBackground();
+      rig.flush();
 
       assertThat(rig.engine().failedIndexes()).isEmpty();
       assertThat(rig.engine().info().indexedPoints()).containsEntry(TEXT, POINTS / 4L);
-      assertThat(used()).isLessThan(before);
+      assertThat(used()).isLessThan(before / 10);
     }
   }
 

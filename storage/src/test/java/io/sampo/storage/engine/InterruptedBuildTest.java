@@ -98,7 +98,7 @@ class InterruptedBuildTest {
     var graphs = new AtomicInteger();
     disk.onCreate(
         file -> {
-          if (isNamed(file, SegmentFiles.INDEXES)) {
+          if (isNamed(file, SegmentFiles.IDS)) {
             closing.start();
             while (closing.getState() != Thread.State.WAITING) {
               Thread.onSpinWait();

@@ -233,8 +233,9 @@ class ShardStatsTest {
       rig.runBackground();
 
       var rewritten = usage(rig);
+      // Payloads are read once to copy them and once to index them.
       assertThat(rewritten.payloadBytesRead())
-          .isEqualTo(rewritten.payloadBytesWritten() - written.payloadBytesWritten())
+          .isEqualTo(2 * (rewritten.payloadBytesWritten() - written.payloadBytesWritten()))
           .isPositive();
       assertThat(rewritten.vectorBytesRead()).isPositive();
       // Zeros are written in place of a missing vector, but never read.
@@ -246,7 +247,7 @@ class ShardStatsTest {
       rig.flush();
       rig.reopen();
       var reopened = usage(rig);
-      assertThat(reopened.indexBytesRead()).isPositive();
+      assertThat(reopened.indexBytesRead()).isZero();
       assertThat(reopened.payloadBytesWritten()).isZero();
       assertThat(reopened.vectorBytesWritten()).isZero();
       assertThat(rig.engine().stats().optimizations()).isEqualTo(Optimizations.NONE);

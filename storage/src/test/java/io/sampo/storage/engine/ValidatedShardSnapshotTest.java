@@ -127,6 +127,9 @@ class ValidatedShardSnapshotTest {
             "payloads",
             with(ValidatedShardSnapshotTest::announceMoreMembers),
             "payload is malformed"),
+        arguments("ids", with(bytes -> bytes.put(new byte[80])), "the id index misses a row"),
+        arguments("ids", shortenedBy(1), "unknown format"),
+        arguments("index-0", with(bytes -> bytes.put((byte) 'z')), "the terms are out of order"),
         arguments("postings-1", with(bytes -> bytes.putInt(0, POINTS)), "does not match the rows"),
         arguments("graph-0-v2", with(bytes -> bytes.putInt(128, POINTS)), "a graph links to rows"),
         arguments("graph-0-v2", shortenedBy(20_000), "segment-"));

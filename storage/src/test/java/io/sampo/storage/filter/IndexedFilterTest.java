@@ -6,7 +6,6 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.FieldSchema.Params;
-import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -47,11 +46,11 @@ final class IndexedFilterTest {
   }
 
   @Test
-  void anyIndexCountsValues() throws IOException {
+  void anyIndexCountsValues() {
     var rows =
         TestRows.of("{'v':'a'}", "{'v':['a',5,null]}", "{'v':[]}", "{'v':null}", "{}", "{'v':[{}]}")
             .index("v", "keyword")
-            .reopened();
+            .mapped();
     exactly(rows, count("'gte':1"), 1, 2, 6);
     exactly(rows, count("'gt':1"), 2);
     exactly(rows, count("'lt':1"), 3, 4, 5);
@@ -205,7 +204,7 @@ final class IndexedFilterTest {
   }
 
   @Test
-  void indexedPlansAgreeWithScans() throws IOException {
+  void indexedPlansAgreeWithScans() {
     long seed = Long.getLong("seed", 20_261L);
     var random = new Random(seed);
     for (int round = 0; round < 20; round++) {
@@ -234,7 +233,7 @@ final class IndexedFilterTest {
         index(indexed, fields.get(i));
       }
       if (round % 2 == 1) {
-        indexed.reopened();
+        indexed.mapped();
       }
       for (int i = 0; i < 100; i++) {
         var filter = RandomFilters.filter(random, 3);

@@ -8,7 +8,6 @@ import io.sampo.storage.model.OrderBy.Direction;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -92,17 +91,17 @@ final class NestedIndexTest {
   }
 
   @Test
-  void filtersOrderAndCountsAreThoseOfPayloads() throws IOException {
+  void filtersOrderAndCountsAreThoseOfPayloads() {
     long seed = Long.getLong("seed", 20_261L);
     var random = new Random(seed);
     for (int round = 0; round < 40; round++) {
       var payloads = IntStream.range(0, 100).mapToObj(_ -> payload(random)).toArray(String[]::new);
       var plain = TestRows.of(payloads);
       var within = TestRows.of(payloads).index("o[].k", nested(FieldType.KEYWORD));
-      if (round % 2 == 0) {
-        within.index("o[].n", nested(FieldType.INTEGER)).reopened();
-      }
       within.add(PointId.num(101), FilterJson.payload("{\"o\":[{\"k\":\"a\",\"n\":3}]}"));
+      if (round % 2 == 0) {
+        within.index("o[].n", nested(FieldType.INTEGER)).mapped();
+      }
       plain.add(PointId.num(101), FilterJson.payload("{\"o\":[{\"k\":\"a\",\"n\":3}]}"));
       for (int i = 0; i < 50; i++) {
         var filter = inElement(clauses(random, 2)).replace('\'', '"');

@@ -1,17 +1,12 @@
 package io.sampo.storage.filter;
 
 import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.index.field.InMemoryIndexFiles;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.Reservation;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.shard.Deadline;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,15 +54,9 @@ final class TestRows implements FilterableSegment {
         field, FieldSchema.of(FieldSchema.FieldType.valueOf(type.toUpperCase(Locale.ROOT))));
   }
 
-  /** Returns these rows with their indexes serialized and read back. */
-  TestRows reopened() throws IOException {
-    var file = new ByteArrayOutputStream();
-    indexes.write(new DataOutputStream(file));
-    var in = new DataInputStream(new ByteArrayInputStream(file.toByteArray()));
-    indexes = FieldIndexes.read(in, indexes.schemas(), Reservation.UNLIMITED);
-    if (in.read() >= 0) {
-      throw new AssertionError("more was written than is read");
-    }
+  /** Returns these rows with their indexes in mapped form. No rows may be added afterwards. */
+  TestRows mapped() {
+    indexes = InMemoryIndexFiles.mapped(indexes);
     return this;
   }
 

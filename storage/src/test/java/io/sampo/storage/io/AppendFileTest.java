@@ -146,10 +146,7 @@ class AppendFileTest {
   void streamsComeBackAsTheyWent() throws IOException {
     var bytes = random(5, 200_000);
     try (var file = AppendFile.create(LocalDisk.INSTANCE, path, CHUNK)) {
-      try (var out = new AppendFileOutputStream(file)) {
-        out.write(bytes[0]);
-        out.write(bytes, 1, bytes.length - 1);
-      }
+      file.append(ByteBuffer.wrap(bytes));
       try (var in = new AppendFileInputStream(file, file.lengthBytes())) {
         assertThat(in.readAllBytes()).isEqualTo(bytes);
         assertThat(in.read()).isEqualTo(-1);

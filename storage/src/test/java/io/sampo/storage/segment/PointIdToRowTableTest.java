@@ -7,9 +7,11 @@ import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Stamp;
+import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,7 +41,23 @@ class PointIdToRowTableTest {
       newest.forEach((id, row) -> assertThat(table.newest(id)).isEqualTo(row));
       assertThat(table.newest(PointId.num(5000))).isEqualTo(-1);
       assertThat(table.newest(new PointId.Uuid(0, 5000))).isEqualTo(-1);
+
+      var stored = store(rows, "ids" + seed);
+      stored.validate();
+      newest.forEach((id, row) -> assertThat(stored.newest(id)).isEqualTo(row));
+      assertThat(IntStream.range(0, rows.rows()))
+          .allMatch(row -> stored.older(row) == table.older(row));
+      assertThat(stored.newest(PointId.num(5000))).isEqualTo(-1);
     }
+  }
+
+  private PointIdFile store(RowFile rows, String name) {
+    var place = new SegmentIo(LocalDisk.INSTANCE, folder, 1, new ShardIoUsageMeter());
+    var order = new RowsById(rows, false).upTo(rows.rows());
+    var file =
+        new IndexFileWriter(place, () -> false)
+            .write(name, out -> PointIdFile.write(rows, order, out));
+    return PointIdFile.open(file, rows);
   }
 
   @Test

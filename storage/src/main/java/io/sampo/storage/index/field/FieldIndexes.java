@@ -1,5 +1,6 @@
 package io.sampo.storage.index.field;
 
+import io.sampo.storage.index.column.SectionWriter;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.FacetValue;
 import io.sampo.storage.model.JsonPath;
@@ -9,42 +10,31 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.schema.FieldSchema;
-import io.sampo.storage.text.TextAnalysis;
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.lang.foreign.MemorySegment;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.ObjLongConsumer;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * The payload indexes of one segment. One writer adds rows in ascending order; concurrent readers
- * see each row atomically. A query blocks the writer while it builds its bitmap, well below 1 ms
- * per 100,000 rows, and the caller owns the result.
+ * The payload indexes of one segment, on the heap while it grows and in mapped files once it is
+ * sealed. One writer adds rows in ascending order; concurrent readers see each row atomically. A
+ * query blocks the writer while it builds its bitmap, well below 1 ms per 100,000 rows, and the
+ * caller owns the result.
  *
  * <p>An index that exceeds its memory reservation or fails on a value is unloaded: only its schema
  * remains. Readers then get the same results from {@link #ofOneRow}.
  */
 public final class FieldIndexes {
-  private static final int FORMAT = 3;
-
-  /** The format without nested indexes and value counts. */
-  private static final int FORMAT_WITHOUT_NESTED = 2;
-
-  /** The first format. Its datetime indexes miss some date notations and are rebuilt on load. */
-  private static final int FIRST_FORMAT = 1;
-
   /** Size limit for a temporary single-payload index, which the memory budget does not cover. */
   private static final long MAX_ONE_ROW_BYTES = Runtime.getRuntime().maxMemory() / 16;
 
@@ -54,7 +44,7 @@ public final class FieldIndexes {
   private final long maxIndexBytes;
 
   /** The indexes by field. Copy-on-write. */
-  private volatile Map<JsonPath, Slot> slots = Map.of();
+  private volatile Map<JsonPath, IndexSlot> slots = Map.of();
 
   /**
    * The reason why an index is not loaded.
@@ -63,9 +53,6 @@ public final class FieldIndexes {
    * @param neededBytes the size that the index had reached
    */
   public record Failure(RuntimeException cause, long neededBytes) {}
-
-  /** The state of one field's index: either loaded or failed. */
-  private record Slot(FieldSchema schema, @Nullable FieldIndex index, @Nullable Failure failure) {}
 
   private FieldIndexes(Reservation reservation, long maxIndexBytes) {
     this.reservation = reservation;
@@ -92,30 +79,18 @@ public final class FieldIndexes {
   /** Returns the schema of each indexed field, loaded or not. */
   public Map<JsonPath, FieldSchema> schemas() {
     var schemas = new LinkedHashMap<JsonPath, FieldSchema>();
-    slots.forEach((field, slot) -> schemas.put(field, slot.schema));
+    slots.forEach((field, slot) -> schemas.put(field, slot.schema()));
     return schemas;
   }
 
   /** Returns why the field's index is unloaded, or {@code null} if it is loaded or absent. */
   public @Nullable Failure failure(JsonPath field) {
-    var slot = slots.get(field);
-    return slot == null ? null : slot.failure;
-  }
-
-  /** Returns the heap size of the field's index. Writer thread only. */
-  public long bytes(JsonPath field) {
-    var index = index(field);
-    return index == null ? 0 : index.memory().usedBytes();
-  }
-
-  private @Nullable FieldIndex index(JsonPath field) {
-    var slot = slots.get(field);
-    return slot == null ? null : slot.index;
+    return slots.get(field) instanceof IndexSlot.Unloaded(_, var failure) ? failure : null;
   }
 
   /**
-   * Builds an index, unless one with the same schema is loaded. Readers see it once it is complete.
-   * Writer thread only; the caller checks {@link #failure}.
+   * Builds an index on the heap, unless one with the same schema is loaded. Readers see it once it
+   * is complete. Writer thread only; the caller checks {@link #failure}.
    *
    * @param rows the segment's row count
    * @param payloads returns the payload of a row
@@ -123,21 +98,41 @@ public final class FieldIndexes {
    */
   public boolean create(
       JsonPath field, FieldSchema schema, int rows, IntFunction<Payload> payloads) {
-    var present = index(field);
-    if (present != null && present.schema().equals(schema)) {
+    if (isLoaded(field, schema)) {
       return false;
     }
-    var memory = new IndexHeapAccounting(reservation, maxIndexBytes);
-    Slot built = null;
+    var memory = newAccounting();
+    IndexSlot built = null;
     try {
       built = build(field, schema, memory, rows, payloads);
     } finally {
-      if (built == null || built.index == null) {
+      if (!(built instanceof IndexSlot.Growing)) {
         memory.release();
       }
     }
     put(field, built);
     return true;
+  }
+
+  /** Returns the heap size of the field's index. May be stale. */
+  public long heapBytes(JsonPath field) {
+    var slot = slots.get(field);
+    return slot == null || slot instanceof IndexSlot.Unloaded ? 0 : slot.neededHeapBytes();
+  }
+
+  /** Returns the heap that the indexes take, or had reached when they failed. May be stale. */
+  public long neededHeapBytes() {
+    return slots.values().stream().mapToLong(IndexSlot::neededHeapBytes).sum();
+  }
+
+  /** Returns true if the field has an index with this schema that serves queries. */
+  public boolean isLoaded(JsonPath field, FieldSchema schema) {
+    var slot = slots.get(field);
+    return slot != null && !(slot instanceof IndexSlot.Unloaded) && slot.schema().equals(schema);
+  }
+
+  IndexHeapAccounting newAccounting() {
+    return new IndexHeapAccounting(reservation, maxIndexBytes);
   }
 
   /** Builds an index over {@code rows} payloads, and throws rather than records a failure. */
@@ -151,48 +146,75 @@ public final class FieldIndexes {
   }
 
   /** Builds an index and captures its failure. Exceptions from {@code payloads} propagate. */
-  private static Slot build(
+  private static IndexSlot build(
       JsonPath field,
       FieldSchema schema,
       IndexHeapAccounting memory,
       int rows,
       IntFunction<Payload> payloads) {
-    FieldIndex index;
+    GrowingFieldIndex index;
     try {
-      index = new FieldIndex(field, schema, memory);
+      index = new GrowingFieldIndex(field, schema, memory);
     } catch (RuntimeException e) {
-      return new Slot(schema, null, new Failure(e, memory.usedBytes()));
+      return new IndexSlot.Unloaded(schema, new Failure(e, memory.usedBytes()));
     }
     for (int row = 0; row < rows; row++) {
       var payload = payloads.apply(row);
       var failure = payload.isEmpty() ? null : add(index, row, payload);
       if (failure != null) {
-        return new Slot(schema, null, failure);
+        return new IndexSlot.Unloaded(schema, failure);
       }
     }
-    return new Slot(schema, index, null);
+    return new IndexSlot.Growing(schema, index);
   }
 
-  private static @Nullable Failure add(FieldIndex index, int row, Payload payload) {
+  private static @Nullable Failure add(GrowingFieldIndex index, int row, Payload payload) {
     try {
       index.add(row, payload.cbor());
       return null;
     } catch (RuntimeException e) {
       return new Failure(e, index.memory().usedBytes());
-    } catch (StackOverflowError e) {
-      return new Failure(new IllegalStateException(e), index.memory().usedBytes());
     }
+  }
+
+  /**
+   * Returns a function that writes the field's index as a file, or {@code null} unless the index
+   * was built on the heap with this schema. No rows may be added afterwards.
+   */
+  public @Nullable Consumer<SectionWriter> fileContent(JsonPath field, FieldSchema schema) {
+    return slots.get(field) instanceof IndexSlot.Growing(var built, var index)
+            && built.equals(schema)
+        ? out -> FieldIndexFormat.write(field, schema, List.of(new Part<>(index.view(), 0)), out)
+        : null;
+  }
+
+  /**
+   * Serves a field from a file of {@link FieldIndexFormat}, and frees its previous index.
+   *
+   * @param damaged turns the exception of a query on a damaged file into the error to report
+   */
+  public void map(
+      JsonPath field,
+      FieldSchema schema,
+      MemorySegment file,
+      UnaryOperator<RuntimeException> damaged) {
+    put(field, new IndexSlot.Mapped(schema, FieldIndexFormat.open(file, schema), damaged));
   }
 
   /** Frees an index's memory and retains only its schema. Writer thread only. */
   public void unload(JsonPath field, FieldSchema schema, Failure why) {
-    put(field, new Slot(schema, null, why));
+    put(field, new IndexSlot.Unloaded(schema, why));
   }
 
-  /** Unloads all indexes of a replaced segment. Writer thread only. */
-  public void unloadAll() {
-    var why = new Failure(new IllegalStateException("the segment is replaced"), 0);
-    schemas().forEach((field, schema) -> unload(field, schema, why));
+  /** Unloads the heap indexes of a closed segment. Writer thread only. */
+  public synchronized void unloadAll() {
+    var why = new Failure(new IllegalStateException("the segment is closed"), 0);
+    slots.forEach(
+        (field, slot) -> {
+          if (!(slot instanceof IndexSlot.Mapped)) {
+            unload(field, slot.schema(), why);
+          }
+        });
   }
 
   /** Removes an index and returns true if it existed. Writer thread only. */
@@ -200,23 +222,19 @@ public final class FieldIndexes {
     return put(field, null);
   }
 
-  private boolean put(JsonPath field, @Nullable Slot slot) {
+  synchronized boolean put(JsonPath field, @Nullable IndexSlot slot) {
     var changed = new LinkedHashMap<>(slots);
     var old = slot == null ? changed.remove(field) : changed.put(field, slot);
     slots = changed;
-    if (old != null && old.index != null) {
-      old.index.memory().release();
+    if (old != null) {
+      old.release();
     }
     return old != null;
   }
 
   /** Returns the memory to the budget. Readers that still use the indexes can finish. */
-  public void release() {
-    for (var slot : slots.values()) {
-      if (slot.index != null) {
-        slot.index.memory().release();
-      }
-    }
+  public synchronized void release() {
+    slots.values().forEach(IndexSlot::release);
   }
 
   /** Indexes the next row. Writer thread only; the caller checks {@link #failure}. */
@@ -229,10 +247,11 @@ public final class FieldIndexes {
     write.lock();
     try {
       for (var entry : all.entrySet()) {
-        var index = entry.getValue().index;
-        var failure = index == null ? null : add(index, row, payload);
-        if (failure != null) {
-          unload(entry.getKey(), entry.getValue().schema, failure);
+        if (entry.getValue() instanceof IndexSlot.Growing(var schema, var index)) {
+          var failure = add(index, row, payload);
+          if (failure != null) {
+            unload(entry.getKey(), schema, failure);
+          }
         }
       }
     } finally {
@@ -263,15 +282,16 @@ public final class FieldIndexes {
     all.forEach(
         (field, slot) -> {
           if (field.root().equals(nested.key().root())) {
-            inside.put(field, slot.schema);
+            inside.put(field, slot.schema());
           }
         });
     return inside.keySet().stream().anyMatch(field -> failure(field) != null) ? inside : Map.of();
   }
 
-  private static Map<JsonPath, FieldSchema> unloaded(Map<JsonPath, Slot> slots, JsonPath field) {
+  private static Map<JsonPath, FieldSchema> unloaded(
+      Map<JsonPath, IndexSlot> slots, JsonPath field) {
     var slot = slots.get(field);
-    return slot == null || slot.index != null ? Map.of() : Map.of(field, slot.schema);
+    return slot instanceof IndexSlot.Unloaded ? Map.of(field, slot.schema()) : Map.of();
   }
 
   /**
@@ -301,22 +321,24 @@ public final class FieldIndexes {
    * @return {@code null} if the array has no nested index
    */
   public @Nullable NestedIndexView elements(JsonPath array, int bound) {
-    for (var slot : slots.values()) {
-      var index = slot.index;
-      if (index != null && array.equals(NestedIndexPaths.array(index.schema()))) {
-        return new NestedIndexView(this, array, index, bound);
+    for (var field : slots.keySet()) {
+      var numbering = isNestedIn(field, array) ? query(field, index -> index.elements()) : null;
+      if (numbering != null) {
+        return new NestedIndexView(this, array, numbering, bound);
       }
     }
     return null;
   }
 
   @Nullable RoaringBitmap elements(JsonPath array, Condition.Field condition, int bound) {
-    return query(
-        condition.key(),
-        index ->
-            array.equals(NestedIndexPaths.array(index.schema()))
-                ? index.elements(condition, bound)
-                : null);
+    return isNestedIn(condition.key(), array)
+        ? query(condition.key(), index -> index.elements(condition, bound))
+        : null;
+  }
+
+  private boolean isNestedIn(JsonPath field, JsonPath array) {
+    var slot = slots.get(field);
+    return slot != null && array.equals(NestedIndexPaths.array(slot.schema()));
   }
 
   /** Runs a query on the field's index under the read lock; null if no index is loaded. */
@@ -326,15 +348,11 @@ public final class FieldIndexes {
     }
     lock.readLock().lock();
     try {
-      var index = index(field);
-      return index == null ? null : query.apply(index);
+      var slot = slots.get(field);
+      return slot == null ? null : slot.query(query);
     } finally {
       lock.readLock().unlock();
     }
-  }
-
-  <T extends @Nullable Object> T reading(Supplier<T> request) {
-    return locked(lock.readLock(), request);
   }
 
   /** Returns the postings of a text's terms, or {@code null} if the field has no BM25 index. */
@@ -375,96 +393,5 @@ public final class FieldIndexes {
       }
     }
     return count;
-  }
-
-  /** Writes the loaded indexes; not to be called while rows are added. */
-  public void write(DataOutput out) throws IOException {
-    var indexes = new LinkedHashMap<JsonPath, FieldIndex>();
-    slots.forEach(
-        (field, slot) -> {
-          if (slot.index != null) {
-            indexes.put(field, slot.index);
-          }
-        });
-    out.writeByte(FORMAT);
-    out.writeInt(indexes.size());
-    for (var entry : indexes.entrySet()) {
-      byte[] field = entry.getKey().text().getBytes(StandardCharsets.UTF_8);
-      out.writeInt(field.length);
-      out.write(field);
-      out.writeUTF(entry.getValue().schema().type().name());
-      if (entry.getValue().schema().type() == FieldSchema.FieldType.TEXT) {
-        out.writeUTF(analysis(entry.getValue().schema()));
-      }
-      out.writeUTF(array(entry.getValue().schema()));
-      entry.getValue().write(out);
-    }
-  }
-
-  private static String array(FieldSchema schema) {
-    return Objects.requireNonNullElse(schema.params().nested(), "");
-  }
-
-  /** Returns a fingerprint of the text analyzer. Equal fingerprints produce equal tokens. */
-  private static String analysis(FieldSchema schema) {
-    return TextAnalysis.fingerprint(schema.text());
-  }
-
-  /**
-   * Loads the wanted indexes that {@link #write} stored with a compatible schema; {@link #create}
-   * builds the others. Stops at the first index that does not fit in memory.
-   */
-  public static FieldIndexes read(
-      DataInput in, Map<JsonPath, FieldSchema> wanted, Reservation reservation) throws IOException {
-    int format = in.readByte();
-    if (format < FIRST_FORMAT || format > FORMAT) {
-      throw new IOException("payload indexes of another format");
-    }
-    var indexes = empty(reservation);
-    for (int i = in.readInt(); i > 0; i--) {
-      byte[] text = new byte[in.readInt()];
-      in.readFully(text);
-      var field = JsonPath.of(new String(text, StandardCharsets.UTF_8));
-      var type = FieldSchema.FieldType.valueOf(in.readUTF());
-      var schema = wanted.get(field);
-      boolean same =
-          switch (type) {
-            case TEXT -> in.readUTF().equals(schema == null ? "" : analysis(schema));
-            case DATETIME -> format != FIRST_FORMAT;
-            case KEYWORD, INTEGER, FLOAT, GEO, BOOL, UUID -> true;
-          };
-      boolean isOfNow = format == FORMAT;
-      var array = isOfNow ? in.readUTF() : "";
-      var kept =
-          schema != null && schema.type() == type && same && array.equals(array(schema))
-              ? schema
-              : null;
-      var memory = new IndexHeapAccounting(reservation, Long.MAX_VALUE);
-      try {
-        var stored = kept == null ? FieldSchema.of(type, array) : kept;
-        var index = FieldIndex.read(field, stored, isOfNow, in, memory);
-        if (kept == null) {
-          memory.release();
-        } else {
-          indexes.put(field, new Slot(kept, index, null));
-        }
-      } catch (RejectedException e) {
-        memory.release();
-        if (kept != null) {
-          indexes.unload(field, kept, new Failure(e, memory.usedBytes()));
-        }
-        break;
-      }
-    }
-    return indexes;
-  }
-
-  private static <T extends @Nullable Object> T locked(Lock lock, Supplier<T> request) {
-    lock.lock();
-    try {
-      return request.get();
-    } finally {
-      lock.unlock();
-    }
   }
 }

@@ -1,51 +1,45 @@
 package io.sampo.storage.index.field;
 
+import static io.sampo.storage.index.column.SectionReader.require;
+
+import io.sampo.storage.index.column.Ints;
+import io.sampo.storage.index.column.Longs;
+import io.sampo.storage.index.column.SectionReader;
+import io.sampo.storage.index.column.SectionWriter;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.payload.GeoPredicates;
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
-/** The geo index: columns of rows and coordinates, scanned in full without reading payloads. */
-final class GeoIndex implements ValueIndex {
-  private final IndexHeapAccounting memory;
-  private int[] rows = new int[16];
-  private double[] lons = new double[16];
-  private double[] lats = new double[16];
-  private int size;
-  private final RoaringBitmap indexed = new RoaringBitmap();
-
-  GeoIndex(IndexHeapAccounting memory) {
-    this.memory = memory;
+/**
+ * The geo index: columns of rows and coordinates, scanned in full without reading payloads.
+ *
+ * @param rows the row of each location
+ * @param coordinates the longitude and latitude of each location, as the bits of doubles
+ */
+record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed) implements ValueIndex {
+  static GeoIndex open(SectionReader in) {
+    return new GeoIndex(in.nextInts(), in.nextLongs(), RowBitmap.open(in));
   }
 
-  @Override
-  public boolean add(int row, byte[] bytes, int at) {
-    return GeoPredicates.test(
-        bytes,
-        at,
-        (lon, lat) -> {
-          append(row, lon, lat);
-          return true;
-        });
-  }
-
-  private void append(int row, double lon, double lat) {
-    if (size == rows.length) {
-      rows = memory.resize(rows, size * 2);
-      lons = memory.resize(lons, size * 2);
-      lats = memory.resize(lats, size * 2);
+  static void write(List<Part<GeoIndex>> parts, SectionWriter out) {
+    for (var part : parts) {
+      var rows = part.data().rows;
+      for (int at = 0; at < rows.size(); at++) {
+        out.putInt(part.base() + rows.get(at));
+      }
     }
-    indexed.add(row);
-    rows[size] = row;
-    lons[size] = lon;
-    lats[size++] = lat;
+    out.endSection();
+    for (var part : parts) {
+      var coordinates = part.data().coordinates;
+      for (int at = 0; at < coordinates.size(); at++) {
+        out.putLong(coordinates.get(at));
+      }
+    }
+    out.endSection();
+    RowBitmap.write(Part.map(parts, GeoIndex::indexed), out);
   }
-
-  @Override
-  public void endRow(int row) {}
 
   @Override
   public @Nullable RoaringBitmap rows(Condition.Field condition, int bound) {
@@ -65,35 +59,71 @@ final class GeoIndex implements ValueIndex {
     } else {
       return null;
     }
+    return scan(test, bound);
+  }
+
+  private RoaringBitmap scan(GeoPredicates.GeoPredicate test, int bound) {
     var set = new RowSet(bound);
-    for (int i = 0; i < size; i++) {
-      if (test.test(lons[i], lats[i])) {
-        set.add(rows[i]);
+    var block = new long[2 * Math.min(RowSet.BLOCK, rows.size())];
+    for (int from = 0; from < rows.size(); from += RowSet.BLOCK) {
+      int count = Math.min(RowSet.BLOCK, rows.size() - from);
+      coordinates.copy(2 * from, block, 2 * count);
+      for (int i = 0; i < count; i++) {
+        if (test.test(
+            Double.longBitsToDouble(block[2 * i]), Double.longBitsToDouble(block[2 * i + 1]))) {
+          set.add(rows.get(from + i));
+        }
       }
     }
     return set.toBitmap();
   }
 
   @Override
-  public RoaringBitmap indexed() {
-    return indexed;
+  public void validate(int bound) {
+    require(
+        coordinates.size() == 2L * rows.size() && rows.isWithin(0, bound),
+        "the rows of a geo index are invalid");
+    indexed.validate(bound);
   }
 
-  @Override
-  public void write(DataOutput out) throws IOException {
-    out.writeInt(size);
-    for (int i = 0; i < size; i++) {
-      out.writeInt(rows[i]);
-      out.writeDouble(lons[i]);
-      out.writeDouble(lats[i]);
-    }
-  }
+  /** A growing geo index on the heap. */
+  static final class Builder implements ValueIndex.Builder {
+    private final IndexHeapAccounting memory;
+    private final RoaringBitmap indexed = new RoaringBitmap();
+    private int[] rows = new int[16];
+    private long[] coordinates = new long[32];
+    private int size;
 
-  static GeoIndex read(DataInput in, IndexHeapAccounting memory) throws IOException {
-    var index = new GeoIndex(memory);
-    for (int i = in.readInt(); i > 0; i--) {
-      index.append(in.readInt(), in.readDouble(), in.readDouble());
+    Builder(IndexHeapAccounting memory) {
+      this.memory = memory;
     }
-    return index;
+
+    @Override
+    public void add(int row, byte[] bytes, int at) {
+      GeoPredicates.test(
+          bytes,
+          at,
+          (lon, lat) -> {
+            append(row, lon, lat);
+            return true;
+          });
+    }
+
+    void append(int row, double lon, double lat) {
+      if (size == rows.length) {
+        rows = memory.resize(rows, size * 2);
+        coordinates = memory.resize(coordinates, size * 4);
+      }
+      indexed.add(row);
+      coordinates[2 * size] = Double.doubleToRawLongBits(lon);
+      coordinates[2 * size + 1] = Double.doubleToRawLongBits(lat);
+      rows[size++] = row;
+    }
+
+    @Override
+    public GeoIndex view() {
+      return new GeoIndex(
+          Ints.of(rows, size), Longs.of(coordinates, 2 * size), RowBitmap.of(indexed));
+    }
   }
 }

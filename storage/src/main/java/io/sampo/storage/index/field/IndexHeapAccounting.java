@@ -24,7 +24,15 @@ final class IndexHeapAccounting {
   private long usedBytes;
   private long reservedBytes;
 
+  /** Bytes that the caller has already reserved for this index. */
+  private final long prepaidBytes;
+
   IndexHeapAccounting(Reservation reservation, long maxBytes) {
+    this(reservation, maxBytes, 0);
+  }
+
+  IndexHeapAccounting(Reservation reservation, long maxBytes, long prepaidBytes) {
+    this.prepaidBytes = prepaidBytes;
     this.reservation = reservation;
     this.maxBytes = maxBytes;
   }
@@ -37,13 +45,13 @@ final class IndexHeapAccounting {
   /** Accounts for more bytes. Reserves ahead, so that few calls take the node budget's lock. */
   void grow(long bytes) {
     usedBytes += bytes;
-    if (usedBytes <= reservedBytes) {
+    if (usedBytes <= prepaidBytes + reservedBytes) {
       return;
     }
     if (usedBytes > maxBytes) {
       throw tooLarge("the values of one point take more than %d MiB".formatted(maxBytes >> 20));
     }
-    long more = usedBytes - reservedBytes + slack();
+    long more = usedBytes - prepaidBytes - reservedBytes + slack();
     reservation.grow(more);
     reservedBytes += more;
   }
@@ -115,13 +123,6 @@ final class IndexHeapAccounting {
     grow((long) length * Long.BYTES);
     var resized = Arrays.copyOf(array, length);
     shrink((long) array.length * Long.BYTES);
-    return resized;
-  }
-
-  double[] resize(double[] array, int length) {
-    grow((long) length * Double.BYTES);
-    var resized = Arrays.copyOf(array, length);
-    shrink((long) array.length * Double.BYTES);
     return resized;
   }
 

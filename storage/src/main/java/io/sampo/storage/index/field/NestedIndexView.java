@@ -9,19 +9,19 @@ import org.roaringbitmap.RoaringBitmap;
 public final class NestedIndexView {
   private final FieldIndexes indexes;
   private final JsonPath array;
-  private final FieldIndex any;
+  private final NestedElementRowMap numbering;
   private final int bound;
 
-  NestedIndexView(FieldIndexes indexes, JsonPath array, FieldIndex any, int bound) {
+  NestedIndexView(FieldIndexes indexes, JsonPath array, NestedElementRowMap numbering, int bound) {
     this.indexes = indexes;
     this.array = array;
-    this.any = any;
+    this.numbering = numbering;
     this.bound = bound;
   }
 
   /** Returns the number of array elements across all rows in this view. */
   public int count() {
-    return indexes.reading(() -> any.elementsBelow(bound));
+    return numbering.below(bound);
   }
 
   /**
@@ -36,6 +36,6 @@ public final class NestedIndexView {
 
   /** Returns the rows that contain any of these elements. */
   public RoaringBitmap rowsOf(RoaringBitmap elements) {
-    return indexes.reading(() -> any.rowsOf(elements));
+    return numbering.rowsOf(elements);
   }
 }

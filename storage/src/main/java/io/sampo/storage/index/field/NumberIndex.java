@@ -1,16 +1,16 @@
 package io.sampo.storage.index.field;
 
+import io.sampo.storage.index.column.SectionReader;
+import io.sampo.storage.index.column.SectionWriter;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.DatetimeRange;
 import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.model.Condition.Range;
 import io.sampo.storage.model.FacetValue;
 import io.sampo.storage.model.OrderValue;
-import io.sampo.storage.payload.Cbor;
-import io.sampo.storage.payload.Datetimes;
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
+import io.sampo.storage.schema.FieldSchema;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +19,12 @@ import org.roaringbitmap.RoaringBitmap;
 /**
  * A range index for integers, floats and datetimes. Values map to order-preserving 64-bit keys,
  * which serve both exact matches and ranges.
+ *
+ * @param lookup true to support exact matches
+ * @param range true to support ranges and ordering
  */
-final class NumberIndex implements ValueIndex {
+record NumberIndex(Kind kind, boolean lookup, boolean range, KeyRowPairs pairs, RowBitmap indexed)
+    implements ValueIndex {
   /** The indexed value type and its key encoding. */
   enum Kind {
     /** Integers, and floats without a fraction, keyed by their value. */
@@ -28,95 +32,30 @@ final class NumberIndex implements ValueIndex {
     /** Any number, keyed by the sortable bits of its double value. */
     FLOAT,
     /** Datetime strings, keyed by epoch microseconds. */
-    DATETIME
-  }
+    DATETIME;
 
-  private final Kind kind;
-  private final boolean lookup;
-  private final boolean range;
-  private final IndexHeapAccounting memory;
-  private final SortedKeyRowRuns pairs;
-
-  private final RoaringBitmap indexed;
-
-  /** Keys of the row that is being added. */
-  private long[] keysOfRow = new long[4];
-
-  private int keyCount;
-
-  /**
-   * Creates an empty index.
-   *
-   * @param lookup true to support exact matches
-   * @param range true to support ranges and ordering
-   */
-  NumberIndex(Kind kind, boolean lookup, boolean range, IndexHeapAccounting memory) {
-    this(kind, lookup, range, memory, new SortedKeyRowRuns(memory), new RoaringBitmap());
-  }
-
-  private NumberIndex(
-      Kind kind,
-      boolean lookup,
-      boolean range,
-      IndexHeapAccounting memory,
-      SortedKeyRowRuns pairs,
-      RoaringBitmap indexed) {
-    this.memory = memory;
-    this.kind = kind;
-    this.lookup = lookup;
-    this.range = range;
-    this.pairs = pairs;
-    this.indexed = indexed;
-  }
-
-  @Override
-  public boolean add(int row, byte[] bytes, int at) {
-    return switch (kind) {
-      case INTEGER -> addInteger(bytes, at);
-      case FLOAT -> addFloat(bytes, at);
-      case DATETIME -> addDatetime(bytes, at);
-    };
-  }
-
-  private boolean addInteger(byte[] bytes, int at) {
-    return switch (Cbor.type(bytes, at)) {
-      case INTEGER -> addKey(Cbor.integer(bytes, at));
-      case REAL -> {
-        double real = Cbor.real(bytes, at);
-        yield real == Math.rint(real) && Math.abs(real) < 0x1p63 && addKey((long) real);
-      }
-      case UNSIGNED, NULL, BOOL, STRING, ARRAY, MAP -> false;
-    };
-  }
-
-  private boolean addFloat(byte[] bytes, int at) {
-    double number = Cbor.number(bytes, at);
-    return !Double.isNaN(number) && addKey(key(number));
-  }
-
-  private boolean addDatetime(byte[] bytes, int at) {
-    if (!Cbor.isString(bytes, at)) {
-      return false;
+    static Kind of(FieldSchema schema) {
+      return valueOf(schema.type().name());
     }
-    var moment = Datetimes.parseMicros(Cbor.string(bytes, at));
-    return moment.isPresent() && addKey(moment.getAsLong());
   }
 
-  private boolean addKey(long key) {
-    if (keyCount == keysOfRow.length) {
-      keysOfRow = memory.resize(keysOfRow, keyCount * 2);
-    }
-    keysOfRow[keyCount++] = key;
-    return true;
+  static NumberIndex of(FieldSchema schema, KeyRowPairs pairs, RowBitmap indexed) {
+    var kind = Kind.of(schema);
+    return new NumberIndex(
+        kind,
+        kind == Kind.INTEGER && !Objects.equals(schema.params().lookup(), false),
+        kind != Kind.INTEGER || !Objects.equals(schema.params().range(), false),
+        pairs,
+        indexed);
   }
 
-  @Override
-  public void endRow(int row) {
-    if (keyCount > 0) {
-      pairs.add(keysOfRow, keyCount, row);
-      indexed.add(row);
-      keyCount = 0;
-    }
+  static NumberIndex open(FieldSchema schema, SectionReader in) {
+    return of(schema, KeyRowPairs.open(in), RowBitmap.open(in));
+  }
+
+  static void write(List<Part<NumberIndex>> parts, SectionWriter out) {
+    KeyRowPairs.write(Part.map(parts, NumberIndex::pairs), out);
+    RowBitmap.write(Part.map(parts, NumberIndex::indexed), out);
   }
 
   @Override
@@ -152,7 +91,7 @@ final class NumberIndex implements ValueIndex {
       case Match.AnyInt(var values) -> any(values, bound);
       case Match.ExceptInt(var values) -> except(values, bound);
       case Match.AnyKeyword(var values) -> values.isEmpty() ? new RoaringBitmap() : null;
-      case Match.ExceptKeyword(var values) -> values.isEmpty() ? indexed.clone() : null;
+      case Match.ExceptKeyword(var values) -> values.isEmpty() ? indexed.copy() : null;
       case Match.Keyword _,
           Match.Bool _,
           Match.Text _,
@@ -251,7 +190,7 @@ final class NumberIndex implements ValueIndex {
           };
     }
     return new RangeIndexCursor(
-        pairs.snapshot(), elements, ascending, start, bound, kind == Kind.FLOAT);
+        pairs.runs(), elements, ascending, start, bound, kind == Kind.FLOAT);
   }
 
   @Override
@@ -262,7 +201,7 @@ final class NumberIndex implements ValueIndex {
     if (kind != Kind.INTEGER || !lookup) {
       return false;
     }
-    var runs = pairs.snapshot();
+    var runs = pairs.runs();
     var rows = new RangeIndexCursor(runs, elements, true, Long.MIN_VALUE, Integer.MAX_VALUE, false);
     long value = 0;
     long count = 0;
@@ -299,25 +238,8 @@ final class NumberIndex implements ValueIndex {
   }
 
   @Override
-  public RoaringBitmap indexed() {
-    return indexed;
-  }
-
-  @Override
-  public void write(DataOutput out) throws IOException {
-    pairs.write(out);
-    indexed.serialize(out);
-  }
-
-  static NumberIndex read(
-      Kind kind, boolean lookup, boolean range, DataInput in, IndexHeapAccounting memory)
-      throws IOException {
-    return new NumberIndex(
-        kind,
-        lookup,
-        range,
-        memory,
-        SortedKeyRowRuns.read(in, memory),
-        RoaringBitmapReader.read(in));
+  public void validate(int bound) {
+    pairs.validate(bound);
+    indexed.validate(bound);
   }
 }

@@ -1,80 +1,119 @@
 package io.sampo.storage.index.field;
 
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
-import java.util.Arrays;
+import static io.sampo.storage.index.column.SectionReader.require;
 
-/** The token sequence of each row, for phrase matching. Rows must be added in ascending order. */
-final class PhraseTokenSequences {
+import io.sampo.storage.index.column.Ints;
+import io.sampo.storage.index.column.SectionReader;
+import io.sampo.storage.index.column.SectionWriter;
+import java.util.List;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * The token sequence of each row, for phrase matching.
+ *
+ * @param tokens the term ids of all rows
+ * @param starts the first token of each row, followed by the end of the last row that has any
+ */
+record PhraseTokenSequences(Ints tokens, Ints starts) {
   /** Separator between two texts of a row, which no phrase can span. */
   static final int BREAK = -1;
 
-  private final IndexHeapAccounting memory;
-  private int[] tokens = new int[64];
-
-  /** The start offset of each row, followed by the end offset of the last. */
-  private int[] starts = new int[17];
-
-  private int rows;
-
-  PhraseTokenSequences(IndexHeapAccounting memory) {
-    this.memory = memory;
+  static PhraseTokenSequences open(SectionReader in) {
+    return new PhraseTokenSequences(in.nextInts(), in.nextInts());
   }
 
-  /** Appends a token to {@code row}, which must be the last row or a later one. */
-  void add(int row, int token) {
-    endBefore(row);
-    int end = starts[rows];
-    if (end == tokens.length) {
-      tokens = memory.resize(tokens, IndexHeapAccounting.capacity(end, end + 1L));
-    }
-    tokens[end] = token;
-    starts[rows]++;
-  }
-
-  /** Adds empty rows until {@code row} is the last. */
-  private void endBefore(int row) {
-    while (rows <= row) {
-      if (rows + 2 > starts.length) {
-        starts = memory.resize(starts, starts.length * 2);
+  static void write(List<Part<PhraseTokenSequences>> parts, TermMerge merge, SectionWriter out) {
+    for (int part = 0; part < parts.size(); part++) {
+      var tokens = parts.get(part).data().tokens;
+      for (int at = 0; at < tokens.size(); at++) {
+        int token = tokens.get(at);
+        out.putInt(token == BREAK ? BREAK : merge.mergedId(part, token));
       }
-      starts[rows + 1] = starts[rows];
-      rows++;
     }
+    out.endSection();
+    int tokensBefore = 0;
+    for (var part : parts) {
+      while (out.position() / Integer.BYTES < part.base()) {
+        out.putInt(tokensBefore);
+      }
+      var starts = part.data().starts;
+      for (int row = 0; row < starts.size() - 1; row++) {
+        out.putInt(tokensBefore + starts.get(row));
+      }
+      tokensBefore = Math.addExact(tokensBefore, part.data().tokens.size());
+    }
+    out.putInt(tokensBefore);
+    out.endSection();
   }
 
-  /** Returns true if the row contains these tokens consecutively. */
-  boolean contains(int row, int[] phrase) {
-    if (row >= rows) {
-      return false;
-    }
-    for (int at = starts[row]; at <= starts[row + 1] - phrase.length; at++) {
-      if (Arrays.equals(tokens, at, at + phrase.length, phrase, 0, phrase.length)) {
-        return true;
+  /** Returns those of the candidate rows that contain these tokens consecutively. */
+  RoaringBitmap containing(int[] phrase, RoaringBitmap candidates) {
+    var found = new RoaringBitmap();
+    candidates.forEach(
+        (int row) -> {
+          if (row < starts.size() - 1 && contains(row, phrase)) {
+            found.add(row);
+          }
+        });
+    return found;
+  }
+
+  private boolean contains(int row, int[] phrase) {
+    int last = starts.get(row + 1) - phrase.length;
+    for (int at = starts.get(row); at <= last; at++) {
+      int matched = 0;
+      while (tokens.get(at + matched) == phrase[matched]) {
+        if (++matched == phrase.length) {
+          return true;
+        }
       }
     }
     return false;
   }
 
-  void write(DataOutput out) throws IOException {
-    out.writeInt(rows);
-    for (int row = 0; row < rows; row++) {
-      out.writeInt(starts[row + 1] - starts[row]);
-      for (int at = starts[row]; at < starts[row + 1]; at++) {
-        out.writeInt(tokens[at]);
-      }
-    }
+  void validate() {
+    require(
+        starts.isSorted() && starts.isWithin(0, tokens.size() + 1),
+        "the offsets of token sequences are invalid");
   }
 
-  static PhraseTokenSequences read(DataInput in, IndexHeapAccounting memory) throws IOException {
-    var lists = new PhraseTokenSequences(memory);
-    for (int row = 0, count = in.readInt(); row < count; row++) {
-      lists.endBefore(row);
-      for (int left = in.readInt(); left > 0; left--) {
-        lists.add(row, in.readInt());
+  /** Growing token sequences on the heap. Rows must be added in ascending order. */
+  static final class Builder {
+    private final IndexHeapAccounting memory;
+    private int[] tokens = new int[64];
+
+    private int[] starts = new int[17];
+
+    private int rows;
+
+    Builder(IndexHeapAccounting memory) {
+      this.memory = memory;
+    }
+
+    /** Appends a token to {@code row}, which must be the last row or a later one. */
+    void add(int row, int token) {
+      endBefore(row);
+      int end = starts[rows];
+      if (end == tokens.length) {
+        tokens = memory.resize(tokens, IndexHeapAccounting.capacity(end, end + 1L));
+      }
+      tokens[end] = token;
+      starts[rows]++;
+    }
+
+    /** Adds empty rows until {@code row} is the last. */
+    private void endBefore(int row) {
+      while (rows <= row) {
+        if (rows + 2 > starts.length) {
+          starts = memory.resize(starts, starts.length * 2);
+        }
+        starts[rows + 1] = starts[rows];
+        rows++;
       }
     }
-    return lists;
+
+    PhraseTokenSequences view() {
+      return new PhraseTokenSequences(Ints.of(tokens, starts[rows]), Ints.of(starts, rows + 1));
+    }
   }
 }

@@ -1,19 +1,15 @@
 package io.sampo.storage.index.field;
 
 import java.io.DataInput;
-import java.io.DataOutput;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * The posting lists of a payload index, by term id. A single row takes four bytes, a few rows use a
- * count-prefixed array, and many rows use a bitmap.
+ * The growing posting lists of a payload index, by term id. A single row takes four bytes, a few
+ * rows use a count-prefixed array, and many rows use a bitmap.
  */
-final class PostingLists {
-  /** Largest array posting list. Beyond it a bitmap is about as small or smaller. */
-  private static final int MAX_ARRAY_ROWS = 254;
-
+final class PostingLists implements TermRows {
   /** Heap size of an empty bitmap with its first container. */
   private static final int BITMAP_BYTES = 160;
 
@@ -106,7 +102,8 @@ final class PostingLists {
     return BITMAP_BYTES + containerBytes + bitmap.getLongSizeInBytes() * 5 / 4;
   }
 
-  int count(int term) {
+  @Override
+  public int count(int term) {
     var bitmap = bitmaps[term];
     if (bitmap != null) {
       return bitmap.getCardinality();
@@ -115,8 +112,8 @@ final class PostingLists {
     return array == null ? 1 : array[0];
   }
 
-  /** Returns how many of the term's rows are in {@code among}. */
-  int count(int term, RoaringBitmap among) {
+  @Override
+  public int count(int term, RoaringBitmap among) {
     var bitmap = bitmaps[term];
     if (bitmap != null) {
       return RoaringBitmap.andCardinality(bitmap, among);
@@ -132,7 +129,8 @@ final class PostingLists {
     return count;
   }
 
-  void addTo(RowSet set, int term) {
+  @Override
+  public void addTo(RowSet set, int term) {
     var bitmap = bitmaps[term];
     int[] array = arrays[term];
     if (bitmap != null) {
@@ -144,8 +142,8 @@ final class PostingLists {
     }
   }
 
-  /** Returns the term's rows in a new bitmap. */
-  RoaringBitmap rows(int term) {
+  @Override
+  public RoaringBitmap rows(int term) {
     var bitmap = bitmaps[term];
     if (bitmap != null) {
       return bitmap.clone();
@@ -169,27 +167,8 @@ final class PostingLists {
     }
   }
 
-  void write(DataOutput out) throws IOException {
-    out.writeInt(terms);
-    for (int term = 0; term < terms; term++) {
-      var bitmap = bitmaps[term];
-      int[] array = arrays[term];
-      int count = bitmap != null ? 0 : array != null ? array[0] : 1;
-      out.writeByte(count);
-      if (bitmap != null) {
-        bitmap.runOptimize();
-        bitmap.serialize(out);
-      } else if (array != null) {
-        for (int i = 1; i <= count; i++) {
-          out.writeInt(array[i]);
-        }
-      } else {
-        out.writeInt(firsts[term]);
-      }
-    }
-  }
-
-  static PostingLists read(DataInput in, IndexHeapAccounting memory) throws IOException {
+  /** Reads the layout of {@link LegacyIndexReader}. */
+  static PostingLists readLegacy(DataInput in, IndexHeapAccounting memory) throws IOException {
     var lists = new PostingLists(memory);
     lists.terms = in.readInt();
     int capacity = Math.max(lists.terms, 16);

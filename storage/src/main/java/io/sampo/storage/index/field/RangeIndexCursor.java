@@ -1,6 +1,7 @@
 package io.sampo.storage.index.field;
 
-import io.sampo.storage.index.field.SortedKeyRowRuns.Run;
+import io.sampo.storage.index.column.Ints;
+import io.sampo.storage.index.field.KeyRowPairs.Run;
 import io.sampo.storage.model.OrderValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ public final class RangeIndexCursor {
   private final List<Run> runs;
 
   /** Maps element numbers to rows for a nested index; otherwise {@code null}. */
-  private final int @Nullable [] rowsOfElements;
+  private final @Nullable Ints rowsOfElements;
 
   /** The next position in each run. */
   private final int[] positions;
@@ -52,7 +53,7 @@ public final class RangeIndexCursor {
       if (!nextNumber()) {
         return false;
       }
-      row = rowsOfElements == null ? number : rowsOfElements[number];
+      row = rowsOfElements == null ? number : rowsOfElements.get(number);
       // Elements of one row with equal values are adjacent; return the row once.
       boolean isAgain = rowsOfElements != null && row == lastRow && key == lastKey;
       if (row < bound && !isAgain) {
@@ -66,10 +67,12 @@ public final class RangeIndexCursor {
     for (int i = 0; i < positions.length; i++) {
       var run = runs.get(i);
       int at = positions[i];
-      if (at >= 0 && at < run.size() && (best < 0 || isBefore(run.keys()[at], run.rows()[at]))) {
+      if (at >= 0
+          && at < run.size()
+          && (best < 0 || isBefore(run.keys().get(at), run.rows().get(at)))) {
         best = i;
-        key = run.keys()[at];
-        number = run.rows()[at];
+        key = run.keys().get(at);
+        number = run.rows().get(at);
       }
     }
     if (best < 0) {

@@ -1,10 +1,14 @@
 package io.sampo.storage.index.field;
 
+import io.sampo.storage.index.column.Ints;
 import org.roaringbitmap.BitSetUtil;
 import org.roaringbitmap.RoaringBitmap;
 
 /** A plain bit set that cheaply collects rows below a bound in any order. */
 final class RowSet {
+  /** Values that a scan copies from a column at a time; they fit in the first-level cache. */
+  static final int BLOCK = 512;
+
   private final int bound;
   private final long[] words;
 
@@ -23,6 +27,15 @@ final class RowSet {
   void add(int[] rows, int from, int to) {
     for (int i = from; i < to; i++) {
       add(rows[i]);
+    }
+  }
+
+  void add(Ints rows, int from, int to) {
+    var block = new int[Math.min(BLOCK, to - from)];
+    for (int at = from; at < to; at += BLOCK) {
+      int count = Math.min(BLOCK, to - at);
+      rows.copy(at, block, count);
+      add(block, 0, count);
     }
   }
 

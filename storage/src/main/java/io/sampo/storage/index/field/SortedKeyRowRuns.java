@@ -1,8 +1,7 @@
 package io.sampo.storage.index.field;
 
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
+import io.sampo.storage.index.column.Ints;
+import io.sampo.storage.index.column.Longs;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,25 +15,9 @@ final class SortedKeyRowRuns {
   private static final int TAIL = 64;
 
   /** A run of {@code size} pairs, sorted by key and then by row. */
-  record Run(long[] keys, int[] rows, int size) {
-    /** Returns the index of the first pair whose key is at least {@code key}. */
-    int lower(long key) {
-      int low = 0;
-      int high = size;
-      while (low < high) {
-        int middle = (low + high) >>> 1;
-        if (keys[middle] < key) {
-          low = middle + 1;
-        } else {
-          high = middle;
-        }
-      }
-      return low;
-    }
-
-    /** Returns the index of the first pair whose key is greater than {@code key}. */
-    int upper(long key) {
-      return key == Long.MAX_VALUE ? size : lower(key + 1);
+  private record Run(long[] keys, int[] rows, int size) {
+    KeyRowPairs.Run view() {
+      return new KeyRowPairs.Run(Longs.of(keys, size), Ints.of(rows, size));
     }
 
     Run merge(Run other, IndexHeapAccounting memory) {
@@ -140,46 +123,12 @@ final class SortedKeyRowRuns {
   }
 
   /** Returns a snapshot of all runs, unaffected by later additions. */
-  List<Run> snapshot() {
-    var all = new ArrayList<>(runs);
+  KeyRowPairs snapshot() {
+    var all = new ArrayList<KeyRowPairs.Run>(runs.size() + 1);
+    runs.forEach(run -> all.add(run.view()));
     all.add(
-        new Run(Arrays.copyOf(tailKeys, tailSize), Arrays.copyOf(tailRows, tailSize), tailSize));
-    return all;
-  }
-
-  /** Adds to {@code set} the rows with a key in {@code low..high}, both inclusive. */
-  void addTo(RowSet set, long low, long high) {
-    if (low > high) {
-      return;
-    }
-    for (var run : runs) {
-      set.add(run.rows, run.lower(low), run.upper(high));
-    }
-    var tail = new Run(tailKeys, tailRows, tailSize);
-    set.add(tailRows, tail.lower(low), tail.upper(high));
-  }
-
-  void write(DataOutput out) throws IOException {
-    var all = snapshot();
-    out.writeInt(all.stream().mapToInt(Run::size).sum());
-    var pairs = new RangeIndexCursor(all, null, true, Long.MIN_VALUE, Integer.MAX_VALUE, false);
-    while (pairs.next()) {
-      out.writeLong(pairs.key());
-      out.writeInt(pairs.row());
-    }
-  }
-
-  static SortedKeyRowRuns read(DataInput in, IndexHeapAccounting memory) throws IOException {
-    int size = in.readInt();
-    var ordered = new SortedKeyRowRuns(memory);
-    var run = ordered.newRun(size);
-    for (int i = 0; i < size; i++) {
-      run.keys[i] = in.readLong();
-      run.rows[i] = in.readInt();
-    }
-    if (size > 0) {
-      ordered.runs.add(run);
-    }
-    return ordered;
+        new Run(Arrays.copyOf(tailKeys, tailSize), Arrays.copyOf(tailRows, tailSize), tailSize)
+            .view());
+    return new KeyRowPairs(all);
   }
 }

@@ -1,16 +1,24 @@
 package io.sampo.storage.index.field;
 
+import static io.sampo.storage.index.column.SectionReader.require;
+
 import io.sampo.storage.payload.ByteSearch;
 import java.io.DataInput;
-import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.function.IntConsumer;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.BytesRefBuilder;
+import org.apache.lucene.util.BytesRefComparator;
+import org.apache.lucene.util.StringSorter;
 
 /**
- * A term dictionary that numbers byte strings in insertion order. All terms share one array, with
- * about twelve bytes of overhead each.
+ * A growing term dictionary that numbers byte strings in insertion order. All terms share one
+ * array, with about twelve bytes of overhead each.
  */
-final class TermDictionary {
+final class TermDictionary implements Terms {
   private final IndexHeapAccounting memory;
   private byte[] arena = new byte[256];
 
@@ -26,17 +34,14 @@ final class TermDictionary {
     this.memory = memory;
   }
 
-  int size() {
+  @Override
+  public int size() {
     return size;
   }
 
-  /** Returns a term's id, or -1 if it is unknown. */
-  int find(byte[] bytes, int from, int length) {
-    return slots[slot(bytes, from, length)] - 1;
-  }
-
-  int find(byte[] term) {
-    return find(term, 0, term.length);
+  @Override
+  public int find(byte[] term) {
+    return slots[slot(term, 0, term.length)] - 1;
   }
 
   /** Returns a term's id, adding the term if it is new. */
@@ -62,19 +67,50 @@ final class TermDictionary {
     return size - 1;
   }
 
-  /** Returns a copy of the term's bytes. */
-  byte[] get(int term) {
+  @Override
+  public byte[] get(int term) {
     return Arrays.copyOfRange(arena, starts[term], starts[term + 1]);
   }
 
-  boolean startsWith(int term, byte[] prefix) {
-    int start = starts[term];
-    return starts[term + 1] - start >= prefix.length
-        && Arrays.equals(arena, start, start + prefix.length, prefix, 0, prefix.length);
+  @Override
+  public void forEachWithPrefix(byte[] prefix, IntConsumer visitor) {
+    for (int term = 0; term < size; term++) {
+      int start = starts[term];
+      if (starts[term + 1] - start >= prefix.length
+          && Arrays.equals(arena, start, start + prefix.length, prefix, 0, prefix.length)) {
+        visitor.accept(term);
+      }
+    }
   }
 
-  boolean contains(int term, byte[] part) {
-    return ByteSearch.contain(arena, starts[term], starts[term + 1], part);
+  @Override
+  public void forEachContaining(byte[] part, IntConsumer visitor) {
+    for (int term = 0; term < size; term++) {
+      if (ByteSearch.contain(arena, starts[term], starts[term + 1], part)) {
+        visitor.accept(term);
+      }
+    }
+  }
+
+  @Override
+  public IntUnaryOperator sortedIds() {
+    int[] ids = IntStream.range(0, size).toArray();
+    new StringSorter(BytesRefComparator.NATURAL) {
+      @Override
+      protected void get(BytesRefBuilder spare, BytesRef term, int position) {
+        term.bytes = arena;
+        term.offset = starts[ids[position]];
+        term.length = starts[ids[position] + 1] - term.offset;
+      }
+
+      @Override
+      protected void swap(int i, int j) {
+        int id = ids[i];
+        ids[i] = ids[j];
+        ids[j] = id;
+      }
+    }.sort(0, size);
+    return position -> ids[position];
   }
 
   private int slot(byte[] bytes, int from, int length) {
@@ -113,20 +149,14 @@ final class TermDictionary {
     return hash ^ (hash >>> 15);
   }
 
-  void write(DataOutput out) throws IOException {
-    out.writeInt(size);
-    for (int term = 0; term < size; term++) {
-      out.writeInt(starts[term + 1] - starts[term]);
-    }
-    out.write(arena, 0, starts[size]);
-  }
-
-  static TermDictionary read(DataInput in, IndexHeapAccounting memory) throws IOException {
+  /** Reads the layout of {@link LegacyIndexReader}. */
+  static TermDictionary readLegacy(DataInput in, IndexHeapAccounting memory) throws IOException {
     var terms = new TermDictionary(memory);
     terms.size = in.readInt();
     terms.starts = memory.resize(terms.starts, terms.size + 2);
     for (int term = 0; term < terms.size; term++) {
       terms.starts[term + 1] = terms.starts[term] + in.readInt();
+      require(terms.starts[term + 1] >= terms.starts[term], "a term has a negative length");
     }
     terms.arena = memory.resize(terms.arena, Math.max(terms.starts[terms.size], 16));
     in.readFully(terms.arena, 0, terms.starts[terms.size]);

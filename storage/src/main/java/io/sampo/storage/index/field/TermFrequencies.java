@@ -1,103 +1,130 @@
 package io.sampo.storage.index.field;
 
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
+import static io.sampo.storage.index.column.SectionReader.require;
+
+import io.sampo.storage.index.column.Ints;
+import io.sampo.storage.index.column.Longs;
+import io.sampo.storage.index.column.SectionReader;
+import io.sampo.storage.index.column.SectionWriter;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Term frequencies and document lengths for BM25. Rows must be added in ascending order, and a
- * completed row's data never changes.
+ * Term frequencies and document lengths for BM25.
+ *
+ * @param pairs returns a term's flattened (row, frequency) pairs, in row order
+ * @param lengths the number of tokens per row, up to the last row that has any
  */
-final class TermFrequencies {
-  private static final int[] NONE = {};
+record TermFrequencies(IntFunction<Ints> pairs, Ints lengths) {
+  private static final Ints NONE = Ints.of(new int[0], 0);
 
-  private final IndexHeapAccounting memory;
-
-  /** Per term, flattened (row, frequency) pairs. */
-  private int[][] pairs = new int[16][];
-
-  /** Per term, the number of pairs. */
-  private int[] counts = new int[16];
-
-  /** Per row, the number of tokens. */
-  private int[] lengths = new int[64];
-
-  TermFrequencies(IndexHeapAccounting memory) {
-    this.memory = memory;
+  static TermFrequencies open(SectionReader in) {
+    var pairs = in.next();
+    var starts = in.nextLongs();
+    return new TermFrequencies(
+        term -> Ints.of(pairs.asSlice(starts.get(term), starts.get(term + 1) - starts.get(term))),
+        in.nextInts());
   }
 
-  void add(int term, int row) {
-    if (term >= counts.length) {
-      int capacity = Math.max(term + 1, counts.length * 2);
-      pairs = memory.resize(pairs, capacity);
-      counts = memory.resize(counts, capacity);
+  static void write(List<Part<TermFrequencies>> parts, TermMerge merge, SectionWriter out) {
+    var starts = out.scratch((merge.size() + 1L) * Long.BYTES);
+    for (int id = 0; id < merge.size(); id++) {
+      merge.forEachSource(id, (part, term) -> writePairs(parts.get(part), term, out));
+      starts.setAtIndex(Longs.LAYOUT, id + 1L, out.position());
     }
-    if (row >= lengths.length) {
-      lengths = memory.resize(lengths, Math.max(row + 1, lengths.length * 2));
+    out.endSection();
+    out.putSection(starts);
+    for (var part : parts) {
+      while (out.position() / Integer.BYTES < part.base()) {
+        out.putInt(0);
+      }
+      var lengths = part.data().lengths;
+      for (int row = 0; row < lengths.size(); row++) {
+        out.putInt(lengths.get(row));
+      }
     }
-    lengths[row]++;
-    int count = counts[term];
-    var list = count == 0 ? memory.ints(2) : pairs[term];
-    if (count > 0 && list[2 * count - 2] == row) {
-      list[2 * count - 1]++;
-      return;
+    out.endSection();
+  }
+
+  private static void writePairs(Part<TermFrequencies> part, int term, SectionWriter out) {
+    var pairs = part.data().pairs.apply(term);
+    for (int at = 0; at < pairs.size(); at += 2) {
+      out.putInt(part.base() + pairs.get(at));
+      out.putInt(pairs.get(at + 1));
     }
-    if (2 * count == list.length) {
-      list = memory.resize(list, 2 * list.length);
-    }
-    list[2 * count] = row;
-    list[2 * count + 1] = 1;
-    pairs[term] = list;
-    counts[term]++;
   }
 
   /** Returns a snapshot of the terms' postings. A negative id stands for an unknown term. */
   TermPostings of(int[] terms, @Nullable NestedElementRowMap elements) {
-    var rows = new int[terms.length][];
-    var sizes = new int[terms.length];
-    for (int i = 0; i < terms.length; i++) {
-      rows[i] = terms[i] < 0 ? NONE : pairs[terms[i]];
-      sizes[i] = terms[i] < 0 ? 0 : counts[terms[i]];
-    }
-    return new TermPostings(rows, sizes, lengths, elements);
+    var lists = IntStream.of(terms).mapToObj(term -> term < 0 ? NONE : pairs.apply(term));
+    return new TermPostings(lists.toArray(Ints[]::new), lengths, elements);
   }
 
-  void write(DataOutput out) throws IOException {
-    int terms = counts.length;
-    out.writeInt(terms);
+  void validate(int terms, int bound) {
+    require(lengths.isWithin(0, Integer.MAX_VALUE), "a text has a negative length");
     for (int term = 0; term < terms; term++) {
-      out.writeInt(counts[term]);
-      for (int i = 0; i < 2 * counts[term]; i++) {
-        out.writeInt(pairs[term][i]);
+      var list = pairs.apply(term);
+      int previous = -1;
+      for (int at = 0; at < list.size(); at += 2) {
+        int row = list.get(at);
+        require(
+            row > previous && row < bound && list.get(at + 1) > 0, "a term frequency is invalid");
+        previous = row;
       }
     }
   }
 
-  static TermFrequencies read(DataInput in, IndexHeapAccounting memory) throws IOException {
-    var frequencies = new TermFrequencies(memory);
-    int terms = in.readInt();
-    frequencies.pairs = memory.resize(frequencies.pairs, terms);
-    frequencies.counts = memory.resize(frequencies.counts, terms);
-    for (int term = 0; term < terms; term++) {
-      int count = in.readInt();
-      frequencies.counts[term] = count;
-      frequencies.pairs[term] = memory.ints(2 * count);
-      for (int i = 0; i < 2 * count; i++) {
-        frequencies.pairs[term][i] = in.readInt();
-      }
-      frequencies.countLengths(term);
-    }
-    return frequencies;
-  }
+  /** Growing frequencies on the heap. Each term's rows must be added in ascending order. */
+  static final class Builder {
+    private final IndexHeapAccounting memory;
 
-  private void countLengths(int term) {
-    for (int i = 0; i < 2 * counts[term]; i += 2) {
-      int row = pairs[term][i];
+    /** Per term, flattened (row, frequency) pairs. */
+    private int[][] pairs = new int[16][];
+
+    /** Per term, the number of pairs. */
+    private int[] counts = new int[16];
+
+    /** Per row, the number of tokens. */
+    private int[] lengths = new int[64];
+
+    private int rows;
+
+    Builder(IndexHeapAccounting memory) {
+      this.memory = memory;
+    }
+
+    /** Adds {@code times} occurrences of a term to a row. */
+    void add(int term, int row, int times) {
+      if (term >= counts.length) {
+        int capacity = Math.max(term + 1, counts.length * 2);
+        pairs = memory.resize(pairs, capacity);
+        counts = memory.resize(counts, capacity);
+      }
       if (row >= lengths.length) {
         lengths = memory.resize(lengths, Math.max(row + 1, lengths.length * 2));
       }
-      lengths[row] += pairs[term][i + 1];
+      lengths[row] += times;
+      rows = Math.max(rows, row + 1);
+      int count = counts[term];
+      var list = count == 0 ? memory.ints(2) : pairs[term];
+      if (count > 0 && list[2 * count - 2] == row) {
+        list[2 * count - 1] += times;
+        return;
+      }
+      if (2 * count == list.length) {
+        list = memory.resize(list, 2 * list.length);
+      }
+      list[2 * count] = row;
+      list[2 * count + 1] = times;
+      pairs[term] = list;
+      counts[term]++;
+    }
+
+    TermFrequencies view() {
+      return new TermFrequencies(
+          term -> Ints.of(pairs[term], 2 * counts[term]), Ints.of(lengths, rows));
     }
   }
 }

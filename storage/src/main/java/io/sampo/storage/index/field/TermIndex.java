@@ -1,106 +1,61 @@
 package io.sampo.storage.index.field;
 
+import static io.sampo.storage.index.column.SectionReader.require;
+
+import io.sampo.storage.index.column.SectionReader;
+import io.sampo.storage.index.column.SectionWriter;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.model.FacetValue;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.payload.Cbor;
-import io.sampo.storage.payload.CborReader;
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
+import io.sampo.storage.schema.FieldSchema;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
-/** An inverted index: for each value, the rows that have it. Keywords, UUIDs and booleans. */
-final class TermIndex implements ValueIndex {
-  /** The indexed value type and its term encoding. */
+/**
+ * An inverted index: for each value, the rows that have it. A keyword is encoded as UTF-8, a UUID
+ * as 16 bytes and a boolean as one byte.
+ *
+ * @param indexed the rows with at least one term
+ * @param several the rows with several distinct terms
+ */
+record TermIndex(Kind kind, Terms terms, TermRows rows, RowBitmap indexed, RowBitmap several)
+    implements ValueIndex {
+  private static final int UUID_BYTES = 16;
+
+  /** The indexed value type. */
   enum Kind {
-    /** Strings, encoded as UTF-8. */
     KEYWORD,
-    /** UUID strings, encoded as 16 bytes. */
     UUID,
-    /** Booleans, encoded as one byte. */
-    BOOL
+    BOOL;
+
+    static Kind of(FieldSchema schema) {
+      return valueOf(schema.type().name());
+    }
   }
 
-  private final Kind kind;
-  private final TermDictionary terms;
-  private final PostingLists rows;
-
-  /** Rows with at least one term, and rows with several distinct terms. */
-  private final RoaringBitmap indexed;
-
-  private final RoaringBitmap several;
-
-  /** The first term of the row being added, or -1. */
-  private int termOfRow = -1;
-
-  TermIndex(Kind kind, IndexHeapAccounting memory) {
-    this(
+  static TermIndex open(Kind kind, SectionReader in) {
+    return new TermIndex(
         kind,
-        new TermDictionary(memory),
-        new PostingLists(memory),
-        new RoaringBitmap(),
-        new RoaringBitmap());
+        MappedTerms.open(in),
+        MappedPostingLists.open(in),
+        RowBitmap.open(in),
+        RowBitmap.open(in));
   }
 
-  private TermIndex(
-      Kind kind,
-      TermDictionary terms,
-      PostingLists rows,
-      RoaringBitmap indexed,
-      RoaringBitmap several) {
-    this.kind = kind;
-    this.terms = terms;
-    this.rows = rows;
-    this.indexed = indexed;
-    this.several = several;
-  }
-
-  @Override
-  public boolean add(int row, byte[] bytes, int at) {
-    int term = term(bytes, at);
-    if (term < 0) {
-      return false;
-    }
-    rows.add(term, row);
-    if (termOfRow < 0) {
-      indexed.add(row);
-      termOfRow = term;
-    } else if (term != termOfRow) {
-      several.add(row);
-    }
-    return true;
-  }
-
-  @Override
-  public void endRow(int row) {
-    termOfRow = -1;
-  }
-
-  private int term(byte[] bytes, int at) {
-    return switch (kind) {
-      case KEYWORD ->
-          Cbor.isString(bytes, at)
-              ? terms.add(bytes, Cbor.content(bytes, at), Cbor.count(bytes, at))
-              : -1;
-      case UUID -> {
-        byte[] uuid = Cbor.isString(bytes, at) ? uuid(Cbor.string(bytes, at)) : null;
-        yield uuid == null ? -1 : terms.add(uuid, 0, uuid.length);
-      }
-      case BOOL ->
-          Cbor.type(bytes, at) == CborReader.Type.BOOL
-              ? terms.add(bool(Cbor.isTrue(bytes, at)), 0, 1)
-              : -1;
-    };
+  static void write(List<Part<TermIndex>> parts, SectionWriter out) {
+    var merge = MappedTerms.write(Part.map(parts, TermIndex::terms), out);
+    MappedPostingLists.write(Part.map(parts, index -> index.rows), merge, out);
+    RowBitmap.write(Part.map(parts, TermIndex::indexed), out);
+    RowBitmap.write(Part.map(parts, TermIndex::several), out);
   }
 
   @Override
@@ -118,7 +73,7 @@ final class TermIndex implements ValueIndex {
       case Match.AnyKeyword(var values) -> any(values, bound);
       case Match.ExceptKeyword(var values) -> except(values, bound);
       case Match.AnyInt(var values) -> values.isEmpty() ? new RoaringBitmap() : null;
-      case Match.ExceptInt(var values) -> values.isEmpty() ? indexed.clone() : null;
+      case Match.ExceptInt(var values) -> values.isEmpty() ? indexed.copy() : null;
       case Match.Prefix(var prefix) -> kind == Kind.KEYWORD ? startingWith(prefix, bound) : null;
       case Match.Substring(var part) -> kind == Kind.KEYWORD ? with(part, bound) : null;
       case Match.Int _, Match.Text _, Match.TextAny _, Match.Phrase _ -> null;
@@ -131,20 +86,21 @@ final class TermIndex implements ValueIndex {
   }
 
   private @Nullable RoaringBitmap any(Set<String> values, int bound) {
-    var wanted = terms(values);
+    var wanted = encode(values);
     return wanted == null ? null : union(known(wanted), bound);
   }
 
   /** Returns the rows that have at least one term outside {@code values}. */
   private @Nullable RoaringBitmap except(Set<String> values, int bound) {
-    var unwanted = terms(values);
+    var unwanted = encode(values);
     if (unwanted == null) {
       return null;
     }
     var numbers = known(unwanted);
     var hit = union(numbers, bound);
-    var passed = RoaringBitmap.andNot(indexed, hit);
-    hit.and(several);
+    var passed = indexed.copy();
+    passed.andNot(hit);
+    hit.and(several.copy());
     if (!hit.isEmpty()) {
       var excluded = new RoaringBitmap();
       numbers.forEach(excluded::add);
@@ -161,24 +117,14 @@ final class TermIndex implements ValueIndex {
   }
 
   private RoaringBitmap startingWith(String prefix, int bound) {
-    byte[] utf8 = prefix.getBytes(StandardCharsets.UTF_8);
     var set = new RowSet(bound);
-    for (int term = 0; term < terms.size(); term++) {
-      if (terms.startsWith(term, utf8)) {
-        rows.addTo(set, term);
-      }
-    }
+    terms.forEachWithPrefix(prefix.getBytes(StandardCharsets.UTF_8), term -> rows.addTo(set, term));
     return set.toBitmap();
   }
 
   private RoaringBitmap with(String part, int bound) {
-    byte[] utf8 = part.getBytes(StandardCharsets.UTF_8);
     var set = new RowSet(bound);
-    for (int term = 0; term < terms.size(); term++) {
-      if (terms.contains(term, utf8)) {
-        rows.addTo(set, term);
-      }
-    }
+    terms.forEachContaining(part.getBytes(StandardCharsets.UTF_8), term -> rows.addTo(set, term));
     return set.toBitmap();
   }
 
@@ -205,7 +151,7 @@ final class TermIndex implements ValueIndex {
   }
 
   /** Encodes the values as terms, or returns {@code null} if any has the wrong type. */
-  private @Nullable List<byte[]> terms(Set<String> values) {
+  private @Nullable List<byte[]> encode(Set<String> values) {
     var list = new ArrayList<byte[]>(values.size());
     for (var value : values) {
       byte[] term = term(value);
@@ -225,20 +171,15 @@ final class TermIndex implements ValueIndex {
     };
   }
 
-  private static byte @Nullable [] uuid(String text) {
+  static byte @Nullable [] uuid(String text) {
     var id = PointId.parseUuid(text);
     return id.isPresent() && id.get() instanceof PointId.Uuid(var high, var low)
-        ? ByteBuffer.allocate(16).putLong(high).putLong(low).array()
+        ? ByteBuffer.allocate(UUID_BYTES).putLong(high).putLong(low).array()
         : null;
   }
 
-  private static byte[] bool(boolean value) {
+  static byte[] bool(boolean value) {
     return new byte[] {(byte) (value ? 1 : 0)};
-  }
-
-  @Override
-  public RoaringBitmap indexed() {
-    return indexed;
   }
 
   @Override
@@ -272,19 +213,15 @@ final class TermIndex implements ValueIndex {
   }
 
   @Override
-  public void write(DataOutput out) throws IOException {
-    terms.write(out);
-    rows.write(out);
-    indexed.serialize(out);
-    several.serialize(out);
-  }
-
-  static TermIndex read(Kind kind, DataInput in, IndexHeapAccounting memory) throws IOException {
-    return new TermIndex(
-        kind,
-        TermDictionary.read(in, memory),
-        PostingLists.read(in, memory),
-        RoaringBitmapReader.read(in),
-        RoaringBitmapReader.read(in));
+  public void validate(int bound) {
+    terms.validate();
+    rows.validate(terms.size(), bound);
+    indexed.validate(bound);
+    several.validate(bound);
+    for (int term = 0; kind != Kind.KEYWORD && term < terms.size(); term++) {
+      require(
+          terms.get(term).length == (kind == Kind.UUID ? UUID_BYTES : 1),
+          "a term has the wrong length for its type");
+    }
   }
 }

@@ -1,5 +1,7 @@
 package io.sampo.storage.index.field;
 
+import io.sampo.storage.index.column.Ints;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,21 +9,16 @@ import org.jspecify.annotations.Nullable;
  * A document is a row, or an array element in a nested index. Thread-safe.
  */
 public final class TermPostings {
-  private final int[][] pairs;
-  private final int[] counts;
-  private final int[] lengths;
+  private final Ints[] pairs;
+  private final Ints lengths;
 
   /** The row of each document, or {@code null} if documents are rows. */
-  private final int @Nullable [] rows;
+  private final @Nullable NestedElementRowMap elements;
 
-  private final int rowCount;
-
-  TermPostings(int[][] pairs, int[] counts, int[] lengths, @Nullable NestedElementRowMap elements) {
+  TermPostings(Ints[] pairs, Ints lengths, @Nullable NestedElementRowMap elements) {
     this.pairs = pairs;
-    this.counts = counts;
     this.lengths = lengths;
-    rows = elements == null ? null : elements.rows();
-    rowCount = elements == null ? 0 : elements.count();
+    this.elements = elements;
   }
 
   /** Receives each document that contains at least one query term. */
@@ -32,45 +29,53 @@ public final class TermPostings {
 
   /** Returns the number of query terms, including unknown ones. */
   public int words() {
-    return counts.length;
+    return pairs.length;
   }
 
   /** Returns the number of documents before {@code row}. Documents are numbered from 0. */
   public int documents(int row) {
-    return rows == null ? row : NestedElementRowMap.below(row, rows, rowCount);
+    return elements == null ? row : elements.below(row);
   }
 
   /** Returns a document's row. The mapping is monotonic. */
   public int row(int document) {
-    return rows == null ? document : rows[document];
+    return elements == null ? document : elements.rows().get(document);
   }
 
   /** Returns a document's length in tokens, truncated to its 13 most significant bits. */
   public int length(int document) {
-    int length = document < lengths.length ? lengths[document] : 0;
+    int length = document < lengths.size() ? lengths.get(document) : 0;
     int spare = Integer.SIZE - Integer.numberOfLeadingZeros(length) - 13;
     return spare <= 0 ? length : length >> spare << spare;
   }
 
   /** Visits, in ascending order, the documents below the bound that contain any query term. */
   public void forEach(int bound, Visitor visitor) {
-    var next = new int[counts.length];
-    var times = new int[counts.length];
+    var next = new int[pairs.length];
+    var documents = new int[pairs.length];
+    var times = new int[pairs.length];
+    Arrays.setAll(documents, term -> documentAt(term, 0));
     while (true) {
       int document = bound;
-      for (int term = 0; term < next.length; term++) {
-        if (next[term] < counts[term]) {
-          document = Math.min(document, pairs[term][2 * next[term]]);
-        }
+      for (int candidate : documents) {
+        document = Math.min(document, candidate);
       }
       if (document == bound) {
         return;
       }
-      for (int term = 0; term < next.length; term++) {
-        boolean has = next[term] < counts[term] && pairs[term][2 * next[term]] == document;
-        times[term] = has ? pairs[term][2 * next[term]++ + 1] : 0;
+      for (int term = 0; term < pairs.length; term++) {
+        times[term] = 0;
+        if (documents[term] == document) {
+          times[term] = pairs[term].get(next[term] + 1);
+          next[term] += 2;
+          documents[term] = documentAt(term, next[term]);
+        }
       }
       visitor.visit(document, times);
     }
+  }
+
+  private int documentAt(int term, int at) {
+    return at < pairs[term].size() ? pairs[term].get(at) : Integer.MAX_VALUE;
   }
 }

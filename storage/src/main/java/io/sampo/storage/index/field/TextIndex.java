@@ -1,13 +1,11 @@
 package io.sampo.storage.index.field;
 
+import io.sampo.storage.index.column.SectionReader;
+import io.sampo.storage.index.column.SectionWriter;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.Match;
-import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.schema.FieldSchema.TextParams;
 import io.sampo.storage.text.TextAnalysis;
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
@@ -15,70 +13,47 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
-/** The full-text index from tokens to rows. A row's texts count as one, except for phrases. */
-final class TextIndex implements ValueIndex {
-  private final TextAnalysis analysis;
-  private final TermDictionary terms;
-  private final PostingLists rows;
+/**
+ * The full-text index from tokens to rows. A row's texts count as one, except for phrases.
+ *
+ * @param indexed the rows that have a text, even one without tokens
+ */
+record TextIndex(
+    TextAnalysis analysis,
+    Terms terms,
+    TermRows rows,
+    RowBitmap indexed,
+    @Nullable PhraseTokenSequences phrases,
+    @Nullable TermFrequencies frequencies)
+    implements ValueIndex {
 
-  /** Rows that have a text, even one without tokens. */
-  private final RoaringBitmap indexed;
-
-  private final @Nullable PhraseTokenSequences phrases;
-  private final @Nullable TermFrequencies frequencies;
-
-  TextIndex(TextParams params, IndexHeapAccounting memory) {
-    this(
-        params,
-        new TermDictionary(memory),
-        new PostingLists(memory),
-        new RoaringBitmap(),
-        Objects.equals(params.phraseMatching(), true) ? new PhraseTokenSequences(memory) : null,
-        params.ranks() ? new TermFrequencies(memory) : null);
+  static boolean hasPhrases(TextParams params) {
+    return Objects.equals(params.phraseMatching(), true);
   }
 
-  private TextIndex(
-      TextParams params,
-      TermDictionary terms,
-      PostingLists rows,
-      RoaringBitmap indexed,
-      @Nullable PhraseTokenSequences phrases,
-      @Nullable TermFrequencies frequencies) {
-    analysis = new TextAnalysis(params);
-    this.terms = terms;
-    this.rows = rows;
-    this.indexed = indexed;
-    this.phrases = phrases;
-    this.frequencies = frequencies;
+  static TextIndex open(TextParams params, SectionReader in) {
+    return new TextIndex(
+        new TextAnalysis(params),
+        MappedTerms.open(in),
+        MappedPostingLists.open(in),
+        RowBitmap.open(in),
+        hasPhrases(params) ? PhraseTokenSequences.open(in) : null,
+        params.ranks() ? TermFrequencies.open(in) : null);
   }
 
-  @Override
-  public boolean add(int row, byte[] bytes, int at) {
-    if (!Cbor.isString(bytes, at)) {
-      return false;
+  static void write(TextParams params, List<Part<TextIndex>> parts, SectionWriter out) {
+    var merge = MappedTerms.write(Part.map(parts, TextIndex::terms), out);
+    MappedPostingLists.write(Part.map(parts, index -> index.rows), merge, out);
+    RowBitmap.write(Part.map(parts, TextIndex::indexed), out);
+    if (hasPhrases(params)) {
+      PhraseTokenSequences.write(
+          Part.map(parts, index -> Objects.requireNonNull(index.phrases)), merge, out);
     }
-    if (phrases != null && indexed.contains(row)) {
-      phrases.add(row, PhraseTokenSequences.BREAK);
-    }
-    indexed.add(row);
-    analysis.document(Cbor.string(bytes, at), (token, hasPlace) -> add(row, token, hasPlace));
-    return true;
-  }
-
-  private void add(int row, String token, boolean hasPlace) {
-    byte[] utf8 = token.getBytes(StandardCharsets.UTF_8);
-    int term = terms.add(utf8, 0, utf8.length);
-    rows.add(term, row);
-    if (phrases != null && hasPlace) {
-      phrases.add(row, term);
-    }
-    if (frequencies != null) {
-      frequencies.add(term, row);
+    if (params.ranks()) {
+      TermFrequencies.write(
+          Part.map(parts, index -> Objects.requireNonNull(index.frequencies)), merge, out);
     }
   }
-
-  @Override
-  public void endRow(int row) {}
 
   @Override
   public @Nullable RoaringBitmap rows(Condition.Field condition, int bound) {
@@ -130,27 +105,14 @@ final class TextIndex implements ValueIndex {
 
   /** Returns the rows that contain the phrase, or none if phrase matching is disabled. */
   private RoaringBitmap withPhrase(List<String> tokens) {
-    if (phrases != null && tokens.size() == 1) {
-      return withAll(tokens);
+    if (phrases == null) {
+      return new RoaringBitmap();
     }
-    var found = new RoaringBitmap();
-    if (phrases != null) {
-      var candidates = withAll(tokens);
-      if (tokens.size() == 1) {
-        return candidates; // the token may have no position
-      }
-      if (!candidates.isEmpty()) {
-        int[] phrase = tokens.stream().mapToInt(this::find).toArray();
-        var lists = phrases;
-        candidates.forEach(
-            (int row) -> {
-              if (lists.contains(row, phrase)) {
-                found.add(row);
-              }
-            });
-      }
-    }
-    return found;
+    var candidates = withAll(tokens);
+    // A single token matches even if it has no position.
+    return tokens.size() == 1 || candidates.isEmpty()
+        ? candidates
+        : phrases.containing(tokens.stream().mapToInt(this::find).toArray(), candidates);
   }
 
   private int find(String token) {
@@ -166,33 +128,15 @@ final class TextIndex implements ValueIndex {
   }
 
   @Override
-  public RoaringBitmap indexed() {
-    return indexed;
-  }
-
-  @Override
-  public void write(DataOutput out) throws IOException {
-    terms.write(out);
-    rows.write(out);
-    indexed.serialize(out);
-    out.writeBoolean(phrases != null);
+  public void validate(int bound) {
+    terms.validate();
+    rows.validate(terms.size(), bound);
+    indexed.validate(bound);
     if (phrases != null) {
-      phrases.write(out);
+      phrases.validate();
     }
-    out.writeBoolean(frequencies != null);
     if (frequencies != null) {
-      frequencies.write(out);
+      frequencies.validate(terms.size(), bound);
     }
-  }
-
-  static TextIndex read(TextParams params, DataInput in, IndexHeapAccounting memory)
-      throws IOException {
-    return new TextIndex(
-        params,
-        TermDictionary.read(in, memory),
-        PostingLists.read(in, memory),
-        RoaringBitmapReader.read(in),
-        in.readBoolean() ? PhraseTokenSequences.read(in, memory) : null,
-        in.readBoolean() ? TermFrequencies.read(in, memory) : null);
   }
 }

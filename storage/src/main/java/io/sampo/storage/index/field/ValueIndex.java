@@ -2,20 +2,24 @@ package io.sampo.storage.index.field;
 
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.FacetValue;
-import java.io.DataOutput;
-import java.io.IOException;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
-/** The type-specific part of a payload index, which maps values to rows. Guarded by its owner. */
+/** The type-specific part of a payload index, which maps values to rows. */
 sealed interface ValueIndex permits TermIndex, NumberIndex, GeoIndex, TextIndex {
 
-  /** Indexes the CBOR value at offset {@code at}. Returns false if it has the wrong type. */
-  boolean add(int row, byte[] bytes, int at);
+  /** Collects the values of a growing index. Rows must be added in ascending order. */
+  interface Builder {
+    /** Indexes the CBOR value at offset {@code at}, unless it has the wrong type. */
+    void add(int row, byte[] bytes, int at);
 
-  /** Signals that all values of the row have been added. */
-  void endRow(int row);
+    /** Signals that all values of the row have been added. */
+    default void endRow(int row) {}
+
+    /** Returns the index of the rows so far. It is valid until the next value is added. */
+    ValueIndex view();
+  }
 
   /**
    * Returns a new bitmap of the rows below {@code bound} that satisfy the condition's match, range
@@ -23,8 +27,8 @@ sealed interface ValueIndex permits TermIndex, NumberIndex, GeoIndex, TextIndex 
    */
   @Nullable RoaringBitmap rows(Condition.Field condition, int bound);
 
-  /** Returns the rows that have an indexed value. Do not modify the bitmap. */
-  RoaringBitmap indexed();
+  /** Returns the rows that have an indexed value. */
+  RowBitmap indexed();
 
   /**
    * Reports the number of rows for each value.
@@ -40,5 +44,6 @@ sealed interface ValueIndex permits TermIndex, NumberIndex, GeoIndex, TextIndex 
     return false;
   }
 
-  void write(DataOutput out) throws IOException;
+  /** Reads the whole index and checks that it is well-formed and has only rows below the bound. */
+  void validate(int bound);
 }

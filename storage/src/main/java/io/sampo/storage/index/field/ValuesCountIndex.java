@@ -1,45 +1,27 @@
 package io.sampo.storage.index.field;
 
+import io.sampo.storage.index.column.SectionReader;
+import io.sampo.storage.index.column.SectionWriter;
 import io.sampo.storage.model.Condition.ValuesCount;
-import java.io.DataInput;
-import java.io.DataOutput;
-import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Indexes rows by number of values, for {@code values_count}: null is 0, an array is its length,
  * and anything else is 1. A path with {@code []} yields several counts per row.
+ *
+ * @param several the rows with two or more values, keyed by the count
  */
-final class ValuesCountIndex {
-  private final RoaringBitmap none;
-  private final RoaringBitmap one;
-
-  /** Rows with two or more values, keyed by the count. */
-  private final SortedKeyRowRuns several;
-
-  private final long[] number = new long[1];
-
-  ValuesCountIndex(IndexHeapAccounting memory) {
-    this(new RoaringBitmap(), new RoaringBitmap(), new SortedKeyRowRuns(memory));
+record ValuesCountIndex(RowBitmap none, RowBitmap one, KeyRowPairs several) {
+  static ValuesCountIndex open(SectionReader in) {
+    return new ValuesCountIndex(RowBitmap.open(in), RowBitmap.open(in), KeyRowPairs.open(in));
   }
 
-  private ValuesCountIndex(RoaringBitmap none, RoaringBitmap one, SortedKeyRowRuns several) {
-    this.none = none;
-    this.one = one;
-    this.several = several;
-  }
-
-  /** Records a value count for a row. Rows must ascend. */
-  void add(int row, int count) {
-    switch (count) {
-      case 0 -> none.add(row);
-      case 1 -> one.add(row);
-      default -> {
-        number[0] = count;
-        several.add(number, 1, row);
-      }
-    }
+  static void write(List<Part<ValuesCountIndex>> parts, SectionWriter out) {
+    RowBitmap.write(Part.map(parts, ValuesCountIndex::none), out);
+    RowBitmap.write(Part.map(parts, ValuesCountIndex::one), out);
+    KeyRowPairs.write(Part.map(parts, ValuesCountIndex::several), out);
   }
 
   /** Returns the rows below the bound whose count is in the given range. */
@@ -56,10 +38,10 @@ final class ValuesCountIndex {
     var set = new RowSet(bound);
     several.addTo(set, Math.max(2, low), high);
     if (low <= 0 && high >= 0) {
-      set.add(none);
+      set.add(none.copy());
     }
     if (low <= 1 && high >= 1) {
-      set.add(one);
+      set.add(one.copy());
     }
     return set.toBitmap();
   }
@@ -79,16 +61,37 @@ final class ValuesCountIndex {
     return asked.lt() == null ? high : Math.min(high, asked.lt() - 1);
   }
 
-  void write(DataOutput out) throws IOException {
-    none.serialize(out);
-    one.serialize(out);
-    several.write(out);
+  void validate(int bound) {
+    none.validate(bound);
+    one.validate(bound);
+    several.validate(bound);
   }
 
-  static ValuesCountIndex read(DataInput in, IndexHeapAccounting memory) throws IOException {
-    return new ValuesCountIndex(
-        RoaringBitmapReader.read(in),
-        RoaringBitmapReader.read(in),
-        SortedKeyRowRuns.read(in, memory));
+  /** Growing value counts on the heap. */
+  static final class Builder {
+    private final RoaringBitmap none = new RoaringBitmap();
+    private final RoaringBitmap one = new RoaringBitmap();
+    private final SortedKeyRowRuns several;
+    private final long[] number = new long[1];
+
+    Builder(IndexHeapAccounting memory) {
+      several = new SortedKeyRowRuns(memory);
+    }
+
+    /** Records a value count for a row. Rows must ascend. */
+    void add(int row, int count) {
+      switch (count) {
+        case 0 -> none.add(row);
+        case 1 -> one.add(row);
+        default -> {
+          number[0] = count;
+          several.add(number, 1, row);
+        }
+      }
+    }
+
+    ValuesCountIndex view() {
+      return new ValuesCountIndex(RowBitmap.of(none), RowBitmap.of(one), several.snapshot());
+    }
   }
 }

@@ -1,7 +1,9 @@
 package io.sampo.storage.index.field;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.model.Condition.ValuesCount;
@@ -9,16 +11,15 @@ import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.OrderBy.Direction;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.Payload;
-import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.FieldSchema.Params;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
@@ -140,21 +141,11 @@ final class FieldIndexesTest {
   }
 
   @Test
-  void comesBackFromAFileForTheFieldsThatAreStillWanted() throws IOException {
-    var indexes = filled(INTEGER, 5L, 7L, List.of(7L, 8L));
-    indexes.create(K, KEYWORD, 0, _ -> Payload.EMPTY);
-    var file = new ByteArrayOutputStream();
-    indexes.write(new DataOutputStream(file));
-
-    var same = read(file, indexes.schemas());
-    assertThat(same.schemas()).isEqualTo(indexes.schemas());
-    assertThat(order(same, Direction.ASC, null)).containsExactly("5@0", "7@1", "7@2", "8@2");
-    same.add(3, payload(6L));
-    assertThat(order(same, Direction.ASC, new OrderValue.Int(6)))
-        .containsExactly("6@3", "7@1", "7@2", "8@2");
-
-    assertThat(read(file, Map.of(K, KEYWORD)).schemas()).containsOnlyKeys(K);
-    assertThat(read(file, Map.of(N, FLOAT)).schemas()).isEmpty();
+  void aFileServesOnlyTheFieldAndTypeThatItWasWrittenFor() {
+    var file = InMemoryIndexFiles.write(filled(INTEGER, 5L), N, INTEGER);
+    assertThat(FieldIndexFormat.matches(file, N, INTEGER)).isTrue();
+    assertThat(FieldIndexFormat.matches(file, K, INTEGER)).isFalse();
+    assertThat(FieldIndexFormat.matches(file, N, FLOAT)).isFalse();
   }
 
   /**
@@ -173,9 +164,7 @@ final class FieldIndexesTest {
     for (int format = 1; format <= 2; format++) {
       byte[] file = Base64.getDecoder().decode(OLDER);
       file[0] = (byte) format;
-      var indexes =
-          FieldIndexes.read(
-              new DataInputStream(new ByteArrayInputStream(file)), wanted, Reservation.UNLIMITED);
+      var indexes = readLegacy(file, wanted, 1);
       assertThat(indexes.schemas().containsKey(N))
           .as("moments of 1 lack some")
           .isEqualTo(format == 2);
@@ -189,15 +178,24 @@ final class FieldIndexesTest {
   }
 
   @Test
-  void postingsOfAllSizesComeBackFromAFile() throws IOException {
+  void filesOfEarlierFormatsAreNotTrusted() {
+    byte[] file = Base64.getDecoder().decode(OLDER);
+    assertThatThrownBy(() -> readLegacy(file, Map.of(K, KEYWORD), 0))
+        .hasMessageContaining("out of range");
+    file[5] = Byte.MAX_VALUE; // a field name of 2 GB
+    assertThatThrownBy(() -> readLegacy(file, Map.of(K, KEYWORD), 1))
+        .isInstanceOf(RejectedException.class);
+  }
+
+  @Test
+  void postingsOfAllSizesComeBackFromAFile() {
     var indexes = empty(KEYWORD);
     for (int row = 0; row < 2000; row++) {
       indexes.add(row, payload(row < 1000 ? "many" : "v" + row % 300));
     }
     indexes.add(2000, payload("one"));
-    var file = new ByteArrayOutputStream();
-    indexes.write(new DataOutputStream(file));
-    for (var some : List.of(indexes, read(file, indexes.schemas()))) {
+
+    for (var some : List.of(indexes, InMemoryIndexFiles.mapped(indexes))) {
       assertThat(count(some, "many", 3000)).isEqualTo(1000);
       assertThat(count(some, "many", 10)).isEqualTo(10);
       assertThat(count(some, "v7", 3000)).isEqualTo(3);
@@ -260,12 +258,13 @@ final class FieldIndexesTest {
     return Payloads.encode(Map.of("n", value));
   }
 
-  private static FieldIndexes read(ByteArrayOutputStream file, Map<JsonPath, FieldSchema> wanted)
+  private static FieldIndexes readLegacy(byte[] file, Map<JsonPath, FieldSchema> wanted, int rows)
       throws IOException {
-    return FieldIndexes.read(
-        new DataInputStream(new ByteArrayInputStream(file.toByteArray())),
-        wanted,
-        Reservation.UNLIMITED);
+    var indexes =
+        FieldIndexes.empty(new MemoryBudget(1 << 20, Duration.ZERO).open(MemoryBudget.Use.INDEX));
+    LegacyIndexReader.read(
+        new DataInputStream(new ByteArrayInputStream(file)), wanted, rows, indexes);
+    return indexes;
   }
 
   private static int count(FieldIndexes indexes, String keyword, int bound) {

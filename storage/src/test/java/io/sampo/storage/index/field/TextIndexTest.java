@@ -6,13 +6,13 @@ import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
-import io.sampo.storage.model.Reservation;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.FieldSchema.Params;
 import io.sampo.storage.schema.FieldSchema.TextParams;
 import io.sampo.storage.schema.FieldSchema.Tokenizer;
+import io.sampo.storage.text.TextAnalysis;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -21,8 +21,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.roaringbitmap.RoaringBitmap;
 
 class TextIndexTest {
   private static final JsonPath T = JsonPath.of("t");
@@ -83,23 +83,13 @@ class TextIndexTest {
     assertThat(rows(indexes, new Match.Phrase("hashmap new"))).isEmpty();
   }
 
-  private static @Nullable FieldSchema reread(FieldIndexes indexes, FieldSchema wanted)
-      throws IOException {
-    var bytes = new ByteArrayOutputStream();
-    indexes.write(new DataOutputStream(bytes));
-    var in = new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()));
-    var read = FieldIndexes.read(in, Map.of(T, wanted), Reservation.UNLIMITED);
-    if (!read.schemas().isEmpty()) {
-      check(read);
-    }
-    return read.schemas().get(T);
-  }
-
   @Test
-  void isReadAgainWhereTextsHaveTheSameTokens() throws IOException {
+  void isReadAgainWhereTextsHaveTheSameTokens() {
     var indexes = indexes(schema(true));
-    assertThat(reread(indexes, schema(true))).isEqualTo(schema(true));
-    assertThat(reread(indexes, schema(false))).isNull();
+    check(InMemoryIndexFiles.mapped(indexes));
+    var file = InMemoryIndexFiles.write(indexes, T, schema(true));
+    assertThat(FieldIndexFormat.matches(file, T, schema(true))).isTrue();
+    assertThat(FieldIndexFormat.matches(file, T, schema(false))).isFalse();
   }
 
   @Test
@@ -111,7 +101,12 @@ class TextIndexTest {
             FieldType.TEXT,
             true,
             new Params(null, null, null, null, null, null, null, null, text, null));
-    assertThat(reread(indexes(wanted), wanted)).isEqualTo(wanted);
+    assertThat(readEmptyLegacyIndex(TextAnalysis.fingerprint(text), wanted).schemas()).hasSize(1);
+    assertThat(readEmptyLegacyIndex(text.toString(), wanted).schemas()).isEmpty();
+  }
+
+  private static FieldIndexes readEmptyLegacyIndex(String fingerprint, FieldSchema wanted)
+      throws IOException {
 
     var earlier = new ByteArrayOutputStream();
     var out = new DataOutputStream(earlier);
@@ -120,11 +115,21 @@ class TextIndexTest {
     out.writeInt(1);
     out.writeBytes("t");
     out.writeUTF("TEXT");
-    out.writeUTF(text.toString());
+    out.writeUTF(fingerprint);
     out.writeUTF("");
-    new FieldIndex(T, wanted, new IndexHeapAccounting(Reservation.UNLIMITED, Long.MAX_VALUE))
-        .write(out);
-    var in = new DataInputStream(new ByteArrayInputStream(earlier.toByteArray()));
-    assertThat(FieldIndexes.read(in, Map.of(T, wanted), Reservation.UNLIMITED).schemas()).isEmpty();
+    out.writeInt(0); // terms
+    out.writeInt(0); // posting lists
+    new RoaringBitmap().serialize(out);
+    out.writeShort(0); // no phrases, no frequencies
+    new RoaringBitmap().serialize(out);
+    new RoaringBitmap().serialize(out);
+    out.writeBoolean(false); // no value counts
+    var indexes = FieldIndexes.empty();
+    LegacyIndexReader.read(
+        new DataInputStream(new ByteArrayInputStream(earlier.toByteArray())),
+        Map.of(T, wanted),
+        0,
+        indexes);
+    return indexes;
   }
 }

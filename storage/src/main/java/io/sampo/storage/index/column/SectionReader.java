@@ -1,0 +1,63 @@
+package io.sampo.storage.index.column;
+
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+
+/**
+ * Returns the sections of a file of {@link SectionWriter} in order. Reads only the directory at the
+ * end of the file. A malformed file causes a {@link RuntimeException}. Not thread-safe.
+ */
+public final class SectionReader {
+  /** More sections than any format has. */
+  private static final int MAX_SECTIONS = 64;
+
+  private final MemorySegment content;
+  private final Longs ends;
+  private int next;
+
+  /** Opens a file that was finished with this {@code format}. */
+  public SectionReader(MemorySegment file, int format) {
+    long footerStart = file.byteSize() - SectionWriter.FOOTER_BYTES;
+    require(footerStart >= 0, "the file is too short");
+    var footer = Ints.of(file.asSlice(footerStart));
+    require(footer.get(2) == format, "the file has an unknown format");
+    int count = footer.get(0);
+    long start = footerStart - (long) count * Long.BYTES;
+    require(count > 0 && count <= MAX_SECTIONS && start >= 0, "the section count is invalid");
+    var directory = file.asSlice(start, footerStart - start);
+    require(
+        footer.get(1) == SectionWriter.checksum(directory.toArray(ValueLayout.JAVA_BYTE)),
+        "the checksum of the section directory differs");
+    content = file.asSlice(0, start);
+    ends = Longs.of(directory);
+  }
+
+  public MemorySegment next() {
+    return section(next++);
+  }
+
+  public Ints nextInts() {
+    return Ints.of(next());
+  }
+
+  public Longs nextLongs() {
+    return Longs.of(next());
+  }
+
+  /** Returns the last section, which is adjacent to the directory and thus cheap to read. */
+  public MemorySegment last() {
+    return section(ends.size() - 1);
+  }
+
+  private MemorySegment section(int index) {
+    long start = index == 0 ? 0 : SectionWriter.align(ends.get(index - 1));
+    return content.asSlice(start, ends.get(index) - start);
+  }
+
+  /** Throws {@link IllegalArgumentException} if a condition on a file's content is false. */
+  public static void require(boolean condition, String violation) {
+    if (!condition) {
+      throw new IllegalArgumentException(violation);
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package io.sampo.storage.index.field;
+
+import io.sampo.storage.index.column.SectionReader;
+import io.sampo.storage.index.column.SectionWriter;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.FieldSchema.FieldType;
+import io.sampo.storage.text.TextAnalysis;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+
+/**
+ * The file format of one payload index of a sealed segment. Its sections hold the components of a
+ * {@link FieldIndex} in order, and the last one names what was indexed. A malformed file causes a
+ * {@link RuntimeException}.
+ */
+public final class FieldIndexFormat {
+  /** "SPI1" in a little-endian file. */
+  private static final int FORMAT = 0x31495053;
+
+  private FieldIndexFormat() {}
+
+  /** Returns true if the file serves this index. Reads only the end of the file. */
+  public static boolean matches(MemorySegment file, JsonPath field, FieldSchema schema) {
+    var stored = new SectionReader(file, FORMAT).last();
+    byte[] wanted = definition(field, schema);
+    return stored.byteSize() == wanted.length
+        && Arrays.equals(stored.toArray(ValueLayout.JAVA_BYTE), wanted);
+  }
+
+  /** Encodes the settings that determine a file's content. The others apply when it is opened. */
+  private static byte[] definition(JsonPath field, FieldSchema schema) {
+    return String.join(
+            "\n",
+            field.text(),
+            schema.type().name(),
+            Objects.requireNonNullElse(schema.params().nested(), ""),
+            schema.type() == FieldType.TEXT ? TextAnalysis.fingerprint(schema.text()) : "")
+        .getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Reads a whole untrusted file and checks it against the segment's row count. */
+  public static void validate(MemorySegment file, FieldSchema schema, int rows) {
+    open(file, schema).validate(rows);
+  }
+
+  static FieldIndex open(MemorySegment file, FieldSchema schema) {
+    var in = new SectionReader(file, FORMAT);
+    var elements = schema.params().nested() == null ? null : new NestedElementRowMap(in.nextInts());
+    ValueIndex values =
+        switch (schema.type()) {
+          case KEYWORD, UUID, BOOL -> TermIndex.open(TermIndex.Kind.of(schema), in);
+          case INTEGER, FLOAT, DATETIME -> NumberIndex.open(schema, in);
+          case GEO -> GeoIndex.open(in);
+          case TEXT -> TextIndex.open(schema.text(), in);
+        };
+    return new FieldIndex(
+        elements, values, RowBitmap.open(in), RowBitmap.open(in), ValuesCountIndex.open(in));
+  }
+
+  /** Merges parts into one file. The base of each part is its first row. */
+  static void write(
+      JsonPath field, FieldSchema schema, List<Part<FieldIndex>> byRow, SectionWriter out) {
+    var parts = byRow;
+    if (schema.params().nested() != null) {
+      NestedElementRowMap.write(
+          Part.map(byRow, index -> Objects.requireNonNull(index.elements())), out);
+      parts = byElement(byRow);
+    }
+    switch (schema.type()) {
+      case KEYWORD, UUID, BOOL -> TermIndex.write(values(parts, TermIndex.class), out);
+      case INTEGER, FLOAT, DATETIME -> NumberIndex.write(values(parts, NumberIndex.class), out);
+      case GEO -> GeoIndex.write(values(parts, GeoIndex.class), out);
+      case TEXT -> TextIndex.write(schema.text(), values(parts, TextIndex.class), out);
+    }
+    RowBitmap.write(Part.map(parts, FieldIndex::present), out);
+    RowBitmap.write(Part.map(parts, index -> index.nulls()), out);
+    ValuesCountIndex.write(Part.map(parts, index -> Objects.requireNonNull(index.counts())), out);
+    out.putBytes(definition(field, schema));
+    out.endSection();
+    out.finish(FORMAT);
+  }
+
+  /** Returns the parts of a nested index with their first element as the base. */
+  private static List<Part<FieldIndex>> byElement(List<Part<FieldIndex>> byRow) {
+    var parts = new ArrayList<Part<FieldIndex>>();
+    int elements = 0;
+    for (var part : byRow) {
+      parts.add(new Part<>(part.data(), elements));
+      elements = Math.addExact(elements, part.data().numbersBelow(Integer.MAX_VALUE));
+    }
+    return parts;
+  }
+
+  private static <T> List<Part<T>> values(List<Part<FieldIndex>> parts, Class<T> type) {
+    return Part.map(parts, index -> type.cast(index.values()));
+  }
+}

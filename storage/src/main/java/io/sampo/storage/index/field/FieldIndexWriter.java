@@ -1,0 +1,83 @@
+package io.sampo.storage.index.field;
+
+import io.sampo.storage.index.column.SectionWriter;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.schema.FieldSchema;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Builds the file of one payload index in bounded memory, like an external sort: it indexes rows on
+ * the heap, spills each full part to a temporary file, and merges the parts. Not thread-safe.
+ */
+public final class FieldIndexWriter implements AutoCloseable {
+  /** A part's peak heap as a multiple of its size: an array that doubles exists in both sizes. */
+  private static final int PEAK_FACTOR = 3;
+
+  private final JsonPath field;
+  private final FieldSchema schema;
+  private final Reservation memory;
+  private final long reservedBytes;
+  private final Spill spill;
+  private final List<Part<FieldIndex>> parts = new ArrayList<>();
+  private GrowingFieldIndex current;
+  private int firstRow;
+
+  /** Stores temporary files. */
+  public interface Spill {
+    /** Writes a file and returns its mapping. */
+    MemorySegment write(Consumer<SectionWriter> content);
+  }
+
+  /**
+   * Creates a writer.
+   *
+   * @param reservedBytes the heap that the caller has reserved for this writer
+   * @param memory provides more heap for a single row that needs it
+   */
+  public FieldIndexWriter(
+      JsonPath field, FieldSchema schema, long reservedBytes, Reservation memory, Spill spill) {
+    this.field = field;
+    this.schema = schema;
+    this.reservedBytes = reservedBytes;
+    this.memory = memory;
+    this.spill = spill;
+    current = newPart();
+  }
+
+  private GrowingFieldIndex newPart() {
+    return new GrowingFieldIndex(
+        field, schema, new IndexHeapAccounting(memory, Long.MAX_VALUE, reservedBytes));
+  }
+
+  /** Indexes a row. Rows must ascend. After an exception the writer can only be closed. */
+  public void add(int row, Payload payload) {
+    if (payload.isEmpty()) {
+      return;
+    }
+    if (current.memory().usedBytes() > reservedBytes / PEAK_FACTOR) {
+      var full = List.of(new Part<>(current.view(), 0));
+      var file = spill.write(out -> FieldIndexFormat.write(field, schema, full, out));
+      parts.add(new Part<>(FieldIndexFormat.open(file, schema), firstRow));
+      current.memory().release();
+      current = newPart();
+      firstRow = row;
+    }
+    current.add(row - firstRow, payload.cbor());
+  }
+
+  /** Writes the index of all rows. */
+  public void finish(SectionWriter out) {
+    parts.add(new Part<>(current.view(), firstRow));
+    FieldIndexFormat.write(field, schema, parts, out);
+  }
+
+  @Override
+  public void close() {
+    current.memory().release();
+  }
+}

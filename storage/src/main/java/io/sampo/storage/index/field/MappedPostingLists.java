@@ -1,0 +1,114 @@
+package io.sampo.storage.index.field;
+
+import io.sampo.storage.index.column.Ints;
+import io.sampo.storage.index.column.Longs;
+import io.sampo.storage.index.column.SectionReader;
+import io.sampo.storage.index.column.SectionWriter;
+import java.lang.foreign.MemorySegment;
+import java.util.List;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Posting lists in a mapped file.
+ *
+ * @param lists per term with several rows: their count, and then either the rows or, if they are
+ *     many, the length and the bytes of a bitmap
+ * @param entries per term: the offset of its list, or the bitwise complement of its only row
+ */
+record MappedPostingLists(MemorySegment lists, Longs entries) implements TermRows {
+  static MappedPostingLists open(SectionReader in) {
+    return new MappedPostingLists(in.next(), in.nextLongs());
+  }
+
+  static void write(List<Part<TermRows>> parts, TermMerge merge, SectionWriter out) {
+    var entries = out.scratch((long) merge.size() * Long.BYTES);
+    for (int id = 0; id < merge.size(); id++) {
+      var rows = new RoaringBitmap();
+      merge.forEachSource(
+          id,
+          (part, term) ->
+              RowBitmap.addShifted(
+                  rows, parts.get(part).data().rows(term), parts.get(part).base()));
+      entries.setAtIndex(Longs.LAYOUT, id, writeList(rows, out));
+    }
+    out.endSection();
+    out.putSection(entries);
+  }
+
+  /** Writes a term's rows and returns its entry. */
+  private static long writeList(RoaringBitmap rows, SectionWriter out) {
+    int count = rows.getCardinality();
+    if (count == 1) {
+      return ~rows.first();
+    }
+    long offset = out.position();
+    out.putInt(count);
+    if (count <= MAX_ARRAY_ROWS) {
+      rows.forEach((int row) -> out.putInt(row));
+    } else {
+      byte[] bitmap = RowBitmap.encode(rows);
+      out.putInt(bitmap.length);
+      out.putBytes(bitmap);
+    }
+    return offset;
+  }
+
+  @Override
+  public int count(int term) {
+    long entry = entries.get(term);
+    return entry < 0 ? 1 : size(entry);
+  }
+
+  @Override
+  public int count(int term, RoaringBitmap among) {
+    long entry = entries.get(term);
+    if (entry < 0) {
+      return among.contains((int) ~entry) ? 1 : 0;
+    }
+    if (size(entry) > MAX_ARRAY_ROWS) {
+      return RoaringBitmap.andCardinality(bitmap(entry), among);
+    }
+    int count = 0;
+    for (int row : array(entry)) {
+      count += among.contains(row) ? 1 : 0;
+    }
+    return count;
+  }
+
+  @Override
+  public void addTo(RowSet set, int term) {
+    long entry = entries.get(term);
+    if (entry < 0) {
+      set.add((int) ~entry);
+    } else if (size(entry) > MAX_ARRAY_ROWS) {
+      set.add(bitmap(entry));
+    } else {
+      int[] rows = array(entry);
+      set.add(rows, 0, rows.length);
+    }
+  }
+
+  @Override
+  public RoaringBitmap rows(int term) {
+    long entry = entries.get(term);
+    if (entry < 0) {
+      return RoaringBitmap.bitmapOf((int) ~entry);
+    }
+    return size(entry) > MAX_ARRAY_ROWS ? bitmap(entry) : RoaringBitmap.bitmapOf(array(entry));
+  }
+
+  private int size(long offset) {
+    return lists.get(Ints.LAYOUT, offset);
+  }
+
+  private int[] array(long offset) {
+    var rows = new int[size(offset)];
+    MemorySegment.copy(lists, Ints.LAYOUT, offset + Integer.BYTES, rows, 0, rows.length);
+    return rows;
+  }
+
+  private RoaringBitmap bitmap(long offset) {
+    int lengthBytes = lists.get(Ints.LAYOUT, offset + Integer.BYTES);
+    return RowBitmap.decode(lists.asSlice(offset + 2 * Integer.BYTES, lengthBytes));
+  }
+}

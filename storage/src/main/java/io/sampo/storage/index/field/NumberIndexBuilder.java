@@ -1,0 +1,83 @@
+package io.sampo.storage.index.field;
+
+import io.sampo.storage.payload.Cbor;
+import io.sampo.storage.payload.Datetimes;
+import io.sampo.storage.schema.FieldSchema;
+import org.roaringbitmap.RoaringBitmap;
+
+/** A growing {@link NumberIndex} on the heap. */
+final class NumberIndexBuilder implements ValueIndex.Builder {
+  private final FieldSchema schema;
+  private final NumberIndex.Kind kind;
+  private final IndexHeapAccounting memory;
+  private final SortedKeyRowRuns pairs;
+  private final RoaringBitmap indexed = new RoaringBitmap();
+
+  /** Keys of the row that is being added. */
+  private long[] keysOfRow = new long[4];
+
+  private int keyCount;
+
+  NumberIndexBuilder(FieldSchema schema, IndexHeapAccounting memory) {
+    this.schema = schema;
+    this.memory = memory;
+    kind = NumberIndex.Kind.of(schema);
+    pairs = new SortedKeyRowRuns(memory);
+  }
+
+  @Override
+  public void add(int row, byte[] bytes, int at) {
+    switch (kind) {
+      case INTEGER -> addInteger(bytes, at);
+      case FLOAT -> addFloat(bytes, at);
+      case DATETIME -> addDatetime(bytes, at);
+    }
+  }
+
+  private void addInteger(byte[] bytes, int at) {
+    switch (Cbor.type(bytes, at)) {
+      case INTEGER -> addKey(Cbor.integer(bytes, at));
+      case REAL -> {
+        double real = Cbor.real(bytes, at);
+        if (real == Math.rint(real) && Math.abs(real) < 0x1p63) {
+          addKey((long) real);
+        }
+      }
+      case UNSIGNED, NULL, BOOL, STRING, ARRAY, MAP -> {}
+    }
+  }
+
+  private void addFloat(byte[] bytes, int at) {
+    double number = Cbor.number(bytes, at);
+    if (!Double.isNaN(number)) {
+      addKey(NumberIndex.key(number));
+    }
+  }
+
+  private void addDatetime(byte[] bytes, int at) {
+    if (Cbor.isString(bytes, at)) {
+      Datetimes.parseMicros(Cbor.string(bytes, at)).ifPresent(this::addKey);
+    }
+  }
+
+  private void addKey(long key) {
+    if (keyCount == keysOfRow.length) {
+      keysOfRow = memory.resize(keysOfRow, keyCount * 2);
+    }
+    keysOfRow[keyCount++] = key;
+  }
+
+  @Override
+  public void endRow(int row) {
+    if (keyCount > 0) {
+      pairs.add(keysOfRow, keyCount, row);
+      indexed.add(row);
+      keyCount = 0;
+    }
+  }
+
+  @Override
+  public NumberIndex view() {
+    return NumberIndex.of(schema, pairs.snapshot(), RowBitmap.of(indexed));
+  }
+}

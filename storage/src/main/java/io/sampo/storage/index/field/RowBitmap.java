@@ -1,0 +1,78 @@
+package io.sampo.storage.index.field;
+
+import static io.sampo.storage.index.column.SectionReader.require;
+
+import io.sampo.storage.index.column.SectionReader;
+import io.sampo.storage.index.column.SectionWriter;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.roaringbitmap.RoaringBitmap;
+
+/** A set of rows in an index. Files hold it in the portable Roaring format. */
+@FunctionalInterface
+interface RowBitmap {
+  /** Returns the rows in a new bitmap, which the caller owns. */
+  RoaringBitmap copy();
+
+  static RowBitmap of(RoaringBitmap rows) {
+    return rows::clone;
+  }
+
+  static RowBitmap open(SectionReader in) {
+    var section = in.next();
+    return () -> decode(section);
+  }
+
+  /** Writes the union of the parts as one section. */
+  static void write(List<Part<RowBitmap>> parts, SectionWriter out) {
+    var all = new RoaringBitmap();
+    parts.forEach(part -> addShifted(all, part.data().copy(), part.base()));
+    out.putBytes(encode(all));
+    out.endSection();
+  }
+
+  static void addShifted(RoaringBitmap target, RoaringBitmap rows, int base) {
+    if (base == 0) {
+      target.or(rows);
+    } else {
+      rows.forEach((int row) -> target.add(base + row));
+    }
+  }
+
+  static byte[] encode(RoaringBitmap rows) {
+    rows.runOptimize();
+    var bytes = new byte[rows.serializedSizeInBytes()];
+    rows.serialize(ByteBuffer.wrap(bytes));
+    return bytes;
+  }
+
+  static RoaringBitmap decode(MemorySegment encoded) {
+    var rows = new RoaringBitmap();
+    try {
+      rows.deserialize(encoded.asByteBuffer());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return rows;
+  }
+
+  /** Checks that the bitmap is well-formed, which decoding does not, and below the bound. */
+  default void validate(int bound) {
+    var rows = copy();
+    int previous = -1;
+    long count = 0;
+    int containers = 0;
+    for (var iterator = rows.getIntIterator(); iterator.hasNext(); count++) {
+      int row = iterator.next();
+      require(row > previous && row < bound, "a bitmap has rows out of order or out of range");
+      containers += row >> Character.SIZE == previous >> Character.SIZE ? 0 : 1;
+      previous = row;
+    }
+    require(
+        count == rows.getLongCardinality() && containers == rows.getContainerCount(),
+        "a bitmap has the wrong size");
+  }
+}

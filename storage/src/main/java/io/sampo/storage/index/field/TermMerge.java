@@ -1,0 +1,128 @@
+package io.sampo.storage.index.field;
+
+import io.sampo.storage.index.column.Ints;
+import io.sampo.storage.index.column.Longs;
+import io.sampo.storage.index.column.SectionWriter;
+import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.function.IntUnaryOperator;
+import java.util.function.ObjIntConsumer;
+
+/**
+ * Merges the dictionaries of an index's parts in byte order, and maps between the ids of the parts
+ * and the merged ids. The mappings are outside the heap. Not thread-safe.
+ */
+final class TermMerge {
+  private final List<Part<Terms>> parts;
+
+  /** The number of terms in the parts before each part, followed by the total. */
+  private final int[] termsBefore;
+
+  /** The merged id of each term of each part. */
+  private final MemorySegment mergedIds;
+
+  /** All terms of the parts in merged order: the part in the high half, the id in the low half. */
+  private final MemorySegment sources;
+
+  /** The first entry in {@link #sources} of each merged term, followed by the end of the last. */
+  private final MemorySegment firstSources;
+
+  private int size;
+
+  /** Receives an occurrence of a merged term: the index of a part, and the term's id there. */
+  interface SourceVisitor {
+    void visit(int part, int term);
+  }
+
+  TermMerge(List<Part<Terms>> parts, SectionWriter out) {
+    this.parts = parts;
+    termsBefore = new int[parts.size() + 1];
+    for (int part = 0; part < parts.size(); part++) {
+      termsBefore[part + 1] = Math.addExact(termsBefore[part], parts.get(part).data().size());
+    }
+    long total = termsBefore[parts.size()];
+    mergedIds = out.scratch(total * Integer.BYTES);
+    sources = out.scratch(total * Long.BYTES);
+    firstSources = out.scratch((total + 1) * Integer.BYTES);
+  }
+
+  /** Returns the number of merged terms if the parts have none in common. */
+  int maxSize() {
+    return termsBefore[parts.size()];
+  }
+
+  /** Returns the number of merged terms, once {@link #run} has returned. */
+  int size() {
+    return size;
+  }
+
+  /** Merges the dictionaries and visits each distinct term with its merged id. */
+  void run(ObjIntConsumer<byte[]> visitor) {
+    var queue = new PriorityQueue<Cursor>(TermMerge::compare);
+    for (int part = 0; part < parts.size(); part++) {
+      var cursor = new Cursor(part, parts.get(part).data());
+      if (cursor.advance()) {
+        queue.add(cursor);
+      }
+    }
+    byte[] previous = null;
+    for (int source = 0; !queue.isEmpty(); source++) {
+      var cursor = queue.remove();
+      if (!Arrays.equals(previous, cursor.term)) {
+        previous = cursor.term;
+        visitor.accept(cursor.term, size++);
+      }
+      mergedIds.setAtIndex(Ints.LAYOUT, termsBefore[cursor.part] + cursor.id, size - 1);
+      sources.setAtIndex(Longs.LAYOUT, source, ((long) cursor.part << Integer.SIZE) | cursor.id);
+      firstSources.setAtIndex(Ints.LAYOUT, size, source + 1);
+      if (cursor.advance()) {
+        queue.add(cursor);
+      }
+    }
+  }
+
+  int mergedId(int part, int term) {
+    return mergedIds.getAtIndex(Ints.LAYOUT, termsBefore[part] + term);
+  }
+
+  /** Visits the parts that have a merged term, in ascending order. */
+  void forEachSource(int mergedId, SourceVisitor visitor) {
+    int end = firstSources.getAtIndex(Ints.LAYOUT, mergedId + 1L);
+    for (int at = firstSources.getAtIndex(Ints.LAYOUT, mergedId); at < end; at++) {
+      long source = sources.getAtIndex(Longs.LAYOUT, at);
+      visitor.visit((int) (source >>> Integer.SIZE), (int) source);
+    }
+  }
+
+  private static int compare(Cursor a, Cursor b) {
+    int order = Arrays.compareUnsigned(a.term, b.term);
+    return order != 0 ? order : Integer.compare(a.part, b.part);
+  }
+
+  /** Iterates over one part's terms in byte order. */
+  private static final class Cursor {
+    private final int part;
+    private final Terms terms;
+    private final IntUnaryOperator sortedIds;
+    private int position;
+    private int id;
+    private byte[] term = {};
+
+    Cursor(int part, Terms terms) {
+      this.part = part;
+      this.terms = terms;
+      sortedIds = terms.sortedIds();
+    }
+
+    boolean advance() {
+      if (position == terms.size()) {
+        return false;
+      }
+      id = sortedIds.applyAsInt(position++);
+      term = terms.get(id);
+      return true;
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package io.sampo.storage.index.field;
+
+import static io.sampo.storage.index.column.SectionReader.require;
+
+import org.roaringbitmap.RoaringBitmap;
+
+/** The posting lists of an inverted index: the rows of each term, by term id. */
+sealed interface TermRows permits PostingLists, MappedPostingLists {
+  /** Largest posting list that is an array. Beyond it a bitmap is about as small or smaller. */
+  int MAX_ARRAY_ROWS = 254;
+
+  int count(int term);
+
+  /** Returns how many of the term's rows are in {@code among}. */
+  int count(int term, RoaringBitmap among);
+
+  void addTo(RowSet set, int term);
+
+  /** Returns the term's rows in a new bitmap. */
+  RoaringBitmap rows(int term);
+
+  /** Checks that each of {@code terms} terms has a well-formed list of rows below the bound. */
+  default void validate(int terms, int bound) {
+    for (int term = 0; term < terms; term++) {
+      var rows = rows(term);
+      RowBitmap.of(rows).validate(bound);
+      require(rows.getCardinality() == count(term), "a posting list has the wrong size");
+    }
+  }
+}

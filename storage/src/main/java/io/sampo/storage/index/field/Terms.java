@@ -1,0 +1,33 @@
+package io.sampo.storage.index.field;
+
+import static io.sampo.storage.index.column.SectionReader.require;
+
+import java.util.function.IntConsumer;
+import java.util.function.IntUnaryOperator;
+
+/** The distinct byte strings of an inverted index, numbered from 0. */
+sealed interface Terms permits TermDictionary, MappedTerms {
+  int size();
+
+  /** Returns a term's id, or -1 if it is unknown. */
+  int find(byte[] term);
+
+  /** Returns a copy of the term's bytes. */
+  byte[] get(int term);
+
+  /** Visits the ids of the terms that start with {@code prefix}. */
+  void forEachWithPrefix(byte[] prefix, IntConsumer visitor);
+
+  /** Visits the ids of the terms that contain {@code part}. */
+  void forEachContaining(byte[] part, IntConsumer visitor);
+
+  /** Returns a function from a position in unsigned byte order to the id of the term there. */
+  IntUnaryOperator sortedIds();
+
+  /** Checks that every term can be read and found. */
+  default void validate() {
+    for (int term = 0; term < size(); term++) {
+      require(find(get(term)) == term, "a term is missing from the dictionary's hash table");
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package io.sampo.storage.index.field;
+
+import io.sampo.storage.payload.Cbor;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.text.TextAnalysis;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/** A growing {@link TextIndex} on the heap. */
+final class TextIndexBuilder implements ValueIndex.Builder {
+  private final TextAnalysis analysis;
+  private final TermDictionary terms;
+  private final PostingLists rows;
+  private final RoaringBitmap indexed = new RoaringBitmap();
+  private final PhraseTokenSequences.@Nullable Builder phrases;
+  private final TermFrequencies.@Nullable Builder frequencies;
+
+  TextIndexBuilder(FieldSchema.TextParams params, IndexHeapAccounting memory) {
+    analysis = new TextAnalysis(params);
+    terms = new TermDictionary(memory);
+    rows = new PostingLists(memory);
+    phrases = TextIndex.hasPhrases(params) ? new PhraseTokenSequences.Builder(memory) : null;
+    frequencies = params.ranks() ? new TermFrequencies.Builder(memory) : null;
+  }
+
+  @Override
+  public void add(int row, byte[] bytes, int at) {
+    if (!Cbor.isString(bytes, at)) {
+      return;
+    }
+    if (phrases != null && indexed.contains(row)) {
+      phrases.add(row, PhraseTokenSequences.BREAK);
+    }
+    indexed.add(row);
+    analysis.document(Cbor.string(bytes, at), (token, hasPlace) -> add(row, token, hasPlace));
+  }
+
+  private void add(int row, String token, boolean hasPlace) {
+    byte[] utf8 = token.getBytes(StandardCharsets.UTF_8);
+    int term = terms.add(utf8, 0, utf8.length);
+    rows.add(term, row);
+    if (phrases != null && hasPlace) {
+      phrases.add(row, term);
+    }
+    if (frequencies != null) {
+      frequencies.add(term, row, 1);
+    }
+  }
+
+  @Override
+  public TextIndex view() {
+    return new TextIndex(
+        analysis,
+        terms,
+        rows,
+        RowBitmap.of(indexed),
+        phrases == null ? null : phrases.view(),
+        frequencies == null ? null : frequencies.view());
+  }
+}

@@ -1,0 +1,76 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.index.column.SectionWriter;
+import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.segment.SegmentFiles.SegmentIo;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Writes index files into a segment's directory. A file that fails is deleted.
+ *
+ * @param cancelled polled while writing; true causes a {@link CancellationException}
+ */
+record IndexFileWriter(SegmentIo place, BooleanSupplier cancelled) {
+  static final long CHUNK_BYTES = 16L << 20;
+
+  /** Temporary files. They are unlinked as soon as they are mapped. */
+  private static final String SPILL = SegmentIndexFiles.PREFIX + "spill";
+
+  private static final String SCRATCH = SegmentIndexFiles.PREFIX + "scratch";
+
+  /** Largest scratch table in anonymous memory. Larger ones are backed by a file. */
+  private static final long MAX_ANONYMOUS_BYTES = 4L << 20;
+
+  /** Writes a file and makes it durable, so that any later manifest can list it. */
+  AppendFile write(String name, Consumer<SectionWriter> content) {
+    return write(
+        name,
+        content,
+        file -> {
+          file.force();
+          place.disk().forceFolder(place.folder());
+        });
+  }
+
+  /** Writes a temporary file, whose space is freed when the mapping is garbage collected. */
+  MemorySegment spill(Consumer<SectionWriter> content) {
+    return write(SPILL, content, file -> place.disk().delete(file.path())).whole();
+  }
+
+  void checkCancelled() {
+    if (cancelled.getAsBoolean()) {
+      throw new CancellationException("the index build was cancelled");
+    }
+  }
+
+  private AppendFile write(
+      String name, Consumer<SectionWriter> content, Consumer<AppendFile> whenSealed) {
+    var path = place.file(name);
+    try (var arena = Arena.ofConfined();
+        var file = AppendFile.create(place.disk(), path, CHUNK_BYTES)) {
+      content.accept(
+          new SectionWriter(
+              bytes -> {
+                checkCancelled();
+                file.append(bytes);
+              },
+              bytes -> scratch(bytes, arena)));
+      file.seal();
+      whenSealed.accept(file);
+      return file;
+    } catch (RuntimeException e) {
+      place.disk().delete(path);
+      throw e;
+    }
+  }
+
+  private MemorySegment scratch(long bytes, Arena arena) {
+    return bytes <= MAX_ANONYMOUS_BYTES
+        ? arena.allocate(bytes, Long.BYTES)
+        : place.disk().scratch(place.file(SCRATCH), bytes, arena);
+  }
+}

@@ -1,0 +1,137 @@
+package io.sampo.storage.segment;
+
+import static io.sampo.storage.index.column.SectionReader.require;
+
+import io.sampo.storage.index.column.Ints;
+import io.sampo.storage.index.column.Longs;
+import io.sampo.storage.index.column.SectionReader;
+import io.sampo.storage.index.column.SectionWriter;
+import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.stream.IntStream;
+
+/**
+ * The id index of a sealed segment, in a mapped file. The ids themselves are in the {@link
+ * RowFile}. Thread-safe.
+ *
+ * @param slots a hash table, two thirds full; a slot holds an id's hash and its newest row plus one
+ * @param olderRows per row, the previous row of its id plus one; empty if all ids are distinct
+ * @param byId the rows in id order; empty if that is the row order
+ */
+record PointIdFile(Path path, RowFile rows, Longs slots, Ints olderRows, MemorySegment byId)
+    implements PointIdIndex {
+  /** "SID1" in a little-endian file. */
+  private static final int FORMAT = 0x31444953;
+
+  /** Opens the file, of which it reads only the end. */
+  static PointIdFile open(AppendFile file, RowFile rows) {
+    var in = new SectionReader(file.whole(), FORMAT);
+    var ids = new PointIdFile(file.path(), rows, in.nextLongs(), in.nextInts(), in.next());
+    int count = rows.rows();
+    require(
+        ids.slots.size() == capacity(count)
+            && (ids.olderRows.size() == 0 || ids.olderRows.size() == count)
+            && (ids.byId.byteSize() == 0 || ids.byId.byteSize() == (long) count * Integer.BYTES),
+        "the id index does not match the row count");
+    return ids;
+  }
+
+  static void write(RowFile rows, RowsById.Sorted order, SectionWriter out) {
+    int count = rows.rows();
+    var table = out.scratch((long) capacity(count) * Long.BYTES);
+    var slots = Longs.of(table);
+    var older = MemorySegment.NULL;
+    for (int row = 0; row < count; row++) {
+      long high = rows.high(row);
+      long low = rows.low(row);
+      boolean uuid = rows.isUuid(row);
+      int slot = findSlot(slots, rows, high, low, uuid);
+      if (slots.get(slot) != 0) {
+        if (older.byteSize() == 0) {
+          older = out.scratch((long) count * Integer.BYTES);
+        }
+        older.setAtIndex(Ints.LAYOUT, row, row(slots.get(slot)) + 1);
+      }
+      long hash = PointIdToRowTable.hash(high, low, uuid);
+      table.setAtIndex(Longs.LAYOUT, slot, (hash << Integer.SIZE) | (row + 1));
+    }
+    out.putSection(table);
+    out.putSection(older);
+    out.putSection(Objects.requireNonNullElse(order.byId(), MemorySegment.NULL));
+    out.finish(FORMAT);
+  }
+
+  private static int capacity(int rows) {
+    return Math.addExact(rows, rows / 2 + 1);
+  }
+
+  private static int row(long entry) {
+    return (int) entry - 1;
+  }
+
+  /** Returns the slot of an id, or the free slot where it belongs. */
+  private static int findSlot(Longs slots, RowFile rows, long high, long low, boolean uuid) {
+    int hash = PointIdToRowTable.hash(high, low, uuid);
+    int slot = (int) ((Integer.toUnsignedLong(hash) * slots.size()) >>> Integer.SIZE);
+    for (int probes = 0; probes < slots.size(); probes++) {
+      long entry = slots.get(slot);
+      if (entry == 0
+          || ((int) (entry >>> Integer.SIZE) == hash && rows.hasId(row(entry), high, low, uuid))) {
+        return slot;
+      }
+      slot = slot + 1 == slots.size() ? 0 : slot + 1;
+    }
+    throw new IllegalArgumentException("the id index has no free slot");
+  }
+
+  @Override
+  public int newest(long high, long low, boolean uuid) {
+    try {
+      return row(slots.get(findSlot(slots, rows, high, low, uuid)));
+    } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
+      throw SegmentIndexFiles.corrupt(path, e);
+    }
+  }
+
+  @Override
+  public int older(int row) {
+    int older = olderRows.size() == 0 ? -1 : olderRows.get(row) - 1;
+    if (older < -1 || older >= row) {
+      throw new StorageException(
+          new StorageFailure.Corrupt(path, 0, "the rows of an id are out of order"));
+    }
+    return older;
+  }
+
+  RowsById.Sorted order() {
+    return new RowsById.Sorted(rows.rows(), byId.byteSize() == 0 ? null : byId);
+  }
+
+  /** Reads the whole file and checks that it finds exactly the rows of each id. */
+  void validate() {
+    var order = order();
+    long distinct = 0;
+    int later = -1;
+    for (int place = order.count() - 1; place >= 0; place--) {
+      int row = order.row(place);
+      int comparison = later < 0 ? -1 : rows.compareIds(row, rows, later);
+      require(comparison <= 0, "the id index has rows out of order");
+      require(
+          later < 0 || older(later) == (comparison == 0 ? row : -1),
+          "the id index links the wrong rows");
+      if (comparison < 0) {
+        require(newest(rows.id(row)) == row, "the id index misses a row");
+        distinct++;
+      }
+      later = row;
+    }
+    require(later < 0 || older(later) == -1, "the id index links the wrong rows");
+    require(
+        IntStream.range(0, slots.size()).filter(slot -> slots.get(slot) != 0).count() == distinct,
+        "the id index has rows that do not exist");
+  }
+}

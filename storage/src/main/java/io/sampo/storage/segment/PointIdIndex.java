@@ -1,0 +1,25 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.model.PointId;
+
+/** Finds the rows of a point id in one segment, live or deleted. */
+public sealed interface PointIdIndex permits PointIdToRowTable, PointIdFile {
+  /** Returns the newest row with this id, or -1. */
+  default int newest(PointId id) {
+    return switch (id) {
+      case PointId.Num(var value) -> newest(0, value, false);
+      case PointId.Uuid(var high, var low) -> newest(high, low, true);
+    };
+  }
+
+  /** Like {@link #newest(PointId)}, for an id in the form of {@link RowFile}. */
+  int newest(long high, long low, boolean uuid);
+
+  /** Returns the previous row with the same id as {@code row}, or -1. */
+  int older(int row);
+
+  /** Estimates the memory that no file backs. Thread-safe. */
+  default long anonymousBytes() {
+    return 0;
+  }
+}

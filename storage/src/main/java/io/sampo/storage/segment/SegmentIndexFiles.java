@@ -1,0 +1,349 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.index.column.SectionWriter;
+import io.sampo.storage.index.field.FieldIndexFormat;
+import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.Memory;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The mapped id and payload indexes of a segment. A sealed segment serves from the indexes that it
+ * has in memory until {@link #complete} has written their files.
+ *
+ * <p>Thread-safe. Background work is cancelled as soon as another thread waits to make a change.
+ */
+public final class SegmentIndexFiles {
+  /** The start of the name of every payload index file. */
+  static final String PREFIX = "index-";
+
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentIndexFiles.class);
+
+  private final Segment segment;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final IndexFileSet files = new IndexFileSet();
+
+  /** The file name of each mapped payload index. */
+  private final Map<JsonPath, String> names = new ConcurrentHashMap<>();
+
+  private boolean closed;
+
+  SegmentIndexFiles(Segment segment) {
+    this.segment = segment;
+  }
+
+  /** Returns true if a file of a segment is an id or payload index. */
+  public static boolean isIndexFile(String name) {
+    return name.equals(SegmentFiles.IDS) || SegmentFiles.isPayloadIndex(name);
+  }
+
+  static StorageException corrupt(Path file, RuntimeException cause) {
+    return new StorageException(new StorageFailure.Corrupt(file, 0, cause.toString()), cause);
+  }
+
+  private static <T> T parse(AppendFile file, Supplier<T> parser) {
+    try {
+      return parser.get();
+    } catch (RuntimeException e) {
+      throw corrupt(file.path(), e);
+    }
+  }
+
+  /** Maps the listed index files, and returns the id index if it is among them. */
+  @Nullable PointIdFile open(SegmentFiles listed) {
+    listed
+        .extents()
+        .forEach(
+            (name, extent) -> {
+              if (isIndexFile(name)) {
+                files.open(segment.place(), name, extent);
+              }
+            });
+    var ids = files.get(SegmentFiles.IDS);
+    return ids == null ? null : parse(ids, () -> PointIdFile.open(ids, segment.rows()));
+  }
+
+  /** Serves the wanted payload indexes from the opened files, and removes the other files. */
+  void load(Map<JsonPath, FieldSchema> wanted, UsageCounter tally) {
+    var missing = new LinkedHashMap<>(wanted);
+    files
+        .all()
+        .forEach(
+            (name, file) -> {
+              if (name.startsWith(PREFIX)) {
+                missing.entrySet().stream()
+                    .filter(index -> matches(file, index.getKey(), index.getValue()))
+                    .findFirst()
+                    .ifPresentOrElse(
+                        index -> serve(index.getKey(), index.getValue(), name, file),
+                        () -> files.remove(name));
+                missing.keySet().removeAll(names.keySet());
+              }
+            });
+    var legacy = files.get(SegmentFiles.INDEXES);
+    if (legacy != null && !missing.isEmpty()) {
+      PayloadIndexBuilder.readLegacy(segment, legacy, missing, tally);
+    }
+  }
+
+  private static boolean matches(AppendFile file, JsonPath field, FieldSchema schema) {
+    return parse(file, () -> FieldIndexFormat.matches(file.whole(), field, schema));
+  }
+
+  private void serve(JsonPath field, FieldSchema schema, String name, AppendFile file) {
+    segment.indexes().map(field, schema, file.whole(), cause -> corrupt(file.path(), cause));
+    files.add(name, file);
+    var replaced = names.put(field, name);
+    if (replaced != null && !replaced.equals(name)) {
+      files.remove(replaced);
+    }
+  }
+
+  /**
+   * Reads all of each opened file that would serve ids or these indexes, and throws if it is
+   * malformed.
+   */
+  public void validate(Map<JsonPath, FieldSchema> schemas) {
+    files.resetModes();
+    if (segment.ids() instanceof PointIdFile ids) {
+      ids.validate();
+    }
+    files
+        .all()
+        .forEach(
+            (name, file) ->
+                schemas.forEach(
+                    (field, schema) -> {
+                      if (name.startsWith(PREFIX) && matches(file, field, schema)) {
+                        FieldIndexFormat.validate(file.whole(), schema, segment.rowCount());
+                      }
+                    }));
+  }
+
+  /** Creates or replaces a payload index. The caller checks {@link FieldIndexes#failure}. */
+  public void create(JsonPath field, FieldSchema schema, MemoryBudget budget) {
+    change(
+        tally -> {
+          if (segment.isSealed()) {
+            try {
+              build(
+                  Map.of(field, schema),
+                  budget,
+                  new IndexFileWriter(segment.place(), () -> false),
+                  tally);
+              return;
+            } catch (StorageException e) {
+              if (!(e.failure() instanceof StorageFailure.DiskFull)) {
+                throw e;
+              }
+              removeFile(field); // the index stays on the heap until the disk has room
+            }
+          }
+          PayloadIndexBuilder.create(segment, field, schema, tally);
+        });
+  }
+
+  public void drop(JsonPath field) {
+    change(
+        _ -> {
+          segment.indexes().drop(field);
+          removeFile(field);
+        });
+  }
+
+  private void removeFile(JsonPath field) {
+    var name = names.remove(field);
+    if (name != null) {
+      files.remove(name);
+    }
+  }
+
+  /** Returns true if the segment has all its index files, in the current format. */
+  public boolean isComplete() {
+    return files.get(SegmentFiles.IDS) != null
+        && files.get(SegmentFiles.INDEXES) == null
+        && names.keySet().containsAll(segment.indexes().schemas().keySet());
+  }
+
+  /**
+   * Writes the index files that a sealed segment lacks, and frees the memory of those indexes.
+   *
+   * @throws CancellationException if another thread waits to make a change
+   */
+  public void complete(MemoryBudget budget) {
+    change(_ -> adjust(segment.indexes().schemas(), budget, lock::hasQueuedThreads));
+  }
+
+  /**
+   * Gives a sealed segment the id index and exactly these payload indexes, all as files.
+   *
+   * @throws CancellationException if {@code cancelled} returns true
+   */
+  public void adjust(
+      Map<JsonPath, FieldSchema> schemas, MemoryBudget budget, BooleanSupplier cancelled) {
+    change(
+        tally -> {
+          var writer = new IndexFileWriter(segment.place(), cancelled);
+          if (files.get(SegmentFiles.IDS) == null) {
+            writeIds(writer);
+          }
+          segment.indexes().schemas().keySet().stream()
+              .filter(field -> !schemas.containsKey(field))
+              .forEach(this::drop);
+          build(schemas, budget, writer, tally);
+          files.remove(SegmentFiles.INDEXES);
+        });
+  }
+
+  private void writeIds(IndexFileWriter writer) {
+    var rows = segment.rows();
+    rows.file().verify();
+    var order = segment.order().upTo(segment.rowCount());
+    var file = writer.write(SegmentFiles.IDS, out -> PointIdFile.write(rows, order, out));
+    segment.useIds(PointIdFile.open(file, rows));
+    files.add(SegmentFiles.IDS, file);
+  }
+
+  /** Gets each index from the cheapest source: its file, its form on the heap, or the payloads. */
+  private void build(
+      Map<JsonPath, FieldSchema> schemas,
+      MemoryBudget budget,
+      IndexFileWriter writer,
+      UsageCounter tally) {
+    PayloadIndexFileBuild.Output output =
+        (field, schema, content) -> tally.indexesWritten(store(field, schema, content, writer));
+    var fromPayloads = new LinkedHashMap<JsonPath, FieldSchema>();
+    schemas.forEach(
+        (field, schema) -> {
+          var name = names.getOrDefault(field, "");
+          var file = files.get(name);
+          var onHeap = segment.indexes().fileContent(field, schema);
+          if (file != null && matches(file, field, schema)) {
+            serve(field, schema, name, file);
+          } else if (onHeap != null) {
+            output.accept(field, schema, onHeap);
+          } else {
+            fromPayloads.put(field, schema);
+          }
+        });
+    if (!fromPayloads.isEmpty()) {
+      new PayloadIndexFileBuild(segment, writer, tally).run(fromPayloads, budget, output);
+    }
+  }
+
+  /** Writes and serves one index, or records its failure. Returns the bytes written. */
+  private long store(
+      JsonPath field, FieldSchema schema, Consumer<SectionWriter> content, IndexFileWriter writer) {
+    try {
+      var name = files.newName();
+      var file = writer.write(name, content);
+      serve(field, schema, name, file);
+      return file.lengthBytes();
+    } catch (StorageException | CancellationException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      if (segment.indexes().isLoaded(field, schema)) {
+        LOG.warn(
+            "{}: the payload index of `{}` stays on the heap", segment.place().folder(), field, e);
+      } else {
+        segment.indexes().unload(field, schema, new FieldIndexes.Failure(e, 0));
+        removeFile(field);
+      }
+      return 0;
+    }
+  }
+
+  /** Returns true if {@link #applyMemoryModes} has nothing to do. */
+  public boolean hasMemoryModes(@Nullable Memory ofIds) {
+    return memoryModes(ofIds).entrySet().stream()
+        .allMatch(file -> files.hasMode(file.getKey(), file.getValue()));
+  }
+
+  /** Applies the {@code memory} and {@code on_disk} settings. May read whole files. */
+  public void applyMemoryModes(@Nullable Memory ofIds) {
+    change(
+        _ ->
+            memoryModes(ofIds)
+                .forEach((name, mode) -> files.setMode(name, mode, lock::hasQueuedThreads)));
+  }
+
+  private Map<String, Memory> memoryModes(@Nullable Memory ofIds) {
+    var modes = new LinkedHashMap<String, Memory>();
+    modes.put(SegmentFiles.IDS, Objects.requireNonNullElse(ofIds, Memory.CACHED));
+    segment
+        .indexes()
+        .schemas()
+        .forEach(
+            (field, schema) -> {
+              var name = names.get(field);
+              var params = schema.params();
+              if (name != null) {
+                modes.put(
+                    name,
+                    Objects.requireNonNullElse(
+                        params.memory(),
+                        Boolean.TRUE.equals(params.onDisk()) ? Memory.COLD : Memory.CACHED));
+              }
+            });
+    return modes;
+  }
+
+  /** Returns the file of a payload index, or {@code null} if the index is not mapped. */
+  public @Nullable AppendFile file(JsonPath field) {
+    var name = names.get(field);
+    return name == null ? null : files.get(name);
+  }
+
+  /** Returns the files that the next manifest lists, by name. */
+  Map<String, AppendFile> files() {
+    return files.all();
+  }
+
+  /**
+   * Returns an action that deletes the files removed so far, except for the {@code listed} ones.
+   * Run it once the manifest with that list is durable.
+   */
+  public Runnable cleanupAfter(SegmentFiles listed) {
+    var unlisted =
+        files.obsolete().stream().filter(name -> !listed.extents().containsKey(name)).toList();
+    return () -> unlisted.forEach(name -> files.deleteObsolete(segment.place(), name));
+  }
+
+  /** Cancels background work and waits for it to end. Later changes are ignored. */
+  void close() {
+    change(
+        _ -> {
+          closed = true;
+          files.resetModes();
+        });
+  }
+
+  private void change(Consumer<UsageCounter> action) {
+    lock.lock();
+    try (var tally = segment.place().usage().tally()) {
+      if (!closed) {
+        action.accept(tally);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package io.sampo.storage.segment;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.Arrays;
+
+/**
+ * An off-heap long per row, initially zero, that takes memory only near rows that were set. One
+ * writer thread; readers see at least the values set before their view was published.
+ */
+final class SparseLongColumn {
+  /** A page holds the values of 8 rows, one cache line. */
+  private static final int PAGE_SHIFT = 3;
+
+  private static final int PAGE_MASK = (1 << PAGE_SHIFT) - 1;
+
+  /** Values are allocated in chunks of 32 KiB. */
+  private static final int CHUNK_SHIFT = 12;
+
+  private static final int CHUNK_MASK = (1 << CHUNK_SHIFT) - 1;
+
+  /** Per page of rows, the position of its first value plus one, or 0 if it has none. */
+  private final IntColumn pages = new IntColumn();
+
+  private volatile MemorySegment[] chunks = {};
+
+  /** The number of pages that {@link #pages} covers. */
+  private volatile int pageCount;
+
+  private int usedValues;
+
+  long get(int row) {
+    int page = row >>> PAGE_SHIFT;
+    int first = page < pageCount ? pages.get(page) - 1 : -1;
+    if (first < 0) {
+      return 0;
+    }
+    var all = chunks;
+    int chunk = first >>> CHUNK_SHIFT;
+    // A reader may see a page that is being added before it sees the page's chunk.
+    return chunk < all.length
+        ? all[chunk].getAtIndex(ValueLayout.JAVA_LONG, indexInChunk(first, row))
+        : 0;
+  }
+
+  void set(int row, long value) {
+    int page = row >>> PAGE_SHIFT;
+    if (page >= pageCount) {
+      pages.grow(page + 1);
+      pageCount = page + 1;
+    }
+    int first = pages.get(page) - 1;
+    if (first < 0) {
+      first = allocatePage();
+      pages.set(page, first + 1);
+    }
+    chunks[first >>> CHUNK_SHIFT].setAtIndex(
+        ValueLayout.JAVA_LONG, indexInChunk(first, row), value);
+  }
+
+  private static int indexInChunk(int first, int row) {
+    return (first & CHUNK_MASK) + (row & PAGE_MASK);
+  }
+
+  private int allocatePage() {
+    int first = usedValues;
+    if ((first & CHUNK_MASK) == 0) {
+      var more = Arrays.copyOf(chunks, chunks.length + 1);
+      more[more.length - 1] = Arena.ofAuto().allocate(ValueLayout.JAVA_LONG, 1L << CHUNK_SHIFT);
+      chunks = more;
+    }
+    usedValues += 1 << PAGE_SHIFT;
+    return first;
+  }
+}
