@@ -1,5 +1,6 @@
 package io.sampo.node;
 
+import io.sampo.node.cli.OperatorCommands;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,9 @@ final class CommandLineParser {
     /** Start a node. */
     record Start(CommandLineArguments arguments) implements Outcome {}
 
+    /** Pass the arguments to {@link OperatorCommands}. */
+    record RunCommand() implements Outcome {}
+
     /** Print the help or version text and exit. */
     record PrintAndExit(String text) implements Outcome {}
 
@@ -34,11 +38,16 @@ final class CommandLineParser {
    * @param environment supplies {@code --uri} and {@code --bootstrap} if they are not given
    */
   static Outcome parse(String[] arguments, Map<String, String> environment) {
+    if (arguments.length > 0
+        && !arguments[0].isEmpty()
+        && Character.isLetter(arguments[0].charAt(0))) {
+      return new Outcome.RunCommand();
+    }
     var line = new CommandLine(spec());
     try {
       var parsed = line.parseArgs(arguments);
       if (parsed.hasMatchedOption("--help")) {
-        return new Outcome.PrintAndExit(line.getUsageMessage().stripTrailing());
+        return new Outcome.PrintAndExit(help(line));
       }
       if (parsed.hasMatchedOption("--version")) {
         return new Outcome.PrintAndExit(
@@ -60,9 +69,19 @@ final class CommandLineParser {
               parsed.hasMatchedOption("--reinit")));
     } catch (ParameterException e) {
       return new Outcome.UsageError(
-          "error: %s%n%nUsage: sampo [OPTIONS]%n%nFor more information, try '--help'."
+          "error: %s%n%nUsage: sampo [OPTIONS]%n       sampo COMMAND [OPTIONS]%n%nFor more information, try '--help'."
               .formatted(e.getMessage()));
     }
+  }
+
+  private static String help(CommandLine line) {
+    line.getCommandSpec()
+        .usageMessage()
+        .customSynopsis("sampo [OPTIONS]", "       sampo COMMAND [OPTIONS]")
+        .optionListHeading("%nWithout a command, Sampo starts a server:%n");
+    return "%s%nCommands for a running cluster ('sampo help' for details):%n%s"
+        .formatted(line.getUsageMessage(), OperatorCommands.summary())
+        .stripTrailing();
   }
 
   private static CommandSpec spec() {

@@ -1,18 +1,20 @@
 package io.sampo.node;
 
+import io.sampo.node.cli.OperatorCommands;
 import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
 
-/** The entry point: reads arguments and configuration, and runs the node until a signal. */
+/** The entry point: runs an operator command, or a node until a signal stops it. */
 public final class Main {
   private Main() {}
 
   /** Starts a node and returns; its actor system keeps the process alive. */
-  public static void main(String[] arguments) {
+  public static void main(String[] arguments) throws InterruptedException {
     switch (CommandLineParser.parse(arguments, System.getenv())) {
+      case CommandLineParser.Outcome.RunCommand() -> System.exit(OperatorCommands.run(arguments));
       case CommandLineParser.Outcome.PrintAndExit(var text) -> System.out.println(text);
       case CommandLineParser.Outcome.UsageError(var reason) -> {
         System.err.println(reason);

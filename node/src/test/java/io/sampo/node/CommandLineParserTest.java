@@ -66,6 +66,22 @@ class CommandLineParserTest {
             say -> assertThat(say.text()).startsWith("sampo " + Version.SAMPO));
   }
 
+  @Test
+  void onlyALeadingWordSelectsACommand() {
+    assertThat(parse("status", "--json")).isInstanceOf(Outcome.RunCommand.class);
+    assertThat(parse("--config-path", "status")).isInstanceOf(Outcome.Start.class);
+    assertThat(parse("--reinit", "status")).isInstanceOf(Outcome.UsageError.class);
+    assertThat(parse()).isInstanceOf(Outcome.Start.class);
+  }
+
+  @Test
+  void helpListsServerOptionsAndCommands() {
+    assertThat(parse("--help"))
+        .isInstanceOfSatisfying(
+            Outcome.PrintAndExit.class,
+            help -> assertThat(help.text()).contains("--bootstrap", "reshard"));
+  }
+
   private static Outcome parse(String... arguments) {
     return CommandLineParser.parse(arguments, Map.of());
   }

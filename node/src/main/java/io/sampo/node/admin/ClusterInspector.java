@@ -1,0 +1,163 @@
+package io.sampo.node.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sampo.node.admin.AdminException.Kind;
+import io.sampo.node.admin.ClusterReport.CollectionReport;
+import io.sampo.node.admin.ClusterReport.Problem;
+import io.sampo.node.admin.CollectionLayout.Replica;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Collects a {@link ClusterReport} from one node. A read-only API key is enough. */
+public final class ClusterInspector {
+  /** A peer that takes longer to respond to the connected one counts as down. */
+  private static final int PEER_TIMEOUT_SECONDS = 3;
+
+  private final RestClient client;
+  private final Membership cluster;
+  private final JsonNode peerTelemetry;
+  private final JsonNode issues;
+  private final Set<String> issueIds;
+  private final List<Problem> problems = new ArrayList<>();
+
+  private ClusterInspector(RestClient client, Membership cluster)
+      throws AdminException, InterruptedException {
+    this.client = client;
+    this.cluster = cluster;
+    peerTelemetry =
+        cluster.enabled()
+            ? client.get("/cluster/telemetry?timeout=" + PEER_TIMEOUT_SECONDS).at("/cluster/peers")
+            : MissingNode.getInstance();
+    issues = client.get("/issues").path("issues");
+    issueIds = Set.copyOf(issues.findValuesAsText("id"));
+  }
+
+  /** Reports on the peers and the named collections, or all collections if the list is empty. */
+  public static ClusterReport inspect(RestClient client, List<String> collections)
+      throws AdminException, InterruptedException {
+    var cluster = Membership.read(client);
+    if (cluster.stopped()) {
+      throw new AdminException(
+          Kind.REJECTED,
+          "Peer %s has left the cluster or is stopping. Connect to another peer"
+              .formatted(cluster.self()));
+    }
+    return new ClusterInspector(client, cluster).report(collections);
+  }
+
+  static List<String> collectionNames(RestClient client)
+      throws AdminException, InterruptedException {
+    return client.get("/collections").findValuesAsText("name").stream().sorted().toList();
+  }
+
+  private ClusterReport report(List<String> named) throws AdminException, InterruptedException {
+    var collections = new ArrayList<CollectionReport>();
+    for (var name :
+        named.isEmpty() ? collectionNames(client) : named.stream().distinct().toList()) {
+      try {
+        collections.add(collection(name));
+      } catch (AdminException e) {
+        boolean justDeleted = named.isEmpty() && e.kind() == Kind.NOT_FOUND;
+        if (!justDeleted) {
+          throw e;
+        }
+      }
+    }
+    var draining = cluster.enabled() ? PeerDrain.running(client).keySet() : Set.<Long>of();
+    var peers = new ArrayList<ClusterReport.Peer>();
+    cluster
+        .peers()
+        .forEach((id, uri) -> peers.add(peer(id, uri, draining.contains(id), collections)));
+    peers.sort(Comparator.comparing(ClusterReport.Peer::uri));
+    problems.addAll(0, HealthRules.ofCluster(cluster, peers));
+    issues.forEach(issue -> problems.add(recommendation(issue)));
+    return new ClusterReport(Health.worst(problems), peers, collections, problems);
+  }
+
+  private ClusterReport.Peer peer(
+      long id, String uri, boolean draining, List<CollectionReport> collections) {
+    var role = peerTelemetry.at("/" + id + "/details/role");
+    long replicas =
+        collections.stream()
+            .flatMap(collection -> collection.layout().replicas().stream())
+            .filter(replica -> replica.peerId() == id)
+            .count();
+    return new ClusterReport.Peer(
+        id,
+        uri,
+        isUp(id),
+        role.isTextual() ? role.asText().toLowerCase(Locale.ROOT) : null,
+        id == cluster.self(),
+        draining,
+        replicas);
+  }
+
+  private boolean isUp(long peer) {
+    var telemetry = peerTelemetry.path(Long.toString(peer));
+    return telemetry.path("responsive").asBoolean()
+        && telemetry.at("/details/consensus_thread_status/err").isMissingNode();
+  }
+
+  private boolean isReachable(String collection, Replica replica) {
+    boolean local = !cluster.enabled() || replica.peerId() == cluster.self();
+    return local
+        ? !issueIds.contains("SHARD_SET_ASIDE/" + collection + "/" + replica.shardId())
+        : isUp(replica.peerId());
+  }
+
+  private CollectionReport collection(String name) throws AdminException, InterruptedException {
+    var layout = CollectionLayout.read(client, name);
+    Predicate<Replica> reachable = replica -> isReachable(name, replica);
+    var found = new ArrayList<Problem>();
+    HealthRules.unavailableShards(name, layout, reachable).ifPresent(found::add);
+    Long points = null;
+    if (found.isEmpty()) { // the info needs a response from every shard
+      var info = info(name, found);
+      points = info.has("points_count") ? info.path("points_count").asLong() : null;
+      int wanted =
+          Math.min(info.at("/config/params/replication_factor").asInt(), cluster.peers().size());
+      HealthRules.missingReplicas(name, layout, reachable, wanted).ifPresent(found::add);
+    }
+    problems.addAll(found);
+    long active = layout.replicas().stream().filter(reachable).filter(Replica::servesReads).count();
+    return new CollectionReport(name, Health.worst(found), points, active, layout);
+  }
+
+  /** Returns the collection's info or a missing node, and adds the server's errors to the list. */
+  private JsonNode info(String name, List<Problem> found)
+      throws AdminException, InterruptedException {
+    try {
+      var info = client.get("/collections/" + RestClient.segment(name));
+      var error = info.at("/optimizer_status/error");
+      if (error.isTextual()) {
+        found.add(serverError(Health.DEGRADED, name, error.asText()));
+      }
+      return info;
+    } catch (AdminException e) {
+      if (e.kind() != Kind.UNAVAILABLE) {
+        throw e;
+      }
+      found.add(serverError(Health.UNAVAILABLE, name, e.getMessage()));
+      return MissingNode.getInstance();
+    }
+  }
+
+  private static Problem serverError(Health health, String collection, String error) {
+    return new Problem(
+        health,
+        "Collection '%s' reports: %s".formatted(collection, error),
+        "Check the logs of its peers");
+  }
+
+  private static Problem recommendation(JsonNode issue) {
+    return new Problem(
+        Health.HEALTHY,
+        issue.path("description").asText(),
+        issue.at("/solution/refactor").asText(issue.at("/solution/immediate/message").asText()));
+  }
+}

@@ -1,0 +1,48 @@
+package io.sampo.node.admin;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a cluster as one peer sees it. The component names are the keys that {@code sampo
+ * status --json} prints, so scripts depend on them.
+ *
+ * @param peers empty for a standalone node
+ */
+public record ClusterReport(
+    Health health, List<Peer> peers, List<CollectionReport> collections, List<Problem> problems) {
+  /**
+   * A member of the cluster.
+   *
+   * @param role its Raft role, or null if it is down
+   * @param connected true for the peer that responded
+   * @param replicas how many replicas of the reported collections it holds
+   */
+  public record Peer(
+      long id,
+      String uri,
+      boolean up,
+      @Nullable String role,
+      boolean connected,
+      boolean draining,
+      long replicas) {}
+
+  /**
+   * A collection.
+   *
+   * @param points the approximate count, or null if a shard is unavailable
+   */
+  public record CollectionReport(
+      String name,
+      Health health,
+      @Nullable Long points,
+      long activeReplicas,
+      CollectionLayout layout) {}
+
+  /**
+   * Something that needs an operator's attention.
+   *
+   * @param health its effect; {@code HEALTHY} for a recommendation
+   */
+  public record Problem(Health health, String description, String advice) {}
+}

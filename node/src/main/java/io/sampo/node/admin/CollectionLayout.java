@@ -1,0 +1,120 @@
+package io.sampo.node.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicas of a collection and the operations that move them. A shard key is a JSON string or
+ * number, and a missing node with automatic sharding.
+ *
+ * @param shardCount includes shards without any replica, and a shard that is being added
+ */
+public record CollectionLayout(
+    int shardCount,
+    List<Replica> replicas,
+    List<Transfer> transfers,
+    @Nullable Resharding resharding) {
+  public CollectionLayout {
+    replicas = List.copyOf(replicas);
+    transfers = List.copyOf(transfers);
+  }
+
+  /** A replica with the state that the cluster has committed, whether or not its peer is up. */
+  public record Replica(int shardId, JsonNode shardKey, long peerId, String state) {
+    private static final Set<String> READABLE =
+        Set.of("Active", "ActiveRead", "ReshardingScaleDown");
+
+    boolean servesReads() {
+      return READABLE.contains(state);
+    }
+  }
+
+  /**
+   * A running shard transfer.
+   *
+   * @param move true if the source's replica is dropped afterwards
+   * @param progress the server's description
+   */
+  public record Transfer(
+      int shardId, long from, long to, boolean move, String method, String progress) {}
+
+  /** A running resharding, which adds ({@code up}) or removes ({@code down}) one shard. */
+  public record Resharding(String direction, int shardId) {
+    public boolean addsShard() {
+      return direction.equals("up");
+    }
+  }
+
+  static String path(String collection) {
+    return "/collections/" + RestClient.segment(collection) + "/cluster";
+  }
+
+  /** Requests the layout of a collection or alias. */
+  public static CollectionLayout read(RestClient client, String collection)
+      throws AdminException, InterruptedException {
+    var json = client.get(path(collection));
+    long self = json.path("peer_id").asLong();
+    var resharding = json.at("/resharding_operations/0");
+    return new CollectionLayout(
+        json.path("shard_count").asInt(),
+        Stream.concat(
+                json.path("local_shards").valueStream(), json.path("remote_shards").valueStream())
+            .map(replica -> replica(replica, self))
+            .sorted(Comparator.comparingInt(Replica::shardId).thenComparingLong(Replica::peerId))
+            .toList(),
+        json.path("shard_transfers").valueStream().map(CollectionLayout::transfer).toList(),
+        resharding.isMissingNode()
+            ? null
+            : new Resharding(
+                resharding.path("direction").asText(), resharding.path("shard_id").asInt()));
+  }
+
+  private static Replica replica(JsonNode json, long self) {
+    return new Replica(
+        json.path("shard_id").asInt(),
+        json.path("shard_key"),
+        json.path("peer_id").asLong(self),
+        json.path("state").asText());
+  }
+
+  private static Transfer transfer(JsonNode json) {
+    return new Transfer(
+        json.path("shard_id").asInt(),
+        json.path("from").asLong(),
+        json.path("to").asLong(),
+        !json.path("sync").asBoolean() && !json.has("to_shard_id"),
+        json.path("method").asText(),
+        json.path("comment").asText());
+  }
+
+  boolean isMoveTarget(Replica replica) {
+    return transfers.stream()
+        .filter(Transfer::move)
+        .anyMatch(move -> move.shardId() == replica.shardId() && move.to() == replica.peerId());
+  }
+
+  /** Returns the shard keys; there are none with automatic sharding. */
+  public List<JsonNode> shardKeys() {
+    return replicas.stream()
+        .map(Replica::shardKey)
+        .filter(JsonNode::isValueNode)
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the number of shards of a key, or of the whole collection for a missing node. */
+  int shardsOf(JsonNode key) {
+    return key.isMissingNode()
+        ? shardCount
+        : (int)
+            replicas.stream()
+                .filter(replica -> replica.shardKey().equals(key))
+                .map(Replica::shardId)
+                .distinct()
+                .count();
+  }
+}

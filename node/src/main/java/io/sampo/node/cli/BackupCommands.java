@@ -1,0 +1,114 @@
+package io.sampo.node.cli;
+
+import io.sampo.node.admin.AdminException;
+import io.sampo.node.admin.BackupClient;
+import io.sampo.node.admin.Membership;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code sampo backup} and its subcommands. */
+@Command(
+    name = "backup",
+    description = "Create, list and delete backups.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      BackupCommands.Create.class,
+      BackupCommands.ListAll.class,
+      BackupCommands.Delete.class
+    })
+final class BackupCommands {
+  static final String WHERE_STORED =
+      "Without a shared bucket, only the peer that created a backup has it.";
+
+  private static final String IF_UNFINISHED =
+      "The server may still finish. Check with 'sampo backup list'.";
+
+  private BackupCommands() {}
+
+  @Command(name = "create", description = "Back up collections from all peers.")
+  static final class Create extends ClientCommand {
+    @Parameters(
+        paramLabel = "COLLECTION",
+        converter = NameConverter.class,
+        description = "Collections to back up. Default: all")
+    private List<String> collections = new ArrayList<>();
+
+    @Mixin private LongOperation operation = new LongOperation();
+
+    @Override
+    CommandExit run(Session session) throws CommandFailure, AdminException, InterruptedException {
+      // A short request first, so that a server that hangs fails within the request timeout.
+      Membership.read(session.client());
+      var backup =
+          operation.await(
+              session,
+              "Creating a backup",
+              IF_UNFINISHED,
+              _ -> new BackupClient(session.client()).create(collections, operation.timeout()));
+      return session.succeed(
+          backup,
+          "Created backup %s: %s, %s (%s new)."
+              .formatted(
+                  backup.name(),
+                  TerminalText.count(backup.collections().size(), "collection"),
+                  TerminalText.bytes(backup.sizeBytes()),
+                  TerminalText.bytes(backup.addedBytes())));
+    }
+  }
+
+  @Command(name = "list", description = "List backups, oldest first.")
+  static final class ListAll extends ClientCommand {
+    @Override
+    CommandExit run(Session session) throws AdminException, InterruptedException {
+      var backups = new BackupClient(session.client()).list();
+      var table = new Table("NAME", "SIZE", "NEW", "COLLECTIONS").alignRight("SIZE", "NEW");
+      for (var backup : backups) {
+        table.add(
+            backup.name(),
+            TerminalText.bytes(backup.sizeBytes()),
+            TerminalText.bytes(backup.addedBytes()),
+            TerminalText.list(backup.collections()));
+      }
+      if (backups.isEmpty()) {
+        session.terminal().note("No backups. " + WHERE_STORED);
+      }
+      session.result(backups, table.lines());
+      return CommandExit.OK;
+    }
+  }
+
+  @Command(name = "delete", description = "Delete a backup. Other backups stay complete.")
+  static final class Delete extends ClientCommand {
+    @Parameters(
+        paramLabel = "BACKUP",
+        converter = NameConverter.class,
+        description = "A name from 'sampo backup list'.")
+    private String name = "";
+
+    @Mixin private Confirmation confirmation = new Confirmation();
+    @Mixin private LongOperation operation = new LongOperation();
+
+    @Override
+    CommandExit run(Session session) throws CommandFailure, AdminException, InterruptedException {
+      var backups = new BackupClient(session.client());
+      // A damaged backup is not listed, but can be deleted.
+      var content =
+          backups
+              .find(name)
+              .map(backup -> TerminalText.count(backup.collections().size(), "collection"))
+              .orElse("missing or damaged");
+      confirmation.require(
+          session, List.of("Backup %s (%s) will be deleted permanently.".formatted(name, content)));
+      operation.run(
+          session,
+          "Deleting the backup",
+          IF_UNFINISHED,
+          _ -> backups.delete(name, operation.timeout()));
+      return session.succeed(Map.of("deleted", name), "Deleted backup " + name + ".");
+    }
+  }
+}

@@ -1,0 +1,28 @@
+package io.sampo.node.cli;
+
+import io.sampo.node.admin.AdminException;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** A command that talks to a server. */
+@Command(sortOptions = false, abbreviateSynopsis = true)
+abstract class ClientCommand {
+  @Option(names = "--json", order = 1, description = "Print the result as JSON.")
+  private boolean json;
+
+  @ArgGroup(validate = false, heading = "%nConnection:%n")
+  private ConnectionOptions connection = new ConnectionOptions();
+
+  abstract CommandExit run(Session session)
+      throws CommandFailure, AdminException, InterruptedException;
+
+  final CommandExit execute(CommandContext context) throws CommandFailure, InterruptedException {
+    var url = connection.url(context.environment());
+    try (var client = connection.client(context.environment())) {
+      return run(new Session(url, client, context.terminal(), context.ticker(), json));
+    } catch (AdminException e) {
+      throw CommandFailure.of(e);
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package io.sampo.node.cli;
+
+import io.sampo.node.admin.AdminException;
+import io.sampo.node.admin.AdminException.Kind;
+
+/** Ends a command with an error message, a hint about what to do next, and an exit code. */
+final class CommandFailure extends Exception {
+  private static final long serialVersionUID = 1;
+
+  private final CommandExit exit;
+  private final String hint;
+
+  CommandFailure(CommandExit exit, String message, String hint) {
+    super(message);
+    this.exit = exit;
+    this.hint = hint;
+  }
+
+  static CommandFailure usage(String message, String hint) {
+    return new CommandFailure(CommandExit.USAGE, message, hint);
+  }
+
+  static CommandFailure failed(String message, String hint) {
+    return new CommandFailure(CommandExit.FAILED, message, hint);
+  }
+
+  static CommandFailure of(AdminException cause) {
+    return new CommandFailure(exit(cause.kind()), cause.getMessage(), hint(cause.kind()));
+  }
+
+  /**
+   * Converts the failure of an operation that outlives this process.
+   *
+   * @param ifUnfinished the hint if the operation may still be running
+   */
+  static CommandFailure of(AdminException cause, String ifUnfinished) {
+    return switch (cause.kind()) {
+      case UNREACHABLE, DISCONNECTED, REQUEST_TIMEOUT, OPERATION_TIMEOUT ->
+          new CommandFailure(exit(cause.kind()), cause.getMessage(), ifUnfinished);
+      case TLS, BAD_RESPONSE, DENIED, NOT_FOUND, REJECTED, UNAVAILABLE, ABORTED -> of(cause);
+    };
+  }
+
+  private static CommandExit exit(Kind kind) {
+    return switch (kind) {
+      case UNREACHABLE, TLS, DISCONNECTED, BAD_RESPONSE -> CommandExit.UNREACHABLE;
+      case DENIED -> CommandExit.DENIED;
+      case REQUEST_TIMEOUT, OPERATION_TIMEOUT -> CommandExit.TIMEOUT;
+      case NOT_FOUND, REJECTED, UNAVAILABLE, ABORTED -> CommandExit.FAILED;
+    };
+  }
+
+  private static String hint(Kind kind) {
+    return switch (kind) {
+      case UNREACHABLE -> "Check that the server is running, or name another peer with --url.";
+      case TLS ->
+          "Check the scheme and host in --url. A private CA needs --ca-cert, and mutual TLS needs"
+              + " --client-cert and --client-key.";
+      case DISCONNECTED, BAD_RESPONSE ->
+          "Check that --url names Sampo's REST port. TLS needs https://, and mutual TLS needs"
+              + " --client-cert and --client-key.";
+      case DENIED ->
+          "Pass a key with --api-key-file, SAMPO_API_KEY or --api-key. Changes need full access.";
+      case REQUEST_TIMEOUT -> "Raise --request-timeout, or name another peer with --url.";
+      case OPERATION_TIMEOUT -> "Raise --timeout.";
+      case NOT_FOUND -> "'sampo status' lists collections, and 'sampo backup list' lists backups.";
+      case REJECTED, UNAVAILABLE ->
+          "'sampo status' shows the peers, running operations and problems.";
+      case ABORTED -> "The server's log has the details. Run the command again to resume.";
+    };
+  }
+
+  /** Prints this failure to standard error, and returns its exit code. */
+  CommandExit report(Terminal terminal) {
+    terminal.note("error: " + getMessage());
+    terminal.note("hint: " + hint);
+    return exit;
+  }
+}

@@ -1,0 +1,29 @@
+package io.sampo.node.cli;
+
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code sampo completion}. */
+@Command(
+    name = "completion",
+    description = {
+      "Print a completion script for bash or zsh.",
+      "Load it with: source <(sampo completion bash)"
+    })
+final class CompletionCommand {
+  @Parameters(
+      paramLabel = "SHELL",
+      arity = "0..1",
+      description = "bash or zsh. One script serves both.")
+  private String shell = "bash";
+
+  CommandExit execute(CommandLine root, Terminal terminal) throws CommandFailure {
+    if (!shell.equals("bash") && !shell.equals("zsh")) {
+      throw CommandFailure.usage("There is no completion for '" + shell + "'", "Use bash or zsh.");
+    }
+    terminal.out().println(AutoComplete.bash(root.getCommandName(), root));
+    return CommandExit.OK;
+  }
+}

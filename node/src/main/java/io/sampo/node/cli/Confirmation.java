@@ -1,0 +1,33 @@
+package io.sampo.node.cli;
+
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** The {@code --yes} option, and the question before a destructive step. */
+final class Confirmation {
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Do not ask for confirmation.")
+  private boolean yes;
+
+  /** Prints the consequences, and returns only if the operator accepts them. */
+  void require(Session session, List<String> consequences) throws CommandFailure {
+    var terminal = session.terminal();
+    consequences.forEach(terminal::note);
+    if (yes) {
+      return;
+    }
+    if (!terminal.interactive()) {
+      throw new CommandFailure(
+          CommandExit.NOT_CONFIRMED,
+          "This needs a confirmation, but standard input is not a terminal",
+          "Pass --yes to confirm.");
+    }
+    if (!terminal.ask("Continue on " + session.url() + "?")) {
+      throw new CommandFailure(
+          CommandExit.NOT_CONFIRMED,
+          "Not confirmed, so nothing was changed",
+          "Answer y, or pass --yes.");
+    }
+  }
+}

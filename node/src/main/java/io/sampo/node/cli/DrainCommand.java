@@ -1,0 +1,152 @@
+package io.sampo.node.cli;
+
+import io.sampo.node.admin.AdminException;
+import io.sampo.node.admin.ClusterInspector;
+import io.sampo.node.admin.ClusterReport;
+import io.sampo.node.admin.DrainCheck;
+import io.sampo.node.admin.PeerDrain;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code sampo drain}. */
+@Command(
+    name = "drain",
+    description = "Move all replicas off a peer and remove it from the cluster.")
+final class DrainCommand extends ClientCommand {
+  private static final String IF_UNFINISHED =
+      "A started drain continues. Run the command again to wait for it, or add --cancel.";
+
+  @Parameters(
+      paramLabel = "PEER",
+      converter = NameConverter.class,
+      description = "The peer's id, URI or host name.")
+  private String name = "";
+
+  @Option(names = "--cancel", description = "Stop the drain and keep the peer.")
+  private boolean cancel;
+
+  @Option(names = "--no-wait", description = "Return once the drain has started.")
+  private boolean noWait;
+
+  @Mixin private Confirmation confirmation = new Confirmation();
+  @Mixin private LongOperation operation = new LongOperation();
+
+  private record Result(long peerId, String state) {}
+
+  @Override
+  CommandExit run(Session session) throws CommandFailure, AdminException, InterruptedException {
+    var cluster = ClusterInspector.inspect(session.client(), List.of());
+    var peer = find(cluster.peers());
+    if (cancel) {
+      return cancel(session, peer);
+    }
+    if (!peer.draining()) {
+      var check = new DrainCheck(cluster, peer);
+      requireSafe(check);
+      confirmation.require(session, consequences(check));
+    }
+    long id = peer.id();
+    boolean removed =
+        operation.await(
+            session,
+            "Draining peer " + id,
+            IF_UNFINISHED,
+            poller -> drain(new PeerDrain(session.client(), poller), id));
+    return removed
+        ? session.succeed(
+            new Result(id, "removed"), "Peer " + id + " has left the cluster and can be shut down.")
+        : session.succeed(
+            new Result(id, "draining"),
+            "Peer " + id + " is draining. 'sampo status' shows the progress.");
+  }
+
+  private boolean drain(PeerDrain drain, long peer) throws AdminException, InterruptedException {
+    if (noWait) {
+      return drain.start(peer);
+    }
+    drain.run(peer);
+    return true;
+  }
+
+  private CommandExit cancel(Session session, ClusterReport.Peer peer)
+      throws CommandFailure, InterruptedException {
+    var result = new Result(peer.id(), "member");
+    if (!peer.draining()) {
+      return session.succeed(result, "Peer " + peer.id() + " is not draining.");
+    }
+    boolean member =
+        operation.await(
+            session,
+            "Cancelling the drain",
+            "The drain may still be running. Run the command again.",
+            poller -> new PeerDrain(session.client(), poller).cancel(peer.id()));
+    if (!member) {
+      throw CommandFailure.failed(
+          "Peer " + peer.id() + " has already left the cluster",
+          "Restart it with --bootstrap to join again.");
+    }
+    return session.succeed(
+        result, "Peer " + peer.id() + " stays in the cluster with its remaining replicas.");
+  }
+
+  private ClusterReport.Peer find(List<ClusterReport.Peer> peers) throws CommandFailure {
+    if (peers.isEmpty()) {
+      throw CommandFailure.failed(
+          "The server is a standalone node", "Name a peer of a cluster with --url.");
+    }
+    var matches = peers.stream().filter(this::isNamed).toList();
+    if (matches.size() != 1) {
+      throw CommandFailure.failed(
+          "%s matches '%s'".formatted(matches.isEmpty() ? "No peer" : "More than one peer", name),
+          "Use an id or a URI from 'sampo status'.");
+    }
+    return matches.getFirst();
+  }
+
+  /** A number is always an id. Other names match the URI, or its leading labels such as a pod. */
+  private boolean isNamed(ClusterReport.Peer peer) {
+    if (name.matches("\\d+")) {
+      return name.equals(Long.toString(peer.id()));
+    }
+    var prefix = Pattern.quote(name.replaceFirst("/$", ""));
+    return peer.uri().matches("(https?://)?" + prefix + "(\\.[a-zA-Z][\\w.-]*)?(:\\d+)?");
+  }
+
+  private static void requireSafe(DrainCheck check) throws CommandFailure {
+    if (check.remaining().isEmpty()) {
+      throw CommandFailure.failed("No other peer would remain in the cluster", "Add a peer first.");
+    }
+    if (!check.keepsQuorum()) {
+      throw CommandFailure.failed(
+          "Too many peers are down: a majority must be up before and after the removal",
+          "Restart the peers that 'sampo status' shows as down, or drain those first.");
+    }
+    if (!check.stranded().isEmpty()) {
+      throw CommandFailure.failed(
+          "The peer is down and has the only copy of shards of: "
+              + TerminalText.list(check.stranded()),
+          "Restart the peer. If its data is lost, delete these collections, drain it, and restore them from a backup.");
+    }
+  }
+
+  private static List<String> consequences(DrainCheck check) {
+    var peer = check.peer();
+    var lines = new ArrayList<String>();
+    lines.add(
+        "Peer %s (%s) will give up %s and leave the cluster."
+            .formatted(peer.id(), peer.uri(), TerminalText.count(peer.replicas(), "replica")));
+    if (!check.losingReplicas().isEmpty()) {
+      lines.add(
+          "With %s left, these collections will have fewer replicas: %s"
+              .formatted(
+                  TerminalText.count(check.remaining().size(), "peer"),
+                  TerminalText.list(check.losingReplicas())));
+    }
+    return lines;
+  }
+}

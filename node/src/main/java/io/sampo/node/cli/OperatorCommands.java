@@ -1,0 +1,115 @@
+package io.sampo.node.cli;
+
+import io.sampo.node.admin.Ticker;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** The entry point of the operator commands: parses the arguments and runs one command. */
+@Command(
+    name = "sampo",
+    synopsisSubcommandLabel = "COMMAND",
+    description = "Operate a running cluster. 'sampo --help' lists the options of the server.",
+    exitCodeListHeading = "%nExit codes:%n",
+    subcommands = {
+      StatusCommand.class,
+      DrainCommand.class,
+      ReshardCommand.class,
+      BackupCommands.class,
+      RestoreCommand.class,
+      CompletionCommand.class
+    })
+public final class OperatorCommands {
+  /** Wide enough for the longest option, so that each description starts on its line. */
+  private static final int OPTIONS_WIDTH = 24;
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      scope = ScopeType.INHERIT,
+      order = 2,
+      description = "Print this help.")
+  private boolean help;
+
+  private OperatorCommands() {}
+
+  /** Runs a command with the streams and environment of the process, and returns its exit code. */
+  public static int run(String[] arguments) throws InterruptedException {
+    return run(arguments, new CommandContext(Terminal.system(), System.getenv(), Ticker.SYSTEM))
+        .code();
+  }
+
+  static CommandExit run(String[] arguments, CommandContext context) throws InterruptedException {
+    var terminal = context.terminal();
+    var root = parser().setOut(terminal.out()).setErr(terminal.err());
+    try {
+      var parsed = root.parseArgs(expandHelp(arguments));
+      if (CommandLine.printHelpIfRequested(parsed)) {
+        return CommandExit.OK;
+      }
+      var selected = parsed.asCommandLineList().getLast();
+      return switch (selected.<Object>getCommand()) {
+        case ClientCommand command -> command.execute(context);
+        case CompletionCommand command -> command.execute(root, terminal);
+        default -> throw new ParameterException(selected, "A command is missing");
+      };
+    } catch (ParameterException e) {
+      return usageError(e).report(terminal);
+    } catch (CommandFailure e) {
+      return e.report(terminal);
+    }
+  }
+
+  /** Turns {@code help backup list} into {@code backup list --help}. */
+  private static String[] expandHelp(String[] arguments) {
+    if (arguments.length == 0 || !arguments[0].equals("help")) {
+      return arguments;
+    }
+    var command = Stream.of(arguments).skip(1).takeWhile(word -> !word.startsWith("-"));
+    return Stream.concat(command, Stream.of("--help")).toArray(String[]::new);
+  }
+
+  /** Returns the name and summary of each command, for the server's help. */
+  public static String summary() {
+    return parser()
+        .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
+        .getHelp()
+        .commandList();
+  }
+
+  private static CommandLine parser() {
+    var root =
+        new CommandLine(new OperatorCommands())
+            .registerConverter(Duration.class, new DurationConverter())
+            .setExpandAtFiles(false) // a collection's name may start with @
+            .setUsageHelpLongOptionsMaxWidth(OPTIONS_WIDTH);
+    var exits = new LinkedHashMap<String, String>();
+    for (var exit : CommandExit.values()) {
+      exits.put(Integer.toString(exit.code()), exit.meaning());
+    }
+    root.getCommandSpec().usageMessage().exitCodeList(exits);
+    return root;
+  }
+
+  private static CommandFailure usageError(ParameterException error) {
+    var command = error.getCommandLine().getCommandSpec();
+    var hint =
+        command.subcommands().isEmpty()
+            ? "Run '" + command.qualifiedName() + " --help'."
+            : "Follow '%s' with one of: %s."
+                .formatted(
+                    command.qualifiedName(), String.join(", ", command.subcommands().keySet()));
+    if (error instanceof UnmatchedArgumentException e && !e.getUnmatched().isEmpty()) {
+      // picocli's message quotes all that follows, which may include an API key.
+      var argument = e.getUnmatched().getFirst().split("=", 2)[0];
+      return CommandFailure.usage("Unexpected argument '" + argument + "'", hint);
+    }
+    return CommandFailure.usage(String.valueOf(error.getMessage()), hint);
+  }
+}

@@ -1,0 +1,131 @@
+package io.sampo.node.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sampo.node.admin.AdminException;
+import io.sampo.node.admin.ClusterInspector;
+import io.sampo.node.admin.CollectionLayout;
+import io.sampo.node.admin.Health;
+import io.sampo.node.admin.Resharder;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code sampo reshard}. */
+@Command(
+    name = "reshard",
+    description = "Change the number of shards of a collection while it is in use.")
+final class ReshardCommand extends ClientCommand {
+  /** The server's limit, which it would enforce only after all earlier steps. */
+  private static final int MAX_SHARDS = 1024;
+
+  private static final String IF_UNFINISHED =
+      "Only the current step continues. Run the command again to resume.";
+
+  @Parameters(
+      paramLabel = "COLLECTION",
+      converter = NameConverter.class,
+      description = "A collection or alias.")
+  private String collection = "";
+
+  @Option(names = "--shards", paramLabel = "N", description = "The number of shards to end with.")
+  private @Nullable Integer shards;
+
+  @Option(
+      names = "--shard-key",
+      paramLabel = "KEY",
+      description = "The key to reshard, with custom sharding.")
+  private @Nullable String shardKey;
+
+  @Option(names = "--abort", description = "Roll back the running step instead.")
+  private boolean abort;
+
+  @Mixin private LongOperation operation = new LongOperation();
+
+  private record Result(String collection, JsonNode shardKey, int shards, int steps) {}
+
+  @Override
+  CommandExit run(Session session) throws CommandFailure, AdminException, InterruptedException {
+    if (abort ? shards != null || shardKey != null : shards == null) {
+      throw CommandFailure.usage(
+          "Pass either --shards or --abort",
+          "Use 'sampo reshard COLLECTION --shards N [--shard-key KEY]' or 'sampo reshard COLLECTION --abort'.");
+    }
+    return shards == null ? abort(session) : reshard(session, shards);
+  }
+
+  private CommandExit reshard(Session session, int target)
+      throws CommandFailure, AdminException, InterruptedException {
+    if (target < 1 || target > MAX_SHARDS) {
+      throw CommandFailure.usage(
+          "--shards is out of range", "Use a number from 1 to " + MAX_SHARDS + ".");
+    }
+    var before =
+        ClusterInspector.inspect(session.client(), List.of(collection)).collections().getFirst();
+    var key = findKey(before.layout().shardKeys());
+    if (before.health() != Health.HEALTHY) {
+      session
+          .terminal()
+          .note(
+              "warning: the collection is %s. A step ends only when its replicas are back or replaced."
+                  .formatted(before.health().label()));
+    }
+    int steps =
+        operation.await(
+            session,
+            "Resharding '" + collection + "'",
+            IF_UNFINISHED,
+            poller -> new Resharder(session.client(), poller, collection).run(key, target));
+    return session.succeed(
+        new Result(collection, key, target, steps),
+        "Collection '%s' has %s%s."
+            .formatted(
+                collection,
+                TerminalText.count(target, "shard"),
+                key.isMissingNode() ? "" : " for the key " + key));
+  }
+
+  private CommandExit abort(Session session)
+      throws CommandFailure, AdminException, InterruptedException {
+    boolean running = CollectionLayout.read(session.client(), collection).resharding() != null;
+    if (running) {
+      operation.run(
+          session,
+          "Aborting the resharding",
+          "'sampo status' shows whether the resharding has ended.",
+          poller -> new Resharder(session.client(), poller, collection).abort());
+    }
+    return session.succeed(
+        Map.of("collection", collection, "aborted", running),
+        running
+            ? "Aborted the resharding of '" + collection + "'."
+            : "Collection '" + collection + "' is not being resharded.");
+  }
+
+  /** Tries the JSON form first, which tells the number {@code 7} from the string {@code "7"}. */
+  private JsonNode findKey(List<JsonNode> keys) throws CommandFailure {
+    if (shardKey == null && keys.isEmpty()) {
+      return MissingNode.getInstance();
+    }
+    var match =
+        Stream.concat(
+                keys.stream().filter(key -> key.toString().equals(shardKey)),
+                keys.stream().filter(key -> key.asText().equals(shardKey)))
+            .findFirst();
+    if (match.isPresent()) {
+      return match.get();
+    }
+    throw CommandFailure.failed(
+        shardKey == null
+            ? "Collection '%s' uses custom sharding".formatted(collection)
+            : "Collection '%s' has no shard key '%s'".formatted(collection, shardKey),
+        keys.isEmpty()
+            ? "Leave out --shard-key."
+            : "Pass --shard-key with one of: " + TerminalText.list(keys));
+  }
+}

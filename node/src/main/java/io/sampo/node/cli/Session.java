@@ -1,0 +1,24 @@
+package io.sampo.node.cli;
+
+import io.sampo.node.admin.RestClient;
+import io.sampo.node.admin.Ticker;
+import java.net.URI;
+import java.util.List;
+
+/** A running command's server and output. */
+record Session(URI url, RestClient client, Terminal terminal, Ticker ticker, boolean json) {
+  /** Prints the command's result: the value with {@code --json}, and the lines otherwise. */
+  void result(Object value, List<String> lines) {
+    if (json) {
+      terminal.printJson(value);
+    } else {
+      lines.forEach(terminal::print);
+    }
+  }
+
+  /** Prints the result of a command that has succeeded. */
+  CommandExit succeed(Object value, String line) {
+    result(value, List.of(line));
+    return CommandExit.OK;
+  }
+}

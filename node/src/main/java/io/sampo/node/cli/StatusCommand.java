@@ -1,0 +1,38 @@
+package io.sampo.node.cli;
+
+import io.sampo.node.admin.AdminException;
+import io.sampo.node.admin.ClusterInspector;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code sampo status}. */
+@Command(
+    name = "status",
+    description = {
+      "Show peers, collections, running operations and problems.",
+      "Exits with 0 if healthy, 7 if degraded and 8 if unavailable."
+    })
+final class StatusCommand extends ClientCommand {
+  @Parameters(
+      paramLabel = "COLLECTION",
+      converter = NameConverter.class,
+      description = "Collections to show. Default: all")
+  private List<String> collections = new ArrayList<>();
+
+  @Option(names = "--replicas", description = "List every replica.")
+  private boolean replicas;
+
+  @Override
+  CommandExit run(Session session) throws AdminException, InterruptedException {
+    var report = ClusterInspector.inspect(session.client(), collections);
+    session.result(report, new StatusView(report).lines(replicas));
+    return switch (report.health()) {
+      case HEALTHY -> CommandExit.OK;
+      case DEGRADED -> CommandExit.DEGRADED;
+      case UNAVAILABLE -> CommandExit.UNAVAILABLE;
+    };
+  }
+}

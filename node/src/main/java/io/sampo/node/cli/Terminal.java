@@ -1,0 +1,68 @@
+package io.sampo.node.cli;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * The standard streams of a command. Results go to {@code out}, everything else to {@code err}. All
+ * methods escape control characters.
+ *
+ * @param interactive true if standard input is a terminal
+ * @param columns the width of the terminal on standard error, or 0 if lines cannot be redrawn there
+ */
+record Terminal(
+    BufferedReader in, PrintWriter out, PrintWriter err, boolean interactive, int columns) {
+  /** Returns the streams of the process. The launcher detects terminals, which the JDK cannot. */
+  static Terminal system() {
+    return new Terminal(
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)),
+        new PrintWriter(System.out, true, System.out.charset()),
+        new PrintWriter(System.err, true, System.err.charset()),
+        Boolean.getBoolean("sampo.terminal.input"),
+        "dumb".equals(System.getenv("TERM")) ? 0 : Integer.getInteger("sampo.terminal.columns", 0));
+  }
+
+  void print(String line) {
+    out.println(TerminalText.escape(line));
+  }
+
+  /** Prints records as JSON with snake-case keys, and maps with sorted keys. */
+  void printJson(Object value) {
+    var mapper =
+        JsonMapper.builder()
+            .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+            .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+            .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
+            .build();
+    try {
+      out.println(mapper.writeValueAsString(value));
+    } catch (JsonProcessingException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  void note(String line) {
+    err.println(TerminalText.escape(line));
+  }
+
+  /** Asks a question, and returns true only for an explicit yes. */
+  boolean ask(String question) {
+    err.print(TerminalText.escape(question) + " [y/N] ");
+    err.flush();
+    try {
+      var answer = in.readLine();
+      return answer != null && answer.strip().matches("(?i)y|yes");
+    } catch (IOException e) {
+      return false;
+    }
+  }
+}

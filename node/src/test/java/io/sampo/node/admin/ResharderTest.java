@@ -1,0 +1,56 @@
+package io.sampo.node.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sampo.node.admin.AdminException.Kind;
+import java.time.Duration;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+class ResharderTest {
+  private static final String READ = "GET /collections/c/cluster";
+  private static final String WRITE = "POST /collections/c/cluster";
+  private static final String RUNNING = "{'shard_count': 3, 'resharding_operations': [{}]}";
+
+  @AutoClose private final ScriptedServer server = new ScriptedServer();
+  private final Resharder resharder =
+      new Resharder(
+          server.client(), new Poller(new VirtualTicker(), Duration.ofSeconds(20), _ -> {}), "c");
+
+  private static String idle(int shards) {
+    return "{'shard_count': " + shards + "}";
+  }
+
+  @Test
+  void waitsForARunningStepAndThenTakesOneStepPerShard() throws Exception {
+    server.results(READ, RUNNING, idle(4), idle(4), RUNNING, idle(3), idle(3), idle(2));
+    server.results(WRITE, "true");
+
+    assertThat(resharder.run(MissingNode.getInstance(), 2)).isEqualTo(2);
+    assertThat(server.writes())
+        .hasSize(2)
+        .containsOnly(WRITE + " {\"start_resharding\":{\"direction\":\"down\"}}");
+  }
+
+  @Test
+  void doesNotRepeatAStartWhoseResponseWasLost() throws Exception {
+    server.results(READ, idle(2), idle(2), idle(3));
+    server.error(WRITE, 408, "timed out");
+
+    resharder.run(MissingNode.getInstance(), 3);
+
+    assertThat(server.writes()).hasSize(1);
+  }
+
+  @Test
+  void stopsWhenAStepIsAborted() {
+    server.results(READ, idle(2), idle(2), RUNNING, idle(2));
+    server.results(WRITE, "true");
+
+    assertThatThrownBy(() -> resharder.run(MissingNode.getInstance(), 5))
+        .hasFieldOrPropertyWithValue("kind", Kind.ABORTED);
+    assertThat(server.writes()).hasSize(1);
+  }
+}

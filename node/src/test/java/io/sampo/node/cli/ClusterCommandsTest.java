@@ -1,0 +1,140 @@
+package io.sampo.node.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.node.admin.ScriptedServer;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs commands against a scripted cluster of three peers with one collection. */
+class ClusterCommandsTest {
+  @AutoClose private final ScriptedServer server = new ScriptedServer();
+  private final Map<String, String> environment = Map.of("SAMPO_URL", server.url().toString());
+
+  /**
+   * Scripts the cluster, whose leader is peer 1.
+   *
+   * @param up the ids of the peers that are up
+   * @param replicas the replicas of the only shard, as {@code peer:state}
+   */
+  private void cluster(String up, String replicas) {
+    var peers =
+        Stream.of("1", "2", "3")
+            .map(
+                id ->
+                    "'%s': {'uri': 'http://db-%s.db:6335/', 'responsive': %s}"
+                        .formatted(id, id, up.contains(id)))
+            .collect(Collectors.joining(",", "'peers': {", "}"));
+    server.results(
+        "GET /cluster",
+        "{'status': 'enabled', 'peer_id': 1, 'raft_info': {'leader': 1}, " + peers + "}");
+    server.results("GET /cluster/telemetry", "{'cluster': {" + peers + "}}");
+    server.results("GET /cluster/plan", "{}");
+    server.results("GET /issues", "{}");
+    server.results("GET /collections", "{'collections': [{'name': 'c'}]}");
+    server.results(
+        "GET /collections/c",
+        "{'points_count': 12000, 'config': {'params': {'replication_factor': 2}}}");
+    var shards =
+        replicas
+            .replace(' ', ',')
+            .replaceAll("(\\d):(\\w+)", "{'shard_id': 0, 'peer_id': $1, 'state': '$2'}");
+    server.results(
+        "GET /collections/c/cluster", "{'shard_count': 1, 'remote_shards': [" + shards + "]}");
+    server.results("DELETE /cluster/peer/3", "false");
+  }
+
+  private CommandRun run(String line) throws InterruptedException {
+    return CommandRun.of(environment, line.split(" "));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "123, 1:Active 2:Active, 0, healthy",
+    "123, 1:Active 2:Active 3:Partial, 0, healthy",
+    "123, 1:Initializing 2:Initializing, 0, healthy",
+    "123, 1:Active 2:Recovery, 7, degraded",
+    "123, 1:Active, 7, degraded",
+    "12, 1:Active 2:Active, 7, degraded",
+    "12, 1:Dead 3:Active, 8, unavailable",
+    "123, '', 8, unavailable",
+    "1, 1:Active 2:Active, 8, unavailable"
+  })
+  void statusExitsWithTheHealth(String up, String replicas, int exit, String health)
+      throws Exception {
+    cluster(up, replicas);
+
+    var report = run("status --json").assertExit(exit).json();
+
+    assertThat(report.path("health").asText()).isEqualTo(health);
+  }
+
+  @Test
+  void statusDoesNotCountReplicasOfAPeerThatIsDown() throws Exception {
+    cluster("12", "1:Active 3:Active");
+
+    assertThat(run("status --replicas").out().lines())
+        .contains(
+            "Cluster is degraded: 2 of 3 peers up, 1 collection",
+            "COLLECTION  HEALTH    POINTS  SHARDS  ACTIVE REPLICAS",
+            "c           degraded  12,000       1              1/2",
+            "c               0  -    3     Active (peer down)",
+            "! Peer 3 (http://db-3.db:6335) is down.");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3", "db-3", "db-3.db:6335", "http://db-3.db:6335/"})
+  void drainFindsThePeerAndWarnsOfLostRedundancy(String peer) throws Exception {
+    cluster("123", "1:Active 2:Active 3:Active");
+
+    CommandRun.typing("y\n", environment, "drain", peer, "--no-wait")
+        .assertExit(0, "fewer replicas: c");
+
+    assertThat(server.writes()).containsExactly("DELETE /cluster/peer/3?drain=true&timeout=1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "123, drain 3, 6, --yes",
+    "123, drain 4 -y, 1, No peer matches",
+    "123, drain db -y, 1, No peer matches",
+    "13, drain 3 -y, 1, a majority must be up",
+    "12, drain 3 -y, 1, only copy",
+    "123, reshard c --shards 2 --shard-key k, 1, Leave out --shard-key"
+  })
+  void refusedCommandsChangeNothing(String up, String line, int exit, String text)
+      throws Exception {
+    cluster(up, "3:Active");
+
+    assertThat(run(line).assertExit(exit, text).out()).isEmpty();
+    assertThat(server.writes()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"''", "n", "yesterday"})
+  void onlyYesConfirms(String answer) throws Exception {
+    cluster("123", "3:Active");
+
+    CommandRun.typing(answer, environment, "drain", "3").assertExit(6);
+
+    assertThat(server.writes()).isEmpty();
+  }
+
+  @Test
+  void aRunningDrainIsAwaitedWithoutConfirmationAndCanBeCancelled() throws Exception {
+    var plan = "{'draining': [{'peer_id': 3, 'replicas_left': 1}]}";
+    server.results("GET /cluster/plan", plan, plan, plan, plan);
+    server.results("DELETE /cluster/peer/3/drain", "true");
+    cluster("123", "3:Active");
+
+    run("drain 3 --timeout 1s").assertExit(5, "replicas left: 1", "--cancel");
+    run("drain 3 --cancel").assertExit(0);
+
+    assertThat(server.writes()).endsWith("DELETE /cluster/peer/3/drain");
+  }
+}
