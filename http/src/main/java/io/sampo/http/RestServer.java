@@ -1,5 +1,6 @@
 package io.sampo.http;
 
+import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.http.routes.BackupRoutes;
@@ -65,14 +66,12 @@ public final class RestServer {
     return routes;
   }
 
-  /** Starts a server for {@code /metrics} only. The stage reports whether the port was bound. */
+  /** Starts a server for metrics and health checks. The stage completes when the port is bound. */
   public static CompletionStage<ServerBinding> startMetrics(
-      ActorSystem<?> system, RestSettings settings, NodeTelemetry telemetry) {
-    return bind(
-        system,
-        settings,
-        List.of(TelemetryRoutes.metricsOnly(telemetry, settings.metricsPrefix())),
-        telemetry.rest());
+      ActorSystem<?> system, RestSettings settings, ClusterApi cluster, NodeTelemetry telemetry) {
+    var routes = new ArrayList<>(HealthAndVersionRoutes.health(settings.serving(), cluster));
+    routes.add(TelemetryRoutes.metricsOnly(telemetry, settings.metricsPrefix()));
+    return bind(system, settings, routes, telemetry.rest());
   }
 
   private static CompletionStage<ServerBinding> bind(

@@ -466,12 +466,19 @@ class RestServerTest {
             ClientSecuritySettings.OPEN);
     var binding =
         RestServer.startMetrics(
-                system, settings, TelemetryFixture.telemetry(CLUSTER, RESPONSES, RESPONSES))
+                system,
+                settings,
+                CLUSTER,
+                TelemetryFixture.telemetry(CLUSTER, RESPONSES, RESPONSES))
             .toCompletableFuture()
             .join();
     var base = "http://127.0.0.1:" + binding.localAddress().getPort();
     var metrics = HttpRequest.newBuilder(URI.create(base + "/metrics"));
     assertThat(send(metrics).body()).startsWith("# HELP my_app_info");
+    assertThat(send(HttpRequest.newBuilder(URI.create(base + "/livez"))).statusCode())
+        .isEqualTo(200);
+    assertThat(send(HttpRequest.newBuilder(URI.create(base + "/readyz"))).body())
+        .isEqualTo(get("/readyz").body());
     assertThat(send(HttpRequest.newBuilder(URI.create(base + "/collections"))).statusCode())
         .isEqualTo(404);
     binding.terminate(PATIENCE).toCompletableFuture().join();

@@ -68,7 +68,11 @@ public final class Main {
       var cluster = ClusterArguments.of(arguments, loaded.settings().cluster().enabled());
       cluster.warnings().forEach(log::warn);
       initFile.remove();
-      shutdown.stops(Node.start(loaded.settings(), cluster, snapshots));
+      var pod = PodStartup.of(loaded.settings(), System.getenv());
+      shutdown.stops(
+          pod.isPresent()
+              ? pod.get().start(cluster, snapshots)
+              : Node.start(loaded.settings(), cluster, snapshots));
       initFile.write();
     } catch (StartFailure e) {
       log.debug("Start failed", e);

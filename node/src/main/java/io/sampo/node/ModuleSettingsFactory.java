@@ -214,7 +214,8 @@ final class ModuleSettingsFactory {
   }
 
   /** Returns the settings of the metrics-only server. */
-  static RestSettings metrics(ServiceSettings service, MemoryBudget memory, int port) {
+  static RestSettings metrics(
+      ServiceSettings service, MemoryBudget memory, int port, BooleanSupplier serving) {
     return RestSettings.of(
         service.host(),
         port,
@@ -222,7 +223,7 @@ final class ModuleSettingsFactory {
         memory,
         true,
         new Identity(TITLE, Version.WIRE, Version.commit()),
-        () -> true,
+        serving,
         System::nanoTime,
         service.metricsPrefix(),
         ClientSecuritySettings.OPEN);

@@ -13,6 +13,8 @@ import io.sampo.http.RestServer;
 import io.sampo.node.config.NodeSettings;
 import io.sampo.node.config.PekkoConfig;
 import io.sampo.node.config.StorageSettings;
+import io.sampo.node.pod.ScaleDownDrain;
+import io.sampo.node.pod.StoppingPeer;
 import io.sampo.storage.io.StorageException;
 import java.io.IOException;
 import java.net.BindException;
@@ -53,6 +55,8 @@ final class Node {
   private final List<ServerBinding> servers = new ArrayList<>();
   private final KamonRegistry metrics = KamonRegistry.start();
   private @Nullable LocalNode local;
+  private @Nullable ServerBinding metricsServer;
+  private @Nullable ScaleDownDrain scaleDown;
   private AuditLog audit = AuditLog.NONE;
 
   /** True while all servers are listening. */
@@ -179,9 +183,13 @@ final class Node {
       var metrics =
           bound(
               RestServer.startMetrics(
-                  system, ModuleSettingsFactory.metrics(service, memory, port), telemetry),
+                  system,
+                  ModuleSettingsFactory.metrics(service, memory, port, () -> serving),
+                  opened.cluster(),
+                  telemetry),
               "service.metrics_port",
               port);
+      metricsServer = metrics;
       LOG.info("Metrics on {}:{}", service.host(), metrics.localAddress().getPort());
     }
     settings
@@ -251,7 +259,7 @@ final class Node {
     }
   }
 
-  private static StartFailure unreadable(StorageSettings storage, RuntimeException e) {
+  static StartFailure unreadable(StorageSettings storage, RuntimeException e) {
     var failure = cause(e, StorageException.class);
     var reason =
         failure != null
@@ -290,19 +298,21 @@ final class Node {
             });
   }
 
+  /** Makes {@link #stop} drain this peer first if its pod will not return. */
+  void beforeStop(ScaleDownDrain drain) {
+    scaleDown = drain;
+  }
+
   /** Lets in-flight requests finish, closes the storage, and returns when the node has stopped. */
   void stop() {
     stopping = true;
     LOG.info("Stopping");
     var opened = local;
     if (opened != null) {
+      drainIfScaledDown(opened);
       await(opened.handOver(), "the part in the cluster");
     }
-    endAll(ServerBinding::unbind);
-    // only now: clients would reconnect, and connections made during the unbind are lost
-    serving = false;
-    awaitLastRequests();
-    endAll(server -> server.terminate(SHUTDOWN_GRACE));
+    close(List.copyOf(servers));
     audit.close();
     if (opened != null) {
       await(opened.stop(), "the storage");
@@ -317,7 +327,31 @@ final class Node {
     LOG.info("Stopped");
   }
 
-  private void endAll(Function<ServerBinding, CompletionStage<?>> how) {
+  private void drainIfScaledDown(LocalNode opened) {
+    if (scaleDown == null) {
+      return;
+    }
+    var clientServers = servers.stream().filter(server -> !server.equals(metricsServer)).toList();
+    try {
+      scaleDown.run(new StoppingPeer(opened.cluster(), () -> close(clientServers)));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (RuntimeException e) {
+      LOG.error("Failed to drain this peer; it stops with its remaining replicas", e);
+    }
+  }
+
+  private void close(List<ServerBinding> closing) {
+    servers.removeAll(closing);
+    endAll(closing, ServerBinding::unbind);
+    // only now: clients would reconnect, and connections made during the unbind are lost
+    serving = false;
+    awaitLastRequests();
+    endAll(closing, server -> server.terminate(SHUTDOWN_GRACE));
+  }
+
+  private static void endAll(
+      List<ServerBinding> servers, Function<ServerBinding, CompletionStage<?>> how) {
     servers.stream().map(how).toList().forEach(end -> await(end, "a server"));
   }
 

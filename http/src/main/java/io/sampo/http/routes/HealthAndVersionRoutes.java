@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.data.access.RequiredAccess;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -25,14 +26,21 @@ public final class HealthAndVersionRoutes {
 
   /** Returns the routes. The node is not ready until {@code serving} says all servers listen. */
   public static List<Route> of(Identity identity, BooleanSupplier serving, ClusterApi cluster) {
-    Endpoint alive = _ -> text(200, "healthz check passed");
-    return List.of(
-        Route.withoutBody(RequiredAccess.OPEN, "GET", "/", _ -> identity(identity)),
-        Route.withoutBody(RequiredAccess.OPEN, "GET", "/healthz", alive),
-        Route.withoutBody(RequiredAccess.OPEN, "GET", "/livez", alive),
-        Route.withoutBody(RequiredAccess.OPEN, "GET", "/readyz", _ -> readiness(serving, cluster)),
+    var routes = new ArrayList<>(health(serving, cluster));
+    routes.add(Route.withoutBody(RequiredAccess.OPEN, "GET", "/", _ -> identity(identity)));
+    routes.add(
         Route.withoutBody(
             RequiredAccess.ANY, "GET", "/openapi.json", _ -> description(identity.version())));
+    return routes;
+  }
+
+  /** Returns only the health checks. */
+  public static List<Route> health(BooleanSupplier serving, ClusterApi cluster) {
+    Endpoint alive = _ -> text(200, "healthz check passed");
+    return List.of(
+        Route.withoutBody(RequiredAccess.OPEN, "GET", "/healthz", alive),
+        Route.withoutBody(RequiredAccess.OPEN, "GET", "/livez", alive),
+        Route.withoutBody(RequiredAccess.OPEN, "GET", "/readyz", _ -> readiness(serving, cluster)));
   }
 
   private static CompletionStage<RestResponse> description(String version) {
