@@ -67,8 +67,22 @@ final class ReshardingPlanner {
                 .thenComparing(peer -> !alive.contains(peer))
                 .thenComparingLong(peer -> replicas(entry, peer))
                 .thenComparingLong(PeerId::value))
-        .limit(Math.max(1, entry.config().params().replicationFactor()))
+        .limit(replicationFactor(entry, start))
         .toList();
+  }
+
+  /** A shard key may have a higher factor than its collection. Only its shards record that. */
+  private static int replicationFactor(CollectionEntry entry, ReshardingChange.Start start) {
+    int ofCollection = Math.max(1, entry.config().params().replicationFactor());
+    if (start.key() == null) {
+      return ofCollection;
+    }
+    int ofKey =
+        ReshardingRules.shards(entry, start.key()).stream()
+            .mapToInt(shard -> entry.shards().getOrDefault(shard.value(), Map.of()).size())
+            .min()
+            .orElse(0);
+    return Math.max(ofCollection, ofKey);
   }
 
   private static long replicas(CollectionEntry entry, PeerId peer) {
