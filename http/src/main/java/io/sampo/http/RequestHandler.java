@@ -261,9 +261,7 @@ final class RequestHandler {
   private CompletionStage<RestResponse> bare(AuthenticatedRequest call) {
     var request = call.request();
     if (call.match().route().access() != RequiredAccess.OPEN) {
-      return bodies
-          .discard(request, call.memory())
-          .thenCompose(_ -> call.answer(new byte[0], MultipartUpload.NONE));
+      return bodies.discard(request, call.memory()).thenCompose(_ -> profiled(call, new byte[0]));
     }
     var discarded = discardUnadmitted(request);
     return request.entity().getContentLengthOption().orElse(0)
@@ -294,10 +292,27 @@ final class RequestHandler {
             bodies
                 .collect(call.request(), call.memory())
                 .thenComposeAsync(
-                    body -> call.answer(body, MultipartUpload.NONE),
+                    body -> profiled(call, body),
                     // Without an explicit executor, a Scala-backed stage would use the JVM's common
                     // pool.
                     system.executionContext()));
+  }
+
+  /** Calls the endpoint, and offers the request to the slow request log when it ends. */
+  private CompletionStage<RestResponse> profiled(AuthenticatedRequest call, byte[] body) {
+    var clock = settings.nanoClock();
+    long start = clock.getAsLong();
+    return call.answer(body, MultipartUpload.NONE)
+        .whenComplete(
+            (_, _) ->
+                recorder
+                    .slowRequests()
+                    .record(
+                        call.match().route().name(),
+                        call.collection(),
+                        clock.getAsLong() - start,
+                        body,
+                        JsonRequestSummary::of));
   }
 
   /** Runs {@code work} once memory is reserved ({@code admitted}), or drops the body and fails. */

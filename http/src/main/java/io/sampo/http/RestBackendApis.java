@@ -3,6 +3,7 @@ package io.sampo.http;
 import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
 
@@ -12,4 +13,5 @@ public record RestBackendApis(
     PointsApi points,
     ClusterApi cluster,
     SnapshotsApi snapshots,
-    QuotasAndIssues upkeep) {}
+    QuotasAndIssues upkeep,
+    DiagnosticsApi diagnostics) {}

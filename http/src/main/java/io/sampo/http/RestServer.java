@@ -6,7 +6,9 @@ import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.http.routes.BackupRoutes;
 import io.sampo.http.routes.ClusterRoutes;
 import io.sampo.http.routes.CollectionRoutes;
+import io.sampo.http.routes.DiagnosticRoutes;
 import io.sampo.http.routes.HealthAndVersionRoutes;
+import io.sampo.http.routes.LocalShardRoutes;
 import io.sampo.http.routes.PointRoutes;
 import io.sampo.http.routes.QuotaAndIssueRoutes;
 import io.sampo.http.routes.Route;
@@ -57,12 +59,14 @@ public final class RestServer {
         HealthAndVersionRoutes.of(settings.identity(), settings.serving(), apis.cluster()));
     routes.addAll(CollectionRoutes.of(apis.collections()));
     routes.addAll(PointRoutes.of(apis.points()));
+    routes.addAll(LocalShardRoutes.of(apis.points()));
     routes.addAll(ClusterRoutes.of(apis.cluster()));
     routes.addAll(ShardRoutes.of(apis.collections(), apis.cluster()));
     routes.addAll(SnapshotRoutes.of(apis.snapshots()));
     routes.addAll(BackupRoutes.of(apis.snapshots()));
     routes.addAll(QuotaAndIssueRoutes.of(apis.upkeep()));
     routes.addAll(TelemetryRoutes.of(telemetry, settings.metricsPrefix()));
+    routes.addAll(DiagnosticRoutes.of(apis.diagnostics(), telemetry.rest().slowRequests()));
     return routes;
   }
 

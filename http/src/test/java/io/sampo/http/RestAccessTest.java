@@ -7,6 +7,7 @@ import io.sampo.cluster.data.access.ApiKeyAuthenticator;
 import io.sampo.cluster.data.access.ClientSecuritySettings;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
@@ -43,12 +44,16 @@ class RestAccessTest {
   /** Read-only POST routes. Every other non-GET route modifies data. */
   private static final Pattern REQUESTS =
       Pattern.compile(
-          "POST /collections/\\{collection_name}/(facet|points"
+          "POST /collections/\\{collection_name}/(facet|points|shards/[^/]+/points.*"
               + "|points/(scroll|count|query|search|recommend|discover).*)");
 
-  /** Creates a snapshot, and so needs write access although it is a GET. */
-  private static final String STREAM_SHARD =
-      "GET /collections/{collection_name}/shards/{shard_id}/snapshot";
+  /** GET routes that create a snapshot or expose internals, and so need more than read access. */
+  private static final Set<String> PRIVILEGED =
+      Set.of(
+          "GET /collections/{collection_name}/shards/{shard_id}/snapshot",
+          "GET /stacktrace",
+          "GET /profiler/slow_requests",
+          "GET /debugger");
 
   private static final ResponseRecorder RESPONSES = new ResponseRecorder(InstantSource.system());
   private static final FakeCluster CLUSTER = new FakeCluster();
@@ -101,7 +106,7 @@ class RestAccessTest {
       boolean open = OPEN.contains(name);
       boolean reads =
           open
-              || (name.startsWith("GET ") && !name.equals(STREAM_SHARD))
+              || (name.startsWith("GET ") && !PRIVILEGED.contains(name))
               || REQUESTS.matcher(name).matches();
       var without = ask(name, null);
       var wrong = ask(name, "guess");
@@ -175,7 +180,8 @@ class RestAccessTest {
         nothing(PointsApi.class),
         CLUSTER,
         nothing(SnapshotsApi.class),
-        UpkeepFixture.upkeep());
+        UpkeepFixture.upkeep(),
+        nothing(DiagnosticsApi.class));
   }
 
   private static HttpResponse<String> ask(

@@ -10,6 +10,7 @@ import io.sampo.cluster.data.access.ClientSecuritySettings;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.api.ResultPage;
+import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
@@ -108,7 +109,8 @@ class RestServerTest {
                     fakePoints(),
                     CLUSTER,
                     fake(SnapshotsApi.class, UnsupportedOperationException::new),
-                    UpkeepFixture.upkeep()),
+                    UpkeepFixture.upkeep(),
+                    fake(DiagnosticsApi.class, UnsupportedOperationException::new)),
                 TelemetryFixture.telemetry(CLUSTER, RESPONSES, RESPONSES))
             .toCompletableFuture()
             .join();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
@@ -87,7 +88,8 @@ class SlowClientsTest {
                 fake(PointsApi.class),
                 cluster,
                 fake(SnapshotsApi.class),
-                UpkeepFixture.upkeep()),
+                UpkeepFixture.upkeep(),
+                fake(DiagnosticsApi.class)),
             TelemetryFixture.telemetry(cluster, responses, responses))
         .toCompletableFuture()
         .join()

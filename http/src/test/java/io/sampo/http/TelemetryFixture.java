@@ -123,7 +123,7 @@ public final class TelemetryFixture {
                 new NodeQuotaEnforcer.Status(
                     new QuotaConfig(true, 80, null, null), ResourceUsage.UNKNOWN, true, null),
             () -> OptionalLong.of(4096),
-            (_, _) -> "sampo_own 1\n"));
+            (_, _) -> CompletableFuture.completedStage("sampo_own 1\n")));
   }
 
   /** Returns a recorder with sample responses, including a 500 ms upsert and a rejected one. */

@@ -6,16 +6,20 @@ import ch.qos.logback.core.encoder.EncoderBase;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.TimeBasedRollingPolicy;
 import com.fasterxml.jackson.core.JsonFactory;
+import io.sampo.cluster.data.access.AuditEntry;
 import io.sampo.cluster.data.access.AuditLog;
+import io.sampo.cluster.data.access.AuditQuery;
 import io.sampo.cluster.data.access.Credentials;
 import io.sampo.cluster.data.access.ErrorTextTruncator;
 import io.sampo.node.config.ServiceSettings;
+import io.sampo.storage.shard.Deadline;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -134,6 +138,11 @@ final class FileAuditLog implements AuditLog {
         .filter(first -> !first.isEmpty())
         .or(() -> from.map(InetAddress::getHostAddress))
         .orElse("");
+  }
+
+  @Override
+  public List<AuditEntry> search(AuditQuery query, Deadline deadline) {
+    return AuditFileSearch.search(settings.folder(), query, deadline);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.sampo.node;
 
+import io.sampo.cluster.operations.diagnostics.NodeHealth;
 import io.sampo.cluster.operations.telemetry.Anonymization;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
 import io.sampo.node.config.KamonConfig;
@@ -45,12 +46,18 @@ final class KamonRegistry {
     refreshes.add(refresh);
   }
 
-  /** Renders the node's instruments, followed by gauges for the replicas of these collections. */
-  String text(List<CollectionTelemetry> collections, Anonymization anonymity) {
+  /** Renders the node's instruments, followed by samples of the process, health and replicas. */
+  String text(
+      ProcessMetrics process,
+      NodeHealth health,
+      List<CollectionTelemetry> collections,
+      Anonymization anonymity) {
     // A registry per scrape, because the labels depend on the request and on the current replicas.
-    var replicas = new Instruments(KamonConfig.registry());
-    ReplicaMetrics.record(replicas, collections, anonymity);
-    return text() + format(replicas).replace(ReplicaMetrics.ESCAPE, '\\');
+    var samples = new Instruments(KamonConfig.registry());
+    process.record(samples);
+    HealthMetrics.record(samples, health);
+    new ReplicaMetrics(samples, anonymity).record(collections, health);
+    return text() + format(samples).replace(ReplicaMetrics.ESCAPE, '\\');
   }
 
   /** Renders the node's instruments in Prometheus text format 0.0.4. */

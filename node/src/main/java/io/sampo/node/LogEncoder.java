@@ -6,7 +6,7 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.encoder.EncoderBase;
 import com.fasterxml.jackson.core.JsonFactory;
 import io.sampo.cluster.data.access.ErrorTextTruncator;
-import io.sampo.node.config.LogSettings.Format;
+import io.sampo.cluster.operations.diagnostics.LogControl.Format;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

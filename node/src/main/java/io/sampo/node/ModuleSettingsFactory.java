@@ -10,6 +10,7 @@ import io.sampo.cluster.node.NodeRoleAndLimits;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
+import io.sampo.cluster.operations.telemetry.SlowRequestLog;
 import io.sampo.cluster.operations.telemetry.StaticNodeInfo;
 import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
 import io.sampo.cluster.wire.NetworkSettings;
@@ -36,6 +37,8 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -235,6 +238,12 @@ final class ModuleSettingsFactory {
     var clock = InstantSource.system();
     var storage = settings.storage();
     var cluster = settings.cluster();
+    var slowRequests =
+        new SlowRequestLog(
+            Collections.min(
+                List.of(SlowRequestLog.DEFAULT_THRESHOLD, settings.service().slowRead())),
+            clock);
+    var process = new ProcessMetrics(storage.storagePath(), storage.snapshotsPath());
     return new NodeTelemetry(
         new NodeTelemetry.Dependencies(
             new StaticNodeInfo(
@@ -259,13 +268,16 @@ final class ModuleSettingsFactory {
                     : Optional.empty()),
             node.telemetry(),
             node.cluster(),
-            new ResponseRecorder(clock),
-            new ResponseRecorder(clock),
+            new ResponseRecorder(clock, slowRequests),
+            new ResponseRecorder(clock, slowRequests),
             new ProcessTelemetryReader(),
             new HostTelemetryReader(storage.storagePath()),
             node.upkeep().quotas()::status,
             audit::bytes,
-            metrics::text));
+            (collections, anonymity) ->
+                node.health()
+                    .probe()
+                    .thenApply(health -> metrics.text(process, health, collections, anonymity))));
   }
 
   private static int readThreads(StorageSettings storage) {

@@ -173,7 +173,8 @@ final class Node {
                     opened.points(),
                     opened.cluster(),
                     opened.snapshots(),
-                    opened.upkeep()),
+                    opened.upkeep(),
+                    opened.startDiagnostics(audit, Logging.control(settings.log()))),
                 telemetry),
             "service.http_port",
             service.httpPort());

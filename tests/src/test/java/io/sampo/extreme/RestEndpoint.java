@@ -22,7 +22,7 @@ record RestEndpoint(String method, String path, JsonNode operation, ApiSchemas s
    */
   private static final Pattern EXCLUDED =
       Pattern.compile(
-          ".*(recover|upload|restore|partial|cleanup|cluster/telemetry).*|(PUT|POST|DELETE) .*(cluster|quotas).*");
+          ".*(recover|upload|restore|partial|cleanup|cluster/telemetry).*|(PUT|POST|DELETE) .*(cluster|quotas|logger).*");
 
   private static final Pattern POINT_READ =
       Pattern.compile(

@@ -33,6 +33,7 @@ import io.sampo.cluster.data.collection.write.InternalWriteService;
 import io.sampo.cluster.data.remote.client.PeerFileClient;
 import io.sampo.cluster.data.remote.client.PeerReplicationClient;
 import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
+import io.sampo.cluster.operations.diagnostics.PeerQueries;
 import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
 import io.sampo.cluster.operations.upkeep.IssueRegistry;
 import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
@@ -231,6 +232,11 @@ final class ClusterMetadataPlane implements MetadataPlane {
     var exchange = new QuotaUsageExchange(network, metadata, peers);
     exchange.serve(own, executor);
     return exchange::askAll;
+  }
+
+  @Override
+  public PeerQueries queries(PeerId self, Executor executor) {
+    return new NetworkPeerQueries(network, metadata, peers, self, executor);
   }
 
   @Override

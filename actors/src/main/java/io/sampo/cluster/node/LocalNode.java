@@ -2,12 +2,16 @@ package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.data.access.AuditLog;
 import io.sampo.cluster.data.collection.NodeDataApis;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
 import io.sampo.cluster.data.hosting.PayloadIndexReconciler;
 import io.sampo.cluster.data.hosting.RaftStateFileWriter;
+import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
+import io.sampo.cluster.operations.diagnostics.LogControl;
+import io.sampo.cluster.operations.diagnostics.NodeHealthProbe;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.CollectionLoadTimes;
@@ -88,6 +92,7 @@ public final class LocalNode {
   private final ClusterApi cluster;
   private final CollectionTelemetryCollector telemetry;
   private final SnapshotsApi snapshots;
+  private final NodeHealthProbe health;
 
   private LocalNode(ActorSystem<?> system, NodeContext context) {
     this.context = context;
@@ -102,6 +107,7 @@ public final class LocalNode {
     var counts = new SnapshotCounts();
     telemetry = factory.telemetry(openings, counts);
     snapshots = factory.snapshots(apis, counts);
+    health = factory.health(cluster);
   }
 
   /**
@@ -225,6 +231,17 @@ public final class LocalNode {
 
   public TelemetrySource telemetry() {
     return telemetry;
+  }
+
+  public NodeHealthProbe health() {
+    return health;
+  }
+
+  /**
+   * Starts serving diagnostic queries to other peers, and returns the API for this node's clients.
+   */
+  public DiagnosticsApi startDiagnostics(AuditLog audit, LogControl logging) {
+    return new NodeApiFactory(context, data).diagnostics(audit, logging);
   }
 
   /**

@@ -7,6 +7,7 @@ import io.sampo.cluster.control.membership.CollectionClusterReporter;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
+import io.sampo.cluster.operations.diagnostics.PeerQueries;
 import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
 import io.sampo.cluster.operations.upkeep.IssueRegistry;
 import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
@@ -65,6 +66,11 @@ interface MetadataPlane {
   default Supplier<CompletionStage<Map<PeerId, PeerQuotaChecker.PeerUsage>>> share(
       NodeQuotaEnforcer own, Executor executor) {
     return () -> CompletableFuture.completedFuture(Map.of());
+  }
+
+  /** Returns the channel for diagnostic queries to the other peers. */
+  default PeerQueries queries(PeerId self, Executor executor) {
+    return PeerQueries.STANDALONE;
   }
 
   /** Returns access to the files of remote replicas, or empty on a standalone node. */

@@ -5,8 +5,16 @@ import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.control.membership.CollectionClusterReporter;
 import io.sampo.cluster.control.membership.ConsensusHealth;
 import io.sampo.cluster.control.membership.StandaloneClusterApi;
+import io.sampo.cluster.data.access.AuditLog;
 import io.sampo.cluster.data.collection.NodeDataApis;
 import io.sampo.cluster.data.hosting.TemporaryEngineFactory;
+import io.sampo.cluster.operations.diagnostics.AuditSearch;
+import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
+import io.sampo.cluster.operations.diagnostics.LogControl;
+import io.sampo.cluster.operations.diagnostics.MemoryReporter;
+import io.sampo.cluster.operations.diagnostics.NodeDiagnostics;
+import io.sampo.cluster.operations.diagnostics.NodeHealthProbe;
+import io.sampo.cluster.operations.diagnostics.ReplicaLagTracker;
 import io.sampo.cluster.operations.snapshot.LostShardRecreator;
 import io.sampo.cluster.operations.snapshot.SnapshotService;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
@@ -21,6 +29,7 @@ import io.sampo.cluster.operations.upkeep.PeerQuotaChecker;
 import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
 import io.sampo.storage.model.PeerId;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** Builds the APIs that REST and gRPC call, on top of a node's metadata and replicas. */
 final class NodeApiFactory {
@@ -108,6 +117,25 @@ final class NodeApiFactory {
             openings,
             counts,
             executors.management()));
+  }
+
+  NodeHealthProbe health(ClusterApi cluster) {
+    var lag =
+        new ReplicaLagTracker(
+            self, catalog::state, data.registry(), plane.queries(self, executors.gathers()));
+    return new NodeHealthProbe(
+        new NodeHealthProbe.Dependencies(
+            self, catalog, data.registry(), cluster, plane.peers(), lag, executors.management()));
+  }
+
+  DiagnosticsApi diagnostics(AuditLog audit, LogControl logging) {
+    var peers = plane.queries(self, executors.gathers());
+    // Both can take seconds, which would stall a shared pool, and both limit their concurrency.
+    Executor ownThread = task -> Thread.ofPlatform().daemon().name("sampo-diagnostics").start(task);
+    return new NodeDiagnostics(
+        new MemoryReporter(catalog, data.registry(), peers, ownThread),
+        new AuditSearch(audit, peers, ownThread),
+        logging);
   }
 
   SnapshotsApi snapshots(NodeDataApis apis, SnapshotCounts counts) {

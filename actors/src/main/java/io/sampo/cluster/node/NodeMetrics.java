@@ -30,23 +30,21 @@ public final class NodeMetrics {
     memory = new MemoryMetrics(kamon);
     controlPlaneRestarts =
         kamon
-            .counter(
-                "sampo_control_plane_restarts_total",
-                "Times that this peer's control plane was dropped and begun anew.")
+            .counter("sampo_control_plane_restarts_total", "Restarts of this peer's control plane.")
             .withoutTags();
     differences =
         kamon
             .counter(
                 "sampo_replica_differences_total",
-                "Times that a replica of another peer was found to differ from the one here.")
+                "Anti-entropy checks in which a remote replica differed from the local one.")
             .withoutTags();
     readsQueued =
         kamon
-            .gauge("sampo_reads_queued", "Parts of reads and searches that wait for a thread.")
+            .gauge("sampo_reads_queued", "Read and search tasks waiting for a thread.")
             .withoutTags();
     readsRunning =
         kamon
-            .gauge("sampo_reads_running", "Threads that read or search at this moment.")
+            .gauge("sampo_reads_running", "Threads that are running a read or search.")
             .withoutTags();
   }
 

@@ -22,7 +22,13 @@ public enum PeerRpcService {
   /** A request for a chunk of a replica's file. */
   FILE(9, Lane.FILES),
   /** A request for a peer's quota usage. */
-  QUOTA(10, Lane.SMALL);
+  QUOTA(10, Lane.SMALL),
+  /** A request for the number of operations in each of a peer's replicas. */
+  REPLICA_POSITIONS(11, Lane.SMALL),
+  /** A request for a collection's disk and memory usage on a peer. */
+  MEMORY_REPORT(12, Lane.BULK),
+  /** A search in a peer's audit log. */
+  AUDIT_SEARCH(13, Lane.BULK);
 
   /** A class of traffic with its own connection, so that large messages never delay small ones. */
   enum Lane {
@@ -57,7 +63,17 @@ public enum PeerRpcService {
   boolean isWatched() {
     return switch (this) {
       case SHARD, COPY, FILE -> true;
-      case RAFT, HEARTBEAT, PROPOSE, JOIN, STATUS, COORDINATE, QUOTA -> false;
+      case RAFT,
+          HEARTBEAT,
+          PROPOSE,
+          JOIN,
+          STATUS,
+          COORDINATE,
+          QUOTA,
+          REPLICA_POSITIONS,
+          MEMORY_REPORT,
+          AUDIT_SEARCH ->
+          false;
     };
   }
 

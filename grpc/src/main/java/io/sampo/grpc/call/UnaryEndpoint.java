@@ -130,7 +130,19 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
     if (rejection.isPresent()) {
       throw new RejectedException(new Rejection.Forbidden(rejection.get()));
     }
-    return method.handler().apply(call);
+    long start = context.clock().getAsLong();
+    var slowRequests = context.responses().slowRequests();
+    return method
+        .handler()
+        .apply(call)
+        .whenComplete(
+            (_, _) ->
+                slowRequests.record(
+                    path,
+                    collection,
+                    context.clock().getAsLong() - start,
+                    call.message(),
+                    ProtobufRequestSummary::of));
   }
 
   private HttpResponse failed(

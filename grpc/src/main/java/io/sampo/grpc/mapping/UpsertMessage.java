@@ -1,6 +1,7 @@
 package io.sampo.grpc.mapping;
 
 import com.google.protobuf.CodedInputStream;
+import io.sampo.grpc.call.PartlyDecodedMessage;
 import io.sampo.proto.Points;
 import io.sampo.storage.model.Point;
 import java.io.IOException;
@@ -12,7 +13,8 @@ import java.util.List;
  * @param rest the request without the points in {@code decoded}
  * @param decoded all points if {@link UpsertDecoder} decoded the request, otherwise empty
  */
-public record UpsertMessage(Points.UpsertPoints rest, List<Point> decoded) {
+public record UpsertMessage(Points.UpsertPoints rest, List<Point> decoded)
+    implements PartlyDecodedMessage {
   /** Decodes any request with the generated parser. */
   public static UpsertMessage parse(CodedInputStream in) throws IOException {
     return new UpsertMessage(Points.UpsertPoints.parseFrom(in), List.of());

@@ -54,17 +54,19 @@ public final class NodeMetricsRenderer {
   }
 
   private void node() {
-    out.gauge("app_info", "information about qdrant server")
+    out.gauge("app_info", "Always 1; the labels give the Qdrant API version that is served.")
         .sample(1, "name", "qdrant", "version", view.facts().version());
-    out.gauge("app_status_recovery_mode", "whether the node was started to save data only")
+    out.gauge("app_status_recovery_mode", "1 if the node runs in recovery mode.")
         .sample(view.facts().recoveryMode() ? 1 : 0);
-    out.gauge("collections_total", "collections").sample(view.collections().size());
-    var quotas = out.gauge("quota_exceeded", "whether a limit of a resource has been reached");
+    out.gauge("collections_total", "Number of collections.").sample(view.collections().size());
+    var quotas = out.gauge("quota_exceeded", "1 if the quota of the resource is exceeded.");
     quota(quotas, "resident_memory", view.quotas().memoryExceeded());
     quota(quotas, "disk_usage", view.quotas().diskExceeded());
     view.auditBytes()
         .ifPresent(
-            bytes -> out.gauge("audit_log_dir_size_bytes", "size of the audit log").sample(bytes));
+            bytes ->
+                out.gauge("audit_log_dir_size_bytes", "Size of the audit log directory.")
+                    .sample(bytes));
   }
 
   private static void quota(
@@ -80,13 +82,12 @@ public final class NodeMetricsRenderer {
             .flatMap(collection -> byName(collection, ShardStats::vectorsByName).values().stream())
             .mapToLong(Long::longValue)
             .sum();
-    out.gauge("collections_vector_total", "vectors of all collections on this peer")
+    out.gauge("collections_vector_total", "Vectors of all collections on this peer.")
         .sample(anonymity.count(vectors));
-    var byName = out.gauge("collection_vectors", "vectors on this peer");
+    var byName = out.gauge("collection_vectors", "Vectors on this peer.");
     var excluded =
         out.gauge(
-            "collection_indexed_only_excluded_points",
-            "points that searches with indexed_only do not find");
+            "collection_indexed_only_excluded_points", "Points that indexed_only searches skip.");
     for (var collection : view.collections()) {
       var id = anonymity.name(collection.name());
       byName(collection, ShardStats::vectorsByName)
@@ -103,7 +104,7 @@ public final class NodeMetricsRenderer {
                   excluded.sample(
                       anonymity.count(count), "id", id, "vector", anonymity.name(name)));
     }
-    ofEach("collection_points", "points on this peer", local -> local.info().points());
+    ofEach("collection_points", "Points on this peer.", local -> local.info().points());
   }
 
   private static Map<String, Long> byName(
@@ -120,15 +121,17 @@ public final class NodeMetricsRenderer {
     var shards = view.collections().stream().flatMap(each -> each.shards().stream()).toList();
     var active = shards.stream().mapToLong(Shard::active).summaryStatistics();
     if (active.getCount() > 0) {
-      out.gauge("collection_active_replicas_min", "active replicas of the shard that has fewest")
+      out.gauge("collection_active_replicas_min", "Lowest number of active replicas of any shard.")
           .sample(active.getMin());
-      out.gauge("collection_active_replicas_max", "active replicas of the shard that has most")
+      out.gauge("collection_active_replicas_max", "Highest number of active replicas of any shard.")
           .sample(active.getMax());
     }
-    out.gauge("collection_dead_replicas", "replicas that should be active and are not")
+    out.gauge(
+            "collection_dead_replicas",
+            "Replicas in the cluster that are neither active nor listeners.")
         .sample(shards.stream().mapToLong(Shard::dead).sum());
     var incoming =
-        out.gauge("collection_shard_transfer_incoming", "transfers to this peer that go on");
+        out.gauge("collection_shard_transfer_incoming", "Running shard transfers to this peer.");
     long self = view.cluster().map(cluster -> cluster.self().value()).orElse(0L);
     for (var collection : view.collections()) {
       incoming.sample(
@@ -137,7 +140,7 @@ public final class NodeMetricsRenderer {
           anonymity.name(collection.name()));
     }
     var outgoing =
-        out.gauge("collection_shard_transfer_outgoing", "transfers from this peer that go on");
+        out.gauge("collection_shard_transfer_outgoing", "Running shard transfers from this peer.");
     for (var collection : view.collections()) {
       outgoing.sample(
           collection.transfers().stream().filter(transfer -> transfer.from() == self).count(),
@@ -149,25 +152,24 @@ public final class NodeMetricsRenderer {
   private void updates() {
     ofEach(
         "collection_running_optimizations",
-        "segments that are being rewritten",
+        "Running segment merges and index builds.",
         local -> local.stats().runningOptimizations());
     ofEach(
         "collection_update_queue_length",
-        "updates that are not visible yet",
+        "Updates that are not yet visible to reads.",
         Local::pendingUpdates);
     ofEach(
         "collection_update_queue_deferred_points",
-        "points that reads leave out until they are optimised",
+        "Points hidden from reads until they are indexed.",
         local -> local.info().deferred());
   }
 
   private void snapshots() {
     ofSnapshots(
-        out.gauge("snapshot_creation_running", "snapshots that are being made"), Counts::creating);
+        out.gauge("snapshot_creation_running", "Snapshots being created."), Counts::creating);
     ofSnapshots(
-        out.gauge("snapshot_recovery_running", "snapshots that are being restored"),
-        Counts::restoring);
-    ofSnapshots(out.counter("snapshot_created_total", "snapshots that were made"), Counts::created);
+        out.gauge("snapshot_recovery_running", "Snapshots being restored."), Counts::restoring);
+    ofSnapshots(out.counter("snapshot_created_total", "Snapshots created."), Counts::created);
   }
 
   private void ofSnapshots(PrometheusTextBuilder.Family family, ToLongFunction<Counts> count) {
@@ -192,26 +194,31 @@ public final class NodeMetricsRenderer {
   }
 
   private void cluster() {
-    out.gauge("cluster_enabled", "whether this node belongs to a cluster")
+    out.gauge("cluster_enabled", "1 if the node runs in distributed mode.")
         .sample(view.cluster().isPresent() ? 1 : 0);
     view.cluster().ifPresent(this::cluster);
   }
 
   private void cluster(ClusterStatus cluster) {
     var raft = cluster.raft();
-    out.gauge("cluster_peers_total", "peers of the cluster").sample(cluster.peers().size());
-    out.counter("cluster_term", "term of consensus").sample(raft.term());
-    out.counter("cluster_commit", "index of the last entry that this peer knows as agreed on")
+    out.gauge("cluster_peers_total", "Number of peers in the cluster.")
+        .sample(cluster.peers().size());
+    out.counter("cluster_term", "Current Raft term.").sample(raft.term());
+    out.counter("cluster_commit", "Raft commit index on this peer.")
         .sample(raft.commit(), "peer_id", cluster.self().toString());
-    out.gauge("cluster_pending_operations_total", "entries agreed on and not applied here")
+    out.gauge(
+            "cluster_pending_operations_total",
+            "Committed Raft entries that this peer has not applied.")
         .sample(raft.pendingOperations());
-    out.gauge("cluster_voter", "whether this peer votes").sample(raft.isVoter() ? 1 : 0);
+    out.gauge("cluster_voter", "1 if this peer is a Raft voter.").sample(raft.isVoter() ? 1 : 0);
     if (cluster.thread() instanceof ConsensusThread.Working(var last)) {
-      out.counter("cluster_last_update_timestamp_seconds", "when consensus was last at work here")
+      out.counter(
+              "cluster_last_update_timestamp_seconds",
+              "Time of the last Raft activity since the Unix epoch.")
           .sample(last.getEpochSecond() + last.getNano() / NANOS_PER_SECOND);
     }
     boolean works = cluster.thread() instanceof ConsensusThread.Working;
-    out.gauge("cluster_working_state", "whether consensus is at work here")
+    out.gauge("cluster_working_state", "1 for the current state of Raft on this peer.")
         .sample(works ? 1 : 0, "state", "working")
         .sample(works ? 0 : 1, "state", "stopped");
   }
@@ -235,30 +242,33 @@ public final class NodeMetricsRenderer {
   }
 
   private void usage() {
-    usage("cpu", "bytes of vectors compared", local -> local.stats().usage().vectorBytesCompared());
+    usage(
+        "cpu",
+        "Bytes of vectors scored against queries.",
+        local -> local.stats().usage().vectorBytesCompared());
     usage(
         "payload_io_read",
-        "bytes of payloads read",
+        "Bytes of payloads read.",
         local -> local.stats().usage().payloadBytesRead());
     usage(
         "payload_io_write",
-        "bytes of payloads written",
+        "Bytes of payloads written.",
         local -> local.stats().usage().payloadBytesWritten());
     usage(
         "payload_index_io_read",
-        "bytes of payload indexes read",
+        "Bytes of payload indexes read.",
         local -> local.stats().usage().indexBytesRead());
     usage(
         "payload_index_io_write",
-        "bytes of payload indexes written",
+        "Bytes of payload indexes written.",
         local -> local.stats().usage().indexBytesWritten());
     usage(
         "vector_io_read",
-        "bytes of vectors read",
+        "Bytes of vectors read.",
         local -> local.stats().usage().vectorBytesRead());
     usage(
         "vector_io_write",
-        "bytes of vectors written",
+        "Bytes of vectors written.",
         local -> local.stats().usage().vectorBytesWritten());
   }
 
@@ -269,22 +279,24 @@ public final class NodeMetricsRenderer {
   private void process() {
     ProcessTelemetry process = view.process();
     var memory = process.memory();
-    out.gauge("memory_active_bytes", "memory that the JVM has of the system")
+    out.gauge("memory_active_bytes", "Heap, non-heap and direct memory that the JVM has committed.")
         .sample(memory.active());
-    out.gauge("memory_allocated_bytes", "memory in use").sample(memory.allocated());
-    out.gauge("memory_metadata_bytes", "memory for classes").sample(memory.metadata());
-    out.gauge("memory_resident_bytes", "memory of the process that is not paged out")
+    out.gauge("memory_allocated_bytes", "Heap, non-heap and direct memory in use.")
+        .sample(memory.allocated());
+    out.gauge("memory_metadata_bytes", "Memory for class metadata.").sample(memory.metadata());
+    out.gauge("memory_resident_bytes", "Resident set size, including mapped files.")
         .sample(memory.resident());
-    out.gauge("memory_retained_bytes", "memory that the heap holds beyond its use")
+    out.gauge("memory_retained_bytes", "Heap that is committed but unused.")
         .sample(memory.retained());
-    out.gauge("process_threads", "threads").sample(process.threads());
-    out.gauge("process_open_mmaps", "mapped parts of the address space").sample(process.openMaps());
-    out.gauge("system_max_mmaps", "mapped parts that a process may have").sample(process.maxMaps());
-    out.gauge("process_open_fds", "open files and sockets").sample(process.openFiles());
-    out.gauge("process_max_fds", "files and sockets that may be open").sample(process.maxFiles());
-    out.counter("process_minor_page_faults_total", "pages mapped without reading them")
+    out.gauge("process_threads", "Threads of the process.").sample(process.threads());
+    out.gauge("process_open_mmaps", "Memory mappings of the process.").sample(process.openMaps());
+    out.gauge("system_max_mmaps", "Limit on memory mappings per process.")
+        .sample(process.maxMaps());
+    out.gauge("process_open_fds", "Open file descriptors.").sample(process.openFiles());
+    out.gauge("process_max_fds", "Limit on open file descriptors.").sample(process.maxFiles());
+    out.counter("process_minor_page_faults_total", "Page faults served from memory.")
         .sample(process.minorFaults());
-    out.counter("process_major_page_faults_total", "pages that had to be read")
+    out.counter("process_major_page_faults_total", "Page faults that read from disk.")
         .sample(process.majorFaults());
   }
 }

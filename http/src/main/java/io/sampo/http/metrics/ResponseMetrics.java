@@ -63,18 +63,18 @@ final class ResponseMetrics {
   /** Writes the metrics, with {@code interfaceName} ("rest" or "grpc") in their names. */
   void write(PrometheusTextBuilder out, String interfaceName) {
     var name = interfaceName + "_responses_";
-    var total = out.counter(name + "total", "answers given, by endpoint and status");
+    var total = out.counter(name + "total", "Responses by endpoint and status.");
     rows.forEach(row -> total.sample("", count(row.durations().count()), row.labels()));
     var good = rows.stream().filter(Row::wentWell).toList();
-    var avg = out.gauge(name + "avg_duration_seconds", "mean time until the answer");
+    var avg = out.gauge(name + "avg_duration_seconds", "Mean latency of successful requests.");
     good.forEach(row -> avg.sample("", seconds(row.durations().avgMicros()), row.labels()));
-    var min = out.gauge(name + "min_duration_seconds", "shortest time until the answer");
+    var min = out.gauge(name + "min_duration_seconds", "Minimum latency of successful requests.");
     good.forEach(
         row -> min.sample("", seconds((double) row.durations().minMicros()), row.labels()));
-    var max = out.gauge(name + "max_duration_seconds", "longest time until the answer");
+    var max = out.gauge(name + "max_duration_seconds", "Maximum latency of successful requests.");
     good.forEach(
         row -> max.sample("", seconds((double) row.durations().maxMicros()), row.labels()));
-    var spread = out.histogram(name + "duration_seconds", "times until the answer");
+    var spread = out.histogram(name + "duration_seconds", "Latency of successful requests.");
     good.forEach(row -> spread(spread, row));
   }
 

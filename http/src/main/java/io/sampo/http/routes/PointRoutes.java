@@ -117,7 +117,7 @@ public final class PointRoutes {
 
   /** Runs a read request on a collection. */
   @FunctionalInterface
-  private interface Finder<Q, A> {
+  interface Finder<Q, A> {
     CompletionStage<A> find(String collection, Q request, ReadOptions options);
   }
 
@@ -158,7 +158,7 @@ public final class PointRoutes {
     return read(path, form, points::queryGroupsPages, PagedResultWriter::groups);
   }
 
-  private static CompletionStage<RestResponse> pages(
+  static CompletionStage<RestResponse> pages(
       CompletionStage<JsonPageWriter> result, ReadOptions options) {
     var memory = options.memory();
     return result.thenApply(first -> new RestResponse.Pages(first, memory));

@@ -57,11 +57,15 @@ public final class TelemetryRoutes {
     boolean perCollection = RequestParamParser.bool(call, "per_collection");
     return telemetry
         .view(true, RequestParamParser.timeout(call))
-        .thenApply(
+        .thenCompose(
             view ->
-                new RestResponse.Text(
-                    200,
-                    NodeMetricsRenderer.of(view, anonymity, perCollection, prefix)
-                        + telemetry.own(view, anonymity)));
+                telemetry
+                    .own(view, anonymity)
+                    .thenApply(
+                        own ->
+                            new RestResponse.Text(
+                                200,
+                                NodeMetricsRenderer.of(view, anonymity, perCollection, prefix)
+                                    + own)));
   }
 }

@@ -3,8 +3,8 @@ package io.sampo.node.config;
 import io.sampo.cluster.control.catalog.TransferPolicy;
 import io.sampo.cluster.operations.balance.BalanceMode;
 import io.sampo.cluster.operations.balance.BalanceSettings;
+import io.sampo.cluster.operations.diagnostics.LogControl.Format;
 import io.sampo.cluster.operations.upkeep.QuotaConfig;
-import io.sampo.node.config.LogSettings.Format;
 import io.sampo.node.config.StorageSettings.Fsync;
 import io.sampo.transfer.model.TransferMethod;
 import java.nio.file.Path;
@@ -188,19 +188,15 @@ public final class ConfigLoader {
   private static LogSettings log(MergedConfig from, Path workingFolder) {
     var level = level(from.optionalText("logger.log_level").orElse(from.text("log_level")));
     var disk =
-        from.flag("logger.on_disk.enabled")
-            ? Optional.of(
-                new LogSettings.Disk(
-                    workingFolder
-                        .resolve(
-                            from.optionalText("logger.on_disk.log_file")
-                                .orElse(from.text("storage.storage_path") + "/sampo.log"))
-                        .normalize(),
-                    from.optionalText("logger.on_disk.log_level")
-                        .map(ConfigLoader::level)
-                        .orElse(level),
-                    format(from.text("logger.on_disk.format"))))
-            : Optional.<LogSettings.Disk>empty();
+        new LogSettings.Disk(
+            from.flag("logger.on_disk.enabled"),
+            workingFolder
+                .resolve(
+                    from.optionalText("logger.on_disk.log_file")
+                        .orElse(from.text("storage.storage_path") + "/sampo.log"))
+                .normalize(),
+            from.optionalText("logger.on_disk.log_level").map(ConfigLoader::level).orElse(level),
+            format(from.text("logger.on_disk.format")));
     return new LogSettings(level, format(from.text("logger.format")), disk);
   }
 

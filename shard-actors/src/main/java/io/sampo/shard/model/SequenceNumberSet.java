@@ -104,4 +104,8 @@ public record SequenceNumberSet(long upTo, List<Run> beyond) {
   public long last() {
     return beyond.isEmpty() ? upTo : beyond.getLast().to();
   }
+
+  public long size() {
+    return upTo + beyond.stream().mapToLong(run -> run.to() - run.from() + 1).sum();
+  }
 }

@@ -80,4 +80,9 @@ public record VersionVector(Map<Clock, SequenceNumberSet> clocks) {
         .max()
         .orElse(0);
   }
+
+  /** Returns the number of operations. */
+  public long size() {
+    return clocks.values().stream().mapToLong(SequenceNumberSet::size).sum();
+  }
 }

@@ -5,7 +5,9 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -203,6 +205,18 @@ public final class AppendFile implements AutoCloseable {
   /** Returns the mapping that starts at offset {@code index * chunkBytes}. */
   public MemorySegment chunk(int index) {
     return chunks[index];
+  }
+
+  /** Returns the mappings of the bytes appended so far, without verifying them. Thread-safe. */
+  public List<MemorySegment> mappings() {
+    var parts = new ArrayList<MemorySegment>();
+    long remaining = lengthBytes;
+    for (var chunk : chunks) {
+      long bytes = Math.min(remaining, chunk.byteSize());
+      parts.add(chunk.asSlice(0, bytes));
+      remaining -= bytes;
+    }
+    return parts;
   }
 
   /** Returns one memory mapping of the entire file, once it is sealed against appends. */

@@ -17,33 +17,23 @@ public final class JournalMetrics implements JournalListener {
 
   /** Registers the instruments with {@code kamon}, or reuses existing ones. */
   public JournalMetrics(MetricBuilding kamon) {
-    fsync =
-        kamon
-            .timer(
-                "sampo_journal_fsync_seconds", "How long it took to force the replica log to disk.")
-            .withoutTags();
+    fsync = kamon.timer("sampo_journal_fsync_seconds", "Duration of WAL fsyncs.").withoutTags();
     commits =
-        kamon
-            .counter(
-                "sampo_journal_commits_total",
-                "Groups of writes that the replica log has committed together.")
-            .withoutTags();
+        kamon.counter("sampo_journal_commits_total", "Group commits of the WAL.").withoutTags();
     var bytes = MeasurementUnit.information().bytes();
     written =
         kamon
-            .counter(
-                "sampo_journal_written_bytes_total", "Bytes committed to the replica log.", bytes)
+            .counter("sampo_journal_written_bytes_total", "Bytes committed to the WAL.", bytes)
             .withoutTags();
     events =
         kamon
-            .histogram(
-                "sampo_journal_commit_events", "Events that one commit of the replica log held.")
+            .histogram("sampo_journal_commit_events", "Events per group commit of the WAL.")
             .withoutTags();
     history =
         kamon
             .gauge(
                 "sampo_journal_history_bytes",
-                "Bytes of deleted events that the replica log still holds for other replicas.",
+                "Size of the truncated WAL that is retained for replicas to catch up.",
                 bytes)
             .withoutTags();
   }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param readable the collections that the client may read, or {@code null} for all
  * @param usage the account to charge for I/O, or {@code null}
  * @param memory the request's reservation, for scratch space and the response
+ * @param local restricts a retrieve, scroll or count to one local replica, or {@code null}
  */
 public record ReadOptions(
     @Nullable Consistency consistency,
@@ -19,7 +20,8 @@ public record ReadOptions(
     @Nullable String affinity,
     @Nullable Set<String> readable,
     @Nullable UsageAccount usage,
-    Reservation memory) {
+    Reservation memory,
+    @Nullable LocalShard local) {
   /** The REST and gRPC header that carries the affinity value. */
   public static final String AFFINITY_HEADER = "x-qdrant-route-affinity";
 
@@ -36,19 +38,24 @@ public record ReadOptions(
       @Nullable Duration timeout,
       @Nullable String affinity,
       @Nullable Set<String> readable) {
-    this(consistency, timeout, affinity, readable, null, Reservation.UNLIMITED);
+    this(consistency, timeout, affinity, readable, null, Reservation.UNLIMITED, null);
   }
 
   /** Returns a copy that charges I/O to {@code account}, or this if it is {@code null}. */
   public ReadOptions chargedTo(@Nullable UsageAccount account) {
     return account == null
         ? this
-        : new ReadOptions(consistency, timeout, affinity, readable, account.open(), memory);
+        : new ReadOptions(consistency, timeout, affinity, readable, account.open(), memory, local);
   }
 
   /** Returns a copy that reserves memory from {@code reservation}. */
   public ReadOptions reserving(Reservation reservation) {
-    return new ReadOptions(consistency, timeout, affinity, readable, usage, reservation);
+    return new ReadOptions(consistency, timeout, affinity, readable, usage, reservation, local);
+  }
+
+  /** Returns a copy that reads only this peer's replica of a shard. */
+  public ReadOptions restrictedTo(LocalShard shard) {
+    return new ReadOptions(consistency, timeout, affinity, readable, usage, memory, shard);
   }
 
   /** Throws {@code Forbidden} if the client may not read the collection that a query refers to. */
@@ -74,4 +81,11 @@ public record ReadOptions(
       ALL
     }
   }
+
+  /**
+   * This peer's replica of a shard, in any state and with all points that it stores.
+   *
+   * @param owner selects only the points that the hash ring assigns to this shard, or {@code null}
+   */
+  public record LocalShard(ShardId shard, @Nullable ShardId owner) {}
 }

@@ -15,24 +15,22 @@ public final class RaftMetrics implements RaftListener {
   public RaftMetrics(MetricBuilding kamon) {
     append =
         kamon
-            .timer(
-                "sampo_raft_append_seconds",
-                "How long a durable write to the store of the consensus log took.")
+            .timer("sampo_raft_append_seconds", "Duration of durable writes to the Raft log.")
             .withoutTags();
     commit =
         kamon
             .timer(
                 "sampo_raft_commit_seconds",
-                "How long it took from proposing an operation until this peer knew it committed.")
+                "Time from proposing a Raft entry until this peer sees it committed.")
             .withoutTags();
     elections =
         kamon
-            .counter("sampo_raft_elections_total", "Times that this peer stood for election.")
+            .counter("sampo_raft_elections_total", "Raft elections that this peer has started.")
             .withoutTags();
     leaderChanges =
         kamon
             .counter(
-                "sampo_raft_leader_changes_total", "Terms whose leader this peer came to know.")
+                "sampo_raft_leader_changes_total", "Raft leader changes that this peer has seen.")
             .withoutTags();
   }
 

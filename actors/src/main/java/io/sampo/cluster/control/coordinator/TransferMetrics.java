@@ -30,7 +30,7 @@ public final class TransferMetrics {
     var all =
         kamon.counter(
             "sampo_transfers_total",
-            "Transfers of shards that ended while this peer hosted the coordinator.");
+            "Shard transfers that ended while this peer ran the coordinator.");
     for (var method : TransferMethod.values()) {
       var outcomes = new EnumMap<Outcome, Counter>(Outcome.class);
       for (var outcome : Outcome.values()) {

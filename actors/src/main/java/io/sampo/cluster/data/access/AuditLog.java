@@ -1,6 +1,8 @@
 package io.sampo.cluster.data.access;
 
+import io.sampo.storage.shard.Deadline;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -29,6 +31,9 @@ public interface AuditLog extends AutoCloseable {
       int status,
       Optional<InetAddress> from,
       Function<String, Optional<String>> headers);
+
+  /** Returns the newest matching entries, newest first. Blocks, and throws if auditing is off. */
+  List<AuditEntry> search(AuditQuery query, Deadline deadline);
 
   /** Returns the log's size on disk, or empty if auditing is off. */
   OptionalLong bytes();

@@ -172,7 +172,7 @@ final class RoutingPointsApi implements PointsApi {
     return divided.read(
         collection,
         () ->
-            ScatterGather.over(routes.of(collection).readers(request.shardKey()), options)
+            ScatterGather.over(routes.of(collection).readers(request.shardKey(), options), options)
                 .ask(
                     _ -> new ShardRead.Count(filter(request.filter()), request.exact()),
                     (_, count) -> count,

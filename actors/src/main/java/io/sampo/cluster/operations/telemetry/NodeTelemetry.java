@@ -45,7 +45,7 @@ public final class NodeTelemetry {
       Supplier<HostTelemetry> host,
       Supplier<NodeQuotaEnforcer.Status> quotas,
       Supplier<OptionalLong> auditBytes,
-      BiFunction<List<CollectionTelemetry>, Anonymization, String> own) {}
+      BiFunction<List<CollectionTelemetry>, Anonymization, CompletionStage<String>> own) {}
 
   /**
    * A snapshot of all node telemetry.
@@ -98,7 +98,7 @@ public final class NodeTelemetry {
   }
 
   /** Returns the current Sampo-specific metrics in Prometheus text format. */
-  public String own(View view, Anonymization anonymity) {
+  public CompletionStage<String> own(View view, Anonymization anonymity) {
     return dependencies.own().apply(view.collections(), anonymity);
   }
 

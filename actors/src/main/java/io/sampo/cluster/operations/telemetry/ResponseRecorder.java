@@ -14,12 +14,24 @@ public final class ResponseRecorder {
   private static final int MAX_COLLECTIONS = 10_000;
 
   private final InstantSource clock;
+  private final SlowRequestLog slowRequests;
   private final Map<String, Map<Integer, DurationRecorder>> byEndpoint = new ConcurrentHashMap<>();
   private final Map<String, Map<String, Map<Integer, DurationRecorder>>> byCollection =
       new ConcurrentHashMap<>();
 
+  /** Creates a recorder with a slow request log of its own. */
   public ResponseRecorder(InstantSource clock) {
+    this(clock, new SlowRequestLog(SlowRequestLog.DEFAULT_THRESHOLD, clock));
+  }
+
+  public ResponseRecorder(InstantSource clock, SlowRequestLog slowRequests) {
     this.clock = clock;
+    this.slowRequests = slowRequests;
+  }
+
+  /** Returns the slow request log, which a node's REST and gRPC recorders share. */
+  public SlowRequestLog slowRequests() {
+    return slowRequests;
   }
 
   /**

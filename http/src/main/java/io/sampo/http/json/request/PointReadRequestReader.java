@@ -7,6 +7,8 @@ import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.ReadRequest;
+import io.sampo.storage.model.ShardId;
+import org.jspecify.annotations.Nullable;
 
 /** Reads retrieve, scroll and count requests. */
 public final class PointReadRequestReader {
@@ -40,5 +42,16 @@ public final class PointReadRequestReader {
         QueryReader.filter(fields, at.member("count_request")),
         fields.or("exact", JsonValueConverters::bool, true),
         QueryReader.shardKey(fields));
+  }
+
+  /** Reads the shard whose points a local scroll or count selects, or {@code null} for all. */
+  public static @Nullable ShardId hashRingFilter(Json json) {
+    return JsonObjectAccessor.of(json, "WithFilter")
+        .optional(
+            "hash_ring_filter",
+            filter ->
+                new ShardId(
+                    JsonObjectAccessor.of(filter, "HashRingFilter")
+                        .required("expected_shard_id", JsonValueConverters::u32)));
   }
 }

@@ -21,6 +21,7 @@ import io.sampo.storage.shard.ShardRead;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -55,7 +56,11 @@ public record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetri
     RequestVectorValidator.selected(target.entry().config().params(), request.vectors());
     deadline.memory().grow(request.ids().size() * HeapSizes.RANKED_HIT_BYTES);
     var ids = new LinkedHashSet<>(request.ids());
-    var holders = target.holders(request.shardKey(), ids);
+    var local = options.local();
+    var holders =
+        local == null
+            ? target.holders(request.shardKey(), ids)
+            : Map.of(target.localReader(local), List.copyOf(ids));
     var shards = new QueriedShards(target, ScatterGather.over(holders.keySet(), options), deadline);
     var source =
         new RankedHits.Source(
@@ -138,7 +143,9 @@ public record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetri
     var deadline = deadlines.get();
     var shards =
         new QueriedShards(
-            target, ScatterGather.over(target.readers(request.shardKey()), options), deadline);
+            target,
+            ScatterGather.over(target.readers(request.shardKey(), options), options),
+            deadline);
     var source =
         new RankedHits.Source(
             shards, new PayloadAndVectorSelector(request.payload(), request.vectors()));

@@ -1,10 +1,14 @@
 package io.sampo.cluster.data.collection.routing;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ReshardingRules;
+import io.sampo.cluster.control.placement.HashRing;
 import io.sampo.cluster.operations.resharding.ReshardingHashRings;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
+import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
@@ -113,6 +117,40 @@ public final class CollectionRoutes {
         .flatMap(ring -> ring.shards().stream().map(shard -> reader(ring, shard)))
         .filter(shard -> isAsked(selector, shard.shard()))
         .toList();
+  }
+
+  /** Returns the shards that a scroll or count must query. */
+  public List<ShardReadTarget> readers(@Nullable ShardKeySelector selector, ReadOptions options) {
+    var local = options.local();
+    return local == null ? readers(selector) : List.of(localReader(local));
+  }
+
+  /** Returns the target of a read of one local replica. */
+  public ShardReadTarget localReader(ReadOptions.LocalShard local) {
+    var shard = local.shard();
+    if (!routers.containsKey(shard)) {
+      throw new RejectedException(new Rejection.NotFound(noShard(shard)));
+    }
+    var owner = local.owner();
+    return new ShardReadTarget(
+        entry.keyOf(shard).orElse(null),
+        shard,
+        router(shard),
+        owner == null ? null : ownedBy(owner));
+  }
+
+  /** Matches the points that belong to a shard; during resharding, in the larger of both rings. */
+  private Filter ownedBy(ShardId shard) {
+    if (!routers.containsKey(shard)) {
+      throw new RejectedException(new Rejection.BadRequest(noShard(shard)));
+    }
+    var ring = new HashRing(ReshardingRules.shards(entry, entry.keyOf(shard).orElse(null)));
+    return Filter.must(ring.owns(shard));
+  }
+
+  private String noShard(ShardId shard) {
+    return "shard %s does not exist in collection %s"
+        .formatted(Integer.toUnsignedString(shard.value()), entry.name());
   }
 
   /** Groups point ids by the shard that owns them, once for each selected shard key. */

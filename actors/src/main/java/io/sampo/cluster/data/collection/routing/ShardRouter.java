@@ -125,6 +125,9 @@ public final class ShardRouter {
 
   /** Returns a view for a client's read, which retries briefly during failover. */
   public ShardView retryingView(ReadOptions options) {
+    if (options.local() != null) {
+      return localView();
+    }
     var serving =
         dependencies.sets().of(id).states().values().stream().anyMatch(ReplicaState::servesReads);
     if (!serving) {
@@ -139,6 +142,29 @@ public final class ShardRouter {
       }
       throw e;
     }
+  }
+
+  /** Returns the local replica's data, even if its state forbids ordinary reads. */
+  private ShardView localView() {
+    if (dependencies.peers().isRemoved()) {
+      throw new RejectedException(REMOVED);
+    }
+    var set = dependencies.sets().of(id);
+    if (!set.states().containsKey(set.self())) {
+      throw new RejectedException(
+          new Rejection.Internal(
+              "peer %s has no replica of shard %s".formatted(set.self(), id.shard())));
+    }
+    return dependencies
+        .here()
+        .apply(id)
+        .filter(replica -> replica.isOpen() || replica.damage().isPresent())
+        .map(ReplicaHandle::data)
+        .orElseThrow(
+            () ->
+                new RejectedException(
+                    new Rejection.ShardUnavailable(
+                        "the local replica of shard " + id.shard() + " is not open yet")));
   }
 
   private ShardView retrying(Supplier<ShardView> first, ReadOptions options) {

@@ -1,0 +1,30 @@
+package io.sampo.cluster.operations.diagnostics;
+
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+
+/** Rejects a task while too many of its kind are running, instead of queueing it. Thread-safe. */
+final class ConcurrencyLimit {
+  private final String tasks;
+  private final Semaphore permits;
+
+  /** Creates a limit; {@code tasks} names them in the error message. */
+  ConcurrencyLimit(String tasks, int max) {
+    this.tasks = tasks;
+    permits = new Semaphore(max);
+  }
+
+  <T> CompletionStage<T> run(Supplier<CompletionStage<T>> task) {
+    if (!permits.tryAcquire()) {
+      return CompletableFuture.failedStage(
+          new RejectedException(new Rejection.Overloaded("too many " + tasks + " are running")));
+    }
+    return CompletableFuture.completedStage(task)
+        .thenCompose(Supplier::get)
+        .whenComplete((_, _) -> permits.release());
+  }
+}

@@ -1,0 +1,31 @@
+package io.sampo.cluster.operations.diagnostics;
+
+import io.sampo.cluster.control.catalog.TransferEntry;
+import io.sampo.cluster.control.membership.ClusterStatus;
+import io.sampo.cluster.control.membership.TransferProgress;
+import io.sampo.storage.model.PeerId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * This peer's view of its own and its cluster's health at one scrape.
+ *
+ * @param cluster empty on a standalone node
+ * @param reachable this peer and all peers with a recent heartbeat
+ * @param skewedClocks the number of peers whose clocks are too far from this peer's
+ * @param damagedReplicas the number of local replicas that could not be opened
+ * @param transfers the transfers whose source is this peer
+ */
+public record NodeHealth(
+    boolean ready,
+    Optional<ClusterStatus> cluster,
+    Set<PeerId> reachable,
+    int skewedClocks,
+    long damagedReplicas,
+    List<ReplicaLagTracker.Lag> lags,
+    List<RunningTransfer> transfers) {
+  /** A shard transfer with its progress. */
+  public record RunningTransfer(
+      String collection, TransferEntry transfer, TransferProgress progress) {}
+}

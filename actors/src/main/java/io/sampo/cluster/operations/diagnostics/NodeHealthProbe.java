@@ -1,0 +1,111 @@
+package io.sampo.cluster.operations.diagnostics;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.TransferEntry;
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.control.membership.CollectionClusterInfo;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the {@link NodeHealth}. A peer that hangs delays it by about a second and never fails
+ * it. Concurrent callers share one collection, so scrapes cannot multiply the requests to other
+ * peers. Thread-safe.
+ */
+public final class NodeHealthProbe {
+  private final Dependencies dependencies;
+  private @Nullable CompletableFuture<NodeHealth> running;
+
+  /** The sources of the report; {@code executor} assembles it. */
+  public record Dependencies(
+      PeerId self,
+      Catalog catalog,
+      ReplicaRegistry replicas,
+      ClusterApi cluster,
+      ClusterMembershipView peers,
+      ReplicaLagTracker lag,
+      Executor executor) {}
+
+  public NodeHealthProbe(Dependencies dependencies) {
+    this.dependencies = dependencies;
+  }
+
+  public synchronized CompletionStage<NodeHealth> probe() {
+    if (running == null || running.isDone()) {
+      running = collect();
+    }
+    return running.minimalCompletionStage();
+  }
+
+  private CompletableFuture<NodeHealth> collect() {
+    var status = dependencies.cluster().status();
+    var ready = dependencies.cluster().ready(Duration.ZERO).toCompletableFuture();
+    var lags =
+        status.isPresent()
+            ? dependencies.lag().measure().toCompletableFuture()
+            : CompletableFuture.completedFuture(List.<ReplicaLagTracker.Lag>of());
+    var transfers = transfers();
+    return CompletableFuture.allOf(ready, lags, transfers)
+        .thenApplyAsync(
+            _ ->
+                new NodeHealth(
+                    ready.join(),
+                    status,
+                    Set.copyOf(dependencies.peers().alive()),
+                    dependencies.peers().clockSkews().size(),
+                    damagedReplicas(),
+                    lags.join(),
+                    transfers.join()),
+            dependencies.executor());
+  }
+
+  private long damagedReplicas() {
+    return dependencies.catalog().state().collections().values().stream()
+        .flatMap(entry -> entry.shardIds().stream().map(entry::replica))
+        .filter(id -> dependencies.replicas().find(id).flatMap(ReplicaHandle::damage).isPresent())
+        .count();
+  }
+
+  private CompletableFuture<List<NodeHealth.RunningTransfer>> transfers() {
+    var pending =
+        dependencies.catalog().state().collections().values().stream()
+            .filter(entry -> entry.transfers().stream().anyMatch(this::isOutgoing))
+            .map(entry -> transfers(entry.name()).toCompletableFuture())
+            .toList();
+    return CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
+        .thenApply(_ -> pending.stream().flatMap(one -> one.join().stream()).toList());
+  }
+
+  private CompletionStage<List<NodeHealth.RunningTransfer>> transfers(String collection) {
+    return dependencies
+        .cluster()
+        .collection(collection)
+        .thenApply(info -> outgoing(collection, info))
+        .exceptionally(_ -> List.of()); // the collection was deleted meanwhile
+  }
+
+  private List<NodeHealth.RunningTransfer> outgoing(String collection, CollectionClusterInfo info) {
+    var outgoing = new ArrayList<NodeHealth.RunningTransfer>();
+    for (var transfer : info.transfers()) {
+      var progress = info.progress().get(transfer.number());
+      if (progress != null && isOutgoing(transfer)) {
+        outgoing.add(new NodeHealth.RunningTransfer(collection, transfer, progress));
+      }
+    }
+    return outgoing;
+  }
+
+  private boolean isOutgoing(TransferEntry transfer) {
+    return transfer.from() == dependencies.self().value();
+  }
+}

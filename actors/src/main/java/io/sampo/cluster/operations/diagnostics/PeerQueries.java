@@ -1,0 +1,38 @@
+package io.sampo.cluster.operations.diagnostics;
+
+import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** Sends a read-only request to all other peers and collects the responses that arrive in time. */
+public interface PeerQueries {
+  /** The queries of a standalone node, which has no other peers. */
+  PeerQueries STANDALONE =
+      new PeerQueries() {
+        @Override
+        public <Q, A> void serve(Type<Q, A> type, Function<Q, CompletionStage<A>> handler) {}
+
+        @Override
+        public <Q, A> CompletionStage<Responses<A>> askOthers(
+            Type<Q, A> type, Q request, Duration timeout) {
+          return CompletableFuture.completedStage(new Responses<>(Map.of(), List.of()));
+        }
+      };
+
+  /** A kind of query. Its classes travel as JSON, so their component names are wire format. */
+  record Type<Q, A>(PeerRpcService service, Class<Q> request, Class<A> response) {}
+
+  /** The responses, and the peers that are down, failed, timed out or run an older release. */
+  record Responses<A>(Map<PeerId, A> byPeer, List<PeerId> missing) {}
+
+  /** Registers this peer's handler for a kind of query. */
+  <Q, A> void serve(Type<Q, A> type, Function<Q, CompletionStage<A>> handler);
+
+  /** Queries all other peers. The stage never fails. */
+  <Q, A> CompletionStage<Responses<A>> askOthers(Type<Q, A> type, Q request, Duration timeout);
+}

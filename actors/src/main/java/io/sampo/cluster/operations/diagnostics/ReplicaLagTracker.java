@@ -1,0 +1,136 @@
+package io.sampo.cluster.operations.diagnostics;
+
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures how many operations the replicas on other peers are behind the local ones, with one
+ * request per peer. It works only when called, so an unmonitored cluster pays nothing.
+ *
+ * <p>A replica's position is the number of operations in its version vector. Local positions are
+ * read first, so that later writes do not count as lag. A replica that does not respond keeps its
+ * last known position. Thread-safe.
+ */
+public final class ReplicaLagTracker {
+  private static final Duration LOCAL_TIMEOUT = Duration.ofMillis(500);
+  private static final Duration PEER_TIMEOUT = Duration.ofSeconds(1);
+  private static final PeerQueries.Type<Request, Positions> QUERY =
+      new PeerQueries.Type<>(PeerRpcService.REPLICA_POSITIONS, Request.class, Positions.class);
+
+  private final PeerId self;
+  private final Supplier<CatalogState> catalog;
+  private final ReplicaRegistry replicas;
+  private final PeerQueries peers;
+  private Map<RemoteReplica, Long> lastKnown = Map.of();
+
+  /** The number of operations by which a peer's replica is behind the local one. */
+  public record Lag(String collection, ShardId shard, PeerId peer, long operations) {}
+
+  record Request() {}
+
+  /** The positions of a peer's open replicas, by persistence id. */
+  record Positions(Map<String, Long> byReplica) {
+    @Nullable Long of(ReplicaId replica) {
+      return byReplica.get(replica.persistenceId());
+    }
+  }
+
+  private record RemoteReplica(PeerId peer, ReplicaId id) {}
+
+  public ReplicaLagTracker(
+      PeerId self, Supplier<CatalogState> catalog, ReplicaRegistry replicas, PeerQueries peers) {
+    this.self = self;
+    this.catalog = catalog;
+    this.replicas = replicas;
+    this.peers = peers;
+    peers.serve(QUERY, _ -> localPositions());
+  }
+
+  /** Returns the lag of the other replicas of each shard that is active on this peer. */
+  CompletionStage<List<Lag>> measure() {
+    return localPositions()
+        .thenCompose(
+            local ->
+                peers
+                    .askOthers(QUERY, new Request(), PEER_TIMEOUT)
+                    .thenApply(remote -> compare(local, remote.byPeer())));
+  }
+
+  private CompletionStage<Positions> localPositions() {
+    var positions = new ConcurrentHashMap<String, Long>();
+    var pending = new ArrayList<CompletableFuture<?>>();
+    replicas
+        .all()
+        .forEach(
+            (id, replica) ->
+                pending.add(
+                    replica
+                        .replica()
+                        .thenAccept(
+                            state ->
+                                positions.put(id.persistenceId(), state.versionVector().size()))
+                        .toCompletableFuture()));
+    return CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
+        .orTimeout(LOCAL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .handle((_, _) -> new Positions(new HashMap<>(positions)));
+  }
+
+  private synchronized List<Lag> compare(Positions local, Map<PeerId, Positions> remote) {
+    var lags = new ArrayList<Lag>();
+    var known = new HashMap<RemoteReplica, Long>();
+    for (var entry : catalog.get().collections().values()) {
+      for (var replica : counterparts(entry)) {
+        var position =
+            Optional.ofNullable(remote.get(replica.peer()))
+                .map(positions -> positions.of(replica.id()))
+                .orElse(lastKnown.get(replica));
+        if (position == null) {
+          continue;
+        }
+        known.put(replica, position);
+        var own = local.of(replica.id());
+        if (own != null) {
+          lags.add(
+              new Lag(
+                  entry.name(), replica.id().shard(), replica.peer(), Math.max(0, own - position)));
+        }
+      }
+    }
+    lastKnown = known;
+    return lags;
+  }
+
+  private List<RemoteReplica> counterparts(CollectionEntry entry) {
+    var others = new ArrayList<RemoteReplica>();
+    entry
+        .shards()
+        .forEach(
+            (shard, states) -> {
+              var own = states.get(self.value());
+              if (own != null && own.isActive()) {
+                var id = entry.replica(new ShardId(shard));
+                states.keySet().stream()
+                    .filter(peer -> peer != self.value())
+                    .forEach(peer -> others.add(new RemoteReplica(new PeerId(peer), id)));
+              }
+            });
+    return others;
+  }
+}

@@ -1,0 +1,58 @@
+package io.sampo.cluster.operations.telemetry;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.sampo.cluster.data.access.ErrorTextTruncator;
+import java.util.Set;
+
+/**
+ * The rules for summarizing a request body in the slow request log, whatever its format. A summary
+ * keeps filters and parameters, and omits vectors, payloads and the tail of anything long. One
+ * instance tracks the size of one summary.
+ */
+public final class RequestSummarizer {
+  /** The number of elements that a summary shows of a list. */
+  public static final int MAX_ELEMENTS = 8;
+
+  /** Replaces a private value, or one for which the summary has no room. */
+  public static final JsonNode OMITTED = TextNode.valueOf("<omitted>");
+
+  private static final int MAX_DEPTH = 24;
+  private static final int MAX_TEXT_BYTES = 128;
+  private static final int MAX_CHARACTERS = 4096;
+
+  /** The approximate length of a number, or of the punctuation around another value. */
+  private static final int VALUE_CHARACTERS = 8;
+
+  /** Stored user data, and inference options, which may hold the key of a provider. */
+  private static final Set<String> PRIVATE_FIELDS = Set.of("payload", "payloads", "options");
+
+  private int remaining = MAX_CHARACTERS;
+
+  /** Charges one value of the named field, and returns false if it must be omitted. */
+  public boolean admits(String field, int depth) {
+    remaining -= VALUE_CHARACTERS;
+    return hasRoom() && depth < MAX_DEPTH && !PRIVATE_FIELDS.contains(field);
+  }
+
+  public boolean hasRoom() {
+    return remaining > 0;
+  }
+
+  /** Abbreviates and charges a string or a field name. */
+  public String text(String text) {
+    var shown = ErrorTextTruncator.abbreviate(text, MAX_TEXT_BYTES);
+    remaining -= shown.length();
+    return shown;
+  }
+
+  /** Returns the placeholder for a list of numbers. */
+  public static JsonNode numbers(int count) {
+    return TextNode.valueOf("<" + count + " numbers>");
+  }
+
+  /** Returns the placeholder for the tail of a list. */
+  public static JsonNode more(int count) {
+    return TextNode.valueOf("<" + count + " more>");
+  }
+}

@@ -1,0 +1,114 @@
+package io.sampo.cluster.operations.telemetry;
+
+import io.sampo.cluster.data.access.ErrorTextTruncator;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The slowest recent point requests of this node, by kind. Requests with the same endpoint,
+ * collection and {@linkplain RequestSummarizer summary} share an entry. A fast request costs one
+ * comparison. Thread-safe.
+ */
+public final class SlowRequestLog {
+  /** The same as Qdrant's. */
+  public static final Duration DEFAULT_THRESHOLD = Duration.ofMillis(50);
+
+  static final int MAX_ENTRIES_PER_KIND = 32;
+
+  /** Entries expire, so that one incident does not hide all later requests. */
+  static final Duration RETENTION = Duration.ofHours(24);
+
+  private static final int MAX_COLLECTION_BYTES = 1024;
+  private static final Comparator<Entry> SLOWEST_FIRST =
+      Comparator.comparing(Entry::duration).reversed();
+
+  private final long thresholdNanos;
+  private final InstantSource clock;
+  private final Map<RequestKind, List<Entry>> byKind = new EnumMap<>(RequestKind.class);
+
+  /** A class of similar requests; {@code body} is their summary as JSON. */
+  public record Shape(RequestKind kind, String endpoint, String collection, String body) {}
+
+  /**
+   * The slowest request of a shape.
+   *
+   * @param count the requests of this shape that were slow enough for the log
+   */
+  public record Entry(Shape shape, Duration duration, Instant finished, long count) {
+    private Entry merge(Entry other) {
+      var slower = duration.compareTo(other.duration) >= 0 ? this : other;
+      return new Entry(shape, slower.duration, slower.finished, count + other.count);
+    }
+  }
+
+  public SlowRequestLog(Duration threshold, InstantSource clock) {
+    thresholdNanos = threshold.toNanos();
+    this.clock = clock;
+  }
+
+  /**
+   * Records a finished request if it was slow.
+   *
+   * @param summarizer converts the body to JSON; called only if the request enters the log
+   */
+  public <B> void record(
+      String endpoint,
+      @Nullable String collection,
+      long nanos,
+      B body,
+      Function<B, String> summarizer) {
+    if (nanos < thresholdNanos || collection == null) {
+      return;
+    }
+    var duration = Duration.ofNanos(nanos);
+    var kind = RequestKind.of(endpoint);
+    if (kind.isPresent() && admits(kind.get(), duration)) {
+      var name = ErrorTextTruncator.abbreviate(collection, MAX_COLLECTION_BYTES);
+      var shape = new Shape(kind.get(), endpoint, name, summarizer.apply(body));
+      add(new Entry(shape, duration, clock.instant(), 1));
+    }
+  }
+
+  /** Returns the slowest entries of the kinds whose label contains {@code label}. */
+  public synchronized List<Entry> slowest(String label, long limit) {
+    return Stream.of(RequestKind.values())
+        .filter(kind -> kind.label().contains(label))
+        .flatMap(kind -> unexpired(kind).stream())
+        .sorted(SLOWEST_FIRST)
+        .limit(limit)
+        .toList();
+  }
+
+  private synchronized boolean admits(RequestKind kind, Duration duration) {
+    var entries = unexpired(kind);
+    return entries.size() < MAX_ENTRIES_PER_KIND
+        || duration.compareTo(entries.getLast().duration()) > 0;
+  }
+
+  private synchronized void add(Entry added) {
+    var entries = unexpired(added.shape().kind());
+    var same = entries.stream().filter(entry -> entry.shape().equals(added.shape())).findAny();
+    same.ifPresent(entries::remove);
+    entries.add(same.map(added::merge).orElse(added));
+    entries.sort(SLOWEST_FIRST);
+    if (entries.size() > MAX_ENTRIES_PER_KIND) {
+      entries.removeLast();
+    }
+  }
+
+  private List<Entry> unexpired(RequestKind kind) {
+    var entries = byKind.computeIfAbsent(kind, _ -> new ArrayList<>());
+    var oldest = clock.instant().minus(RETENTION);
+    entries.removeIf(entry -> entry.finished().isBefore(oldest));
+    return entries;
+  }
+}

@@ -1,0 +1,105 @@
+package io.sampo.http.json.request;
+
+import io.sampo.cluster.data.access.AuditEntry;
+import io.sampo.cluster.data.access.AuditQuery;
+import io.sampo.cluster.data.collection.api.ValidationRule;
+import io.sampo.cluster.operations.diagnostics.LogControl;
+import io.sampo.cluster.operations.diagnostics.LogFilter;
+import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonFormatException;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
+import io.sampo.http.json.ValidationPath;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+
+/** Reads logger changes and audit log queries. */
+public final class DiagnosticsReader {
+  private static final long DEFAULT_AUDIT_LIMIT = 100;
+
+  /** No logged value is longer, and the query is sent to every peer. */
+  private static final int MAX_FILTER_LENGTH = 1024;
+
+  private DiagnosticsReader() {}
+
+  /** Reads a change that keeps the omitted settings. As in Qdrant, {@code log_file} is ignored. */
+  public static UnaryOperator<LogControl.Settings> loggerChange(Json json) {
+    var fields = JsonObjectAccessor.of(json, "LoggerConfig");
+    var console = outputChange(fields);
+    UnaryOperator<LogControl.Settings> disk =
+        fields.or("on_disk", DiagnosticsReader::diskChange, UnaryOperator.identity());
+    return old ->
+        disk.apply(
+            new LogControl.Settings(console.apply(old.console()), old.diskEnabled(), old.disk()));
+  }
+
+  private static UnaryOperator<LogControl.Settings> diskChange(Json json) {
+    var fields = JsonObjectAccessor.of(json, "Config");
+    var enabled = fields.optional("enabled", JsonValueConverters::bool);
+    var disk = outputChange(fields);
+    return old ->
+        new LogControl.Settings(
+            old.console(),
+            Objects.requireNonNullElse(enabled, old.diskEnabled()),
+            disk.apply(old.disk()));
+  }
+
+  private static UnaryOperator<LogControl.Output> outputChange(JsonObjectAccessor fields) {
+    var filter = fields.optional("log_level", DiagnosticsReader::logFilter);
+    var format =
+        fields.optional(
+            "format", json -> JsonValueConverters.enumValue(json, LogControl.Format.class));
+    return old ->
+        new LogControl.Output(
+            Objects.requireNonNullElse(filter, old.filter()),
+            Objects.requireNonNullElse(format, old.format()));
+  }
+
+  private static LogFilter logFilter(Json json) {
+    try {
+      return LogFilter.parse(JsonValueConverters.text(json));
+    } catch (IllegalArgumentException e) {
+      throw new JsonFormatException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  public static AuditQuery auditQuery(Json json, ValidationPath at) {
+    var fields = JsonObjectAccessor.of(json, "AuditLogRequest");
+    var limit =
+        fields.optional(
+            "limit",
+            JsonValueConverters::count,
+            at,
+            ValidationRule.within(1, AuditQuery.MAX_LIMIT));
+    return new AuditQuery(
+        Objects.requireNonNullElse(
+            fields.optional("time_from", DiagnosticsReader::instant), Instant.MIN),
+        Objects.requireNonNullElse(
+            fields.optional("time_to", DiagnosticsReader::instant), Instant.MAX),
+        fields.or("filters", DiagnosticsReader::filters, Map.of()),
+        Objects.requireNonNullElse(limit, DEFAULT_AUDIT_LIMIT).intValue());
+  }
+
+  /** Rejects unknown fields, because an empty result would suggest that nothing happened. */
+  private static Map<String, String> filters(Json json) {
+    JsonObjectAccessor.of(json, "AuditLogFilters").only(AuditEntry.FIELDS.toArray(String[]::new));
+    var filters = JsonValueConverters.map(json, JsonValueConverters::text);
+    if (filters.values().stream().anyMatch(value -> value.length() > MAX_FILTER_LENGTH)) {
+      throw new JsonFormatException(
+          "a filter must have at most " + MAX_FILTER_LENGTH + " characters");
+    }
+    return filters;
+  }
+
+  private static Instant instant(Json json) {
+    try {
+      return OffsetDateTime.parse(JsonValueConverters.text(json)).toInstant();
+    } catch (DateTimeParseException _) {
+      throw new JsonFormatException("expected an RFC 3339 time such as 2026-01-31T12:00:00Z");
+    }
+  }
+}

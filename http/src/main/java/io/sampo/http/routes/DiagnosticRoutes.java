@@ -1,0 +1,94 @@
+package io.sampo.http.routes;
+
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
+import io.sampo.cluster.operations.telemetry.SlowRequestLog;
+import io.sampo.http.json.JsonPageWriter;
+import io.sampo.http.json.request.DiagnosticsReader;
+import io.sampo.http.json.response.DiagnosticsWriter;
+import io.sampo.http.json.response.MemoryReportWriter;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The endpoints for memory reports, logging, slow requests, stack traces and the audit log. */
+public final class DiagnosticRoutes {
+  private static final int DEFAULT_SLOW_REQUESTS = 10;
+  private static final Duration DEFAULT_AUDIT_TIMEOUT = Duration.ofSeconds(60);
+
+  private final DiagnosticsApi diagnostics;
+  private final SlowRequestLog slowRequests;
+
+  private DiagnosticRoutes(DiagnosticsApi diagnostics, SlowRequestLog slowRequests) {
+    this.diagnostics = diagnostics;
+    this.slowRequests = slowRequests;
+  }
+
+  public static List<Route> of(DiagnosticsApi diagnostics, SlowRequestLog slowRequests) {
+    var routes = new DiagnosticRoutes(diagnostics, slowRequests);
+    return List.of(
+        Route.withoutBody(
+            RequiredAccess.READ, "GET", "/collections/{collection_name}/memory", routes::memory),
+        Route.withoutBody(RequiredAccess.READ_ALL, "GET", "/logger", _ -> routes.logger()),
+        Route.withBody(RequiredAccess.MANAGE, "POST", "/logger", routes::updateLogger),
+        Route.withoutBody(
+            RequiredAccess.MANAGE, "GET", "/profiler/slow_requests", routes::slowRequests),
+        Route.withoutBody(RequiredAccess.MANAGE, "GET", "/stacktrace", _ -> stackTraces()),
+        Route.withBody(RequiredAccess.MANAGE, "POST", "/audit/logs", routes::auditEntries),
+        Route.withoutBody(RequiredAccess.MANAGE, "GET", "/debugger", _ -> debugger()),
+        Route.withoutBody(RequiredAccess.MANAGE, "PATCH", "/debugger", _ -> debugger()));
+  }
+
+  private CompletionStage<RestResponse> memory(RestCall call) {
+    return RestResponseFactory.later(
+        diagnostics.memory(RequestParamParser.collection(call)), MemoryReportWriter::write);
+  }
+
+  private CompletionStage<RestResponse> logger() {
+    var logging = diagnostics.logging();
+    return RestResponseFactory.now(
+        out -> DiagnosticsWriter.logger(logging.settings(), logging.file(), out));
+  }
+
+  private CompletionStage<RestResponse> updateLogger(RestCall call) {
+    diagnostics
+        .logging()
+        .update(RequestBodyParser.read(call, (json, _) -> DiagnosticsReader.loggerChange(json)));
+    return RestResponseFactory.now(out -> out.writeBoolean(true));
+  }
+
+  private CompletionStage<RestResponse> slowRequests(RestCall call) {
+    long limit = RequestParamParser.number(call, "limit", DEFAULT_SLOW_REQUESTS);
+    var entries = slowRequests.slowest(call.query().getOrDefault("request", ""), limit);
+    return RestResponseFactory.now(out -> DiagnosticsWriter.slowRequests(entries, out));
+  }
+
+  private static CompletionStage<RestResponse> stackTraces() {
+    var threads = Thread.getAllStackTraces();
+    return RestResponseFactory.now(out -> DiagnosticsWriter.stackTraces(threads, out));
+  }
+
+  private CompletionStage<RestResponse> auditEntries(RestCall call) {
+    var timeout =
+        Objects.requireNonNullElse(RequestParamParser.timeout(call), DEFAULT_AUDIT_TIMEOUT);
+    var query = RequestBodyParser.read(call, DiagnosticsReader::auditQuery);
+    return diagnostics
+        .auditEntries(query, timeout)
+        .thenApply(
+            found ->
+                new RestResponse.Pages(
+                    JsonPageWriter.of(out -> DiagnosticsWriter.auditEntries(found, out)),
+                    call.memory()));
+  }
+
+  private static CompletionStage<RestResponse> debugger() {
+    return CompletableFuture.failedStage(
+        new RejectedException(
+            new Rejection.NotImplemented(
+                "native profiling with Pyroscope (use JDK Flight Recorder instead)")));
+  }
+}

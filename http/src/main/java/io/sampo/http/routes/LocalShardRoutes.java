@@ -1,0 +1,66 @@
+package io.sampo.http.routes;
+
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.http.json.JsonPageWriter;
+import io.sampo.http.json.request.PointReadRequestReader;
+import io.sampo.http.json.response.CollectionInfoWriter;
+import io.sampo.http.json.response.PagedResultWriter;
+import io.sampo.storage.model.ReadOptions;
+import io.sampo.storage.model.ShardId;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The endpoints that read this peer's replica of one shard, whatever the replica's state. */
+public final class LocalShardRoutes {
+  private static final String POINTS = "/collections/{collection_name}/shards/{shard_id}/points";
+
+  private LocalShardRoutes() {}
+
+  public static List<Route> of(PointsApi points) {
+    return List.of(
+        read(
+            "",
+            PointReadRequestReader::retrieve,
+            points::retrievePages,
+            PagedResultWriter::records),
+        read(
+            "/scroll",
+            PointReadRequestReader::scroll,
+            points::scrollPages,
+            PagedResultWriter::scroll),
+        read(
+            "/count",
+            PointReadRequestReader::count,
+            points::count,
+            count -> JsonPageWriter.of(out -> CollectionInfoWriter.count(count, out))));
+  }
+
+  private record Body<Q>(Q request, @Nullable ShardId owner) {}
+
+  private static <Q, A> Route read(
+      String path,
+      RequestBodyParser.Parser<Q> parser,
+      PointRoutes.Finder<Q, A> finder,
+      Function<A, JsonPageWriter> writer) {
+    return Route.withBody(
+        RequiredAccess.READ,
+        "POST",
+        POINTS + path,
+        call -> {
+          var collection = RequestParamParser.collection(call);
+          var shard = new ShardId(RequestParamParser.shard(call));
+          var options = RequestParamParser.readOptions(call);
+          var body =
+              RequestBodyParser.read(
+                  call,
+                  (json, at) ->
+                      new Body<>(
+                          parser.read(json, at), PointReadRequestReader.hashRingFilter(json)));
+          var local = options.restrictedTo(new ReadOptions.LocalShard(shard, body.owner()));
+          return PointRoutes.pages(
+              finder.find(collection, body.request(), local).thenApply(writer), local);
+        });
+  }
+}

@@ -1,0 +1,46 @@
+package io.sampo.node;
+
+import io.sampo.cluster.control.membership.ClusterStatus;
+import io.sampo.cluster.operations.diagnostics.NodeHealth;
+import java.util.Optional;
+import kamon.metric.MetricBuilding;
+
+/** Gauges for a node's readiness and for its view of the other peers. */
+final class HealthMetrics {
+  private HealthMetrics() {}
+
+  static void record(MetricBuilding kamon, NodeHealth health) {
+    kamon
+        .gauge("sampo_ready", "1 if the node is ready for requests.")
+        .withoutTags()
+        .update(health.ready() ? 1 : 0);
+    kamon
+        .gauge("sampo_replicas_damaged", "Local replicas that could not be opened.")
+        .withoutTags()
+        .update((double) health.damagedReplicas());
+    health.cluster().ifPresent(cluster -> cluster(kamon, health, cluster));
+  }
+
+  private static void cluster(MetricBuilding kamon, NodeHealth health, ClusterStatus cluster) {
+    var leader = cluster.raft().leader().filter(health.reachable()::contains);
+    kamon
+        .gauge("sampo_raft_has_leader", "1 if this peer knows a Raft leader and can reach it.")
+        .withoutTags()
+        .update(leader.isPresent() ? 1 : 0);
+    kamon
+        .gauge("sampo_raft_is_leader", "1 if this peer is the Raft leader.")
+        .withTag("peer_id", cluster.self().toString())
+        .update(leader.equals(Optional.of(cluster.self())) ? 1 : 0);
+    kamon
+        .gauge("sampo_peers_with_clock_skew", "Peers whose clocks are too far from this peer's.")
+        .withoutTags()
+        .update(health.skewedClocks());
+    var reachable =
+        kamon.gauge("sampo_peer_reachable", "1 if this peer receives the heartbeats of that peer.");
+    for (var peer : cluster.peers().keySet()) {
+      reachable
+          .withTag("peer_id", peer.toString())
+          .update(health.reachable().contains(peer) ? 1 : 0);
+    }
+  }
+}

@@ -1,0 +1,132 @@
+package io.sampo.node;
+
+import io.sampo.cluster.control.catalog.TransferEntry;
+import io.sampo.cluster.control.membership.ClusterStatus;
+import io.sampo.cluster.control.membership.TransferProgress;
+import io.sampo.cluster.node.NodeMetrics;
+import io.sampo.cluster.operations.diagnostics.NodeHealth;
+import io.sampo.cluster.operations.diagnostics.ReplicaLagTracker;
+import io.sampo.cluster.operations.telemetry.Anonymization;
+import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
+import io.sampo.cluster.operations.telemetry.HostTelemetry;
+import io.sampo.cluster.operations.telemetry.NodeTelemetry;
+import io.sampo.cluster.operations.telemetry.ProcessTelemetry;
+import io.sampo.cluster.operations.telemetry.ResponseRecorder;
+import io.sampo.cluster.operations.telemetry.StaticNodeInfo;
+import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
+import io.sampo.cluster.operations.upkeep.QuotaConfig;
+import io.sampo.cluster.operations.upkeep.ResourceUsage;
+import io.sampo.http.metrics.NodeMetricsRenderer;
+import io.sampo.shard.model.ReplicaSet;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.memory.MemoryMetrics;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.VectorParams;
+import io.sampo.storage.schema.VectorsConfig;
+import io.sampo.storage.schema.WalConfig;
+import io.sampo.transfer.model.TransferMethod;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** Renders the metrics of a made-up peer to which every metric applies, without starting a node. */
+final class FullScrape {
+  private static final PeerId SELF = new PeerId(1);
+  private static final OptionalLong ONE = OptionalLong.of(1);
+
+  private FullScrape() {}
+
+  static String of(Path folder) {
+    var view = view();
+    var names = Anonymization.of(false);
+    var registry = KamonRegistry.start();
+    registry.beforeEach(new NodeMetrics(registry.instruments())::refresh);
+    var memory = new MemoryMetrics(registry.instruments());
+    memory.watch(MemoryBudget.unlimited());
+    memory.refresh();
+    return NodeMetricsRenderer.of(view, names, false, "")
+        + registry.text(new ProcessMetrics(folder, folder), health(), view.collections(), names);
+  }
+
+  private static NodeTelemetry.View view() {
+    var recorder = new ResponseRecorder(InstantSource.fixed(Instant.EPOCH));
+    recorder.record("PUT /collections/{collection_name}/points", 200, 1, true, "c");
+    recorder.record("/qdrant.Points/Upsert", 0, 1, true, "c");
+    var responses = recorder.responses(_ -> true);
+    return new NodeTelemetry.View(
+        new StaticNodeInfo(
+            new UUID(0, 0), Instant.EPOCH, "", "", false, false, ONE, 1, Optional.empty()),
+        1,
+        List.of(collection()),
+        Optional.of(cluster()),
+        Map.of(),
+        responses,
+        responses,
+        new ProcessTelemetry(
+            new ProcessTelemetry.Memory(1, 1, 1, 1, 1), ONE, ONE, ONE, ONE, ONE, ONE, ONE),
+        new HostTelemetry("", "", HostTelemetry.ContainerRuntime.NONE, 1, ONE, ONE, "", true),
+        new NodeQuotaEnforcer.Status(
+            new QuotaConfig(true, 80, null, null), ResourceUsage.UNKNOWN, true, null),
+        ONE);
+  }
+
+  private static CollectionTelemetry collection() {
+    var vectors =
+        new VectorsConfig(false, new TreeMap<>(Map.of("v", VectorParams.of(1, Distance.DOT))));
+    var params = new CollectionParams(vectors, Map.of(), 1, null, 1, 1, null, null, true, null);
+    var config =
+        new CollectionConfig(
+            params, HnswConfig.UNSET, OptimizersConfig.UNSET, WalConfig.UNSET, null, null, null);
+    var shard =
+        new CollectionTelemetry.Shard(
+            0,
+            null,
+            Optional.empty(),
+            List.of(),
+            new TreeMap<>(Map.of(SELF.value(), ReplicaState.ACTIVE)));
+    return new CollectionTelemetry("c", config, Optional.empty(), List.of(shard), List.of());
+  }
+
+  private static ClusterStatus cluster() {
+    var peers = new TreeMap<PeerId, ClusterStatus.Peer>(ReplicaSet.BY_ID);
+    peers.put(SELF, new ClusterStatus.Peer("", ""));
+    return new ClusterStatus(
+        SELF,
+        peers,
+        new ClusterStatus.RaftInfo(1, 1, 0, Optional.of(SELF), Optional.empty(), true),
+        new ClusterStatus.ConsensusThread.Working(Instant.EPOCH),
+        Map.of());
+  }
+
+  private static NodeHealth health() {
+    var transfer = new TransferEntry(1, 0, 1, 2, true, TransferMethod.STREAM_RECORDS);
+    var progress =
+        new TransferProgress(
+            TransferProgress.Stage.TRANSFERRING,
+            Duration.ZERO,
+            Optional.of(new TransferProgress.Records(1, 2)));
+    return new NodeHealth(
+        true,
+        Optional.of(cluster()),
+        Set.of(SELF),
+        0,
+        0,
+        List.of(new ReplicaLagTracker.Lag("c", new ShardId(0), new PeerId(2), 1)),
+        List.of(new NodeHealth.RunningTransfer("c", transfer, progress)));
+  }
+}

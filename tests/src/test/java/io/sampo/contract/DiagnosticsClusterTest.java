@@ -1,0 +1,226 @@
+package io.sampo.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.qdrant.client.PointIdFactory;
+import io.qdrant.client.QdrantClient;
+import io.qdrant.client.QdrantGrpcClient;
+import io.qdrant.client.QueryFactory;
+import io.qdrant.client.VectorsFactory;
+import io.qdrant.client.grpc.Points.PointStruct;
+import io.qdrant.client.grpc.Points.QueryPoints;
+import io.sampo.peers.LocalCluster;
+import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests the diagnostic endpoints on two peers, each with one shard, against the OpenAPI schemas.
+ */
+@Timeout(300)
+class DiagnosticsClusterTest {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+  private static final String COLLECTION = "/collections/c";
+  private static final int POINTS = 1200;
+  private static final int DIMENSION = 2;
+
+  private static LocalCluster cluster;
+  private static Peer peer;
+  private static OpenApiValidator schemas;
+
+  @BeforeAll
+  static void start(@TempDir Path folder) throws IOException {
+    cluster = LocalCluster.direct(folder, 2);
+    for (var each : cluster.peers()) {
+      each.set("audit.enabled", "true");
+      each.set("service.slow_query_secs", "0");
+    }
+    cluster.start();
+    peer = cluster.peer(0);
+    schemas =
+        new OpenApiValidator(
+            send(peer, "GET", "/openapi.json", "").text().getBytes(StandardCharsets.UTF_8));
+    ok(
+        "PUT",
+        COLLECTION,
+        "{'vectors':{'size':2,'distance':'Dot','on_disk':true},'sparse_vectors':{'s':{}},'shard_number':2}");
+    ok("PUT", COLLECTION + "/index?wait=true", "{'field_name':'k','field_schema':'keyword'}");
+    ok(
+        "PUT",
+        COLLECTION + "/points?wait=true",
+        IntStream.range(0, POINTS)
+            .mapToObj("{'id':%d,'vector':[1,2],'payload':{'k':'private'}}"::formatted)
+            .collect(Collectors.joining(",", "{'points':[", "]}")));
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void localReadsSeeOneReplica() {
+    var local = ok("GET", COLLECTION + "/cluster", "").at("/local_shards/0");
+    int shard = local.path("shard_id").asInt();
+    int stored = local.path("points_count").asInt();
+    var path = COLLECTION + "/shards/" + shard + "/points";
+
+    assertThat(stored).isStrictlyBetween(0, POINTS);
+    assertThat(ok("POST", path, "{'ids':" + IntStream.range(0, POINTS).boxed().toList() + "}"))
+        .hasSize(stored);
+    assertThat(ok("POST", path + "/scroll", "{'limit':5000}").path("points")).hasSize(stored);
+    assertThat(ok("POST", path + "/count", ownedBy(shard)).path("count").asInt()).isEqualTo(stored);
+    assertThat(ok("POST", path + "/scroll", ownedBy(1 - shard)).path("points")).isEmpty();
+    assertThat(send(peer, "POST", path + "/count", ownedBy(2)).status()).isEqualTo(400);
+    assertThat(send(peer, "POST", COLLECTION + "/shards/2/points/count", "{}").status())
+        .isEqualTo(404);
+    assertThat(send(cluster.peer(1), "POST", path + "/count", "{}").status()).isEqualTo(500);
+  }
+
+  private static String ownedBy(int shard) {
+    return "{'hash_ring_filter':{'expected_shard_id':" + shard + "}}";
+  }
+
+  @Test
+  void memoryIsSummedOverAllPeers() {
+    var report = ok("GET", COLLECTION + "/memory", "");
+
+    var vectors = report.at("/vectors/0/storage");
+    int bytes = POINTS * DIMENSION * Float.BYTES;
+    assertThat(vectors.path("disk_bytes").asInt()).isEqualTo(bytes);
+    assertThat(vectors.path("cached_bytes").asInt()).isBetween(1, bytes);
+    assertThat(vectors.path("expected_cache_bytes").asInt()).isZero();
+    assertThat(report.findValuesAsText("name")).containsExactly("", "s", "k");
+    assertThat(report.at("/payload_index/0/usage/ram_bytes").asInt()).isPositive();
+    assertThat(send(peer, "GET", "/collections/none/memory", "").status()).isEqualTo(404);
+  }
+
+  @Test
+  void slowRequestsCoverRestAndGrpcWithoutStoredData() throws Exception {
+    ok("PUT", "/collections/g", "{'vectors':{'size':2,'distance':'Dot'}}");
+    try (var client =
+        new QdrantClient(
+            QdrantGrpcClient.newBuilder("127.0.0.1", peer.process().grpcPort(), false, false)
+                .build())) {
+      client
+          .upsertAsync(
+              "g",
+              List.of(
+                  PointStruct.newBuilder()
+                      .setId(PointIdFactory.id(1))
+                      .setVectors(VectorsFactory.vectors(1f, 2f))
+                      .build()))
+          .get();
+      for (int i = 0; i < 2; i++) {
+        ok("POST", COLLECTION + "/points/query", "{'query':[1," + i + "],'limit':7}");
+        client
+            .queryAsync(
+                QueryPoints.newBuilder()
+                    .setCollectionName("c")
+                    .setQuery(QueryFactory.nearest(1f, (float) i))
+                    .setLimit(7)
+                    .build())
+            .get();
+      }
+    }
+
+    assertThat(ok("GET", "/profiler/slow_requests?request=query", "").path("requests"))
+        .hasSize(2)
+        .allSatisfy(
+            entry -> {
+              assertThat(entry.path("approx_count").asInt()).isEqualTo(2);
+              assertThat(entry.path("request_body").toString())
+                  .contains("<2 numbers>", "\"limit\":7");
+            });
+    assertThat(ok("GET", "/profiler/slow_requests?request=update", "").toString())
+        .contains("<1192 more>", "<1 points>")
+        .doesNotContain("private");
+  }
+
+  @Test
+  void auditEntriesOfAllPeersAreMergedNewestFirst() {
+    send(peer, "GET", "/collections/audited", "");
+    send(cluster.peer(1), "GET", "/collections/audited/exists", "");
+    var query =
+        "{'time_from':'2020-01-01T00:00:00+02:00','time_to':null,'filters':{'collection':'audited'}}";
+
+    cluster.awaitTrue(
+        "both entries",
+        TIMEOUT,
+        () -> ok("POST", "/audit/logs", query).path("entries").size() == 2);
+    assertThat(ok("POST", "/audit/logs", query).findValuesAsText("status"))
+        .containsExactly("200", "404");
+    assertThat(ok("POST", "/audit/logs", "{'limit':1}").path("entries")).hasSize(1);
+    assertThat(send(peer, "POST", "/audit/logs", "{'limit':10001}").status()).isEqualTo(422);
+    assertThat(send(peer, "POST", "/audit/logs", "{'filters':{'x':'y'}}").status()).isEqualTo(400);
+  }
+
+  @Test
+  void loggingChangesButItsFileDoesNot(@TempDir Path other) {
+    var before = ok("GET", "/logger", "");
+    assertThat(
+            send(peer, "POST", "/logger", "{'format':'json','on_disk':{'log_level':'loud'}}")
+                .status())
+        .isEqualTo(400);
+    assertThat(ok("GET", "/logger", "")).isEqualTo(before);
+
+    ok(
+        "POST",
+        "/logger",
+        "{'log_level':'info,x=debug','on_disk':{'enabled':true,'format':'json','log_file':'%s'}}"
+            .formatted(other.resolve("log")));
+
+    assertThat(peer.logs("console INFO,x=DEBUG")).isTrue();
+    assertThat(Path.of(before.at("/on_disk/log_file").asText()))
+        .content()
+        .contains("\"message\":\"Logging changed");
+    assertThat(other).isEmptyDirectory();
+    ok("POST", "/logger", before.toString());
+    assertThat(ok("GET", "/logger", "")).isEqualTo(before);
+  }
+
+  @Test
+  void stackTracesAreServedAndTheNativeProfilerIsNot() {
+    assertThat(ok("GET", "/stacktrace", "").toString())
+        .contains("sampo-flushes-0", "DiagnosticRoutes.java:");
+    assertThat(send(peer, "PATCH", "/debugger", "{}").status()).isEqualTo(501);
+  }
+
+  private static JsonNode ok(String method, String path, String body) {
+    var response = send(peer, method, path, body);
+    assertThat(response.status()).as(response.text()).isEqualTo(200);
+    try {
+      assertThat(
+              schemas.violation(
+                  method,
+                  path,
+                  new OracleResponse("200", JSON.readTree(response.text()), Map.of())))
+          .isEmpty();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return response.result();
+  }
+
+  private static RequestOutcome.Responded send(Peer to, String method, String path, String body) {
+    var json = Optional.of(body.replace('\'', '"')).filter(text -> !text.isEmpty());
+    return (RequestOutcome.Responded) to.send(method, path, json, TIMEOUT);
+  }
+}
