@@ -28,7 +28,7 @@ service:
   http_port: 6333
   # gRPC port. 0 selects a free port, and `null` disables gRPC.
   grpc_port: 6334
-  # Additional port that serves only `/metrics`, without authentication.
+  # Additional port that serves only `/metrics` and the health checks, without a key or TLS.
   metrics_port: null
   # Prefix for the names of Qdrant-compatible metrics, such as `qdrant_`.
   metrics_prefix: null
