@@ -4,6 +4,7 @@ import io.sampo.storage.optimizer.MergePolicy;
 import io.sampo.storage.optimizer.MergeThresholds;
 import io.sampo.storage.optimizer.SegmentMergeStats;
 import io.sampo.storage.search.ShardSearcher;
+import io.sampo.storage.segment.PayloadValueGrouper;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.shard.OptimizerReport;
@@ -91,6 +92,10 @@ final class MergeHistory {
       var vectors = segment.vectors(slot);
       dropped += view.schema().find(vectors.field().number()) == null ? vectors.bytes() : 0;
       outdated |= vectors.isOutdated(indexing);
+      outdated |=
+          view.payloads().count() > 0
+              && vectors.graphs().stream()
+                  .anyMatch(graph -> PayloadValueGrouper.isStale(graph, view));
       unindexed = Math.max(unindexed, vectors.unindexedBytes(indexing));
     }
     long bytes = segment.bytes();
@@ -105,6 +110,10 @@ final class MergeHistory {
         bytes,
         Math.min(dead, bytes),
         unindexed,
-        outdated);
+        outdated,
+        new SegmentMergeStats.Updates(
+            view.payloads().count(),
+            Math.max(segment.updates().bytes(), view.payloads().replacedBytes()),
+            segment.payloads().file().lengthBytes()));
   }
 }

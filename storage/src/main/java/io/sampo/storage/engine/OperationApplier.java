@@ -192,7 +192,7 @@ final class OperationApplier {
       var location = shard.points().find(id);
       unknown.unless(location != null, id);
       if (location != null) {
-        var result = edit.apply(location.segment().payload(location.row(), shard.tally()));
+        var result = edit.apply(location.payload().read(shard.tally()).payload());
         var stamps = PointStamps.keys(result.names(), logged.stamp());
         points.join(new ReplicatedPoint(id, stamps, result.set(), Map.of()), logged.number());
       }

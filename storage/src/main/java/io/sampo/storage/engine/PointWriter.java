@@ -6,8 +6,11 @@ import io.sampo.storage.model.PointStamps;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.payload.PayloadEdit;
 import io.sampo.storage.segment.FieldWriteTimestamps;
+import io.sampo.storage.segment.PayloadValueGrouper;
 import io.sampo.storage.segment.PointStateMerger;
+import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.WritableSegmentSet.Location;
 import java.util.HashSet;
@@ -65,7 +68,7 @@ final class PointWriter {
   }
 
   private Stamp latest(Location row) {
-    return row.segment().rows().hasCells(row.row())
+    return row.payload().hasCells()
         ? PointStateMerger.stamps(row.segment(), row.row(), shard.schema(), shard.tally()).latest()
         : row.segment().rows().stamp(row.row());
   }
@@ -96,7 +99,10 @@ final class PointWriter {
         tombstone == null
             ? ReplicatedPoint.of(incoming.id(), PointStamps.UNKNOWN)
             : PointStateMerger.read(
-                tombstone.segment(), tombstone.row(), shard.schema(), shard.tally());
+                tombstone.segment().updates().current(),
+                tombstone.row(),
+                shard.schema(),
+                shard.tally());
     var stamps = known.stamps().joined(incoming.stamps());
     if (stamps.equals(known.stamps())) {
       return;
@@ -130,7 +136,8 @@ final class PointWriter {
           moved
               ? incoming
               : PointStateMerger.joined(
-                  PointStateMerger.read(segment, old.row(), shard.schema(), shard.tally()),
+                  PointStateMerger.read(
+                      segment.updates().current(), old.row(), shard.schema(), shard.tally()),
                   incoming,
                   stamps),
           operation,
@@ -138,8 +145,8 @@ final class PointWriter {
       shard.points().end(old, operation);
       return;
     }
-    var payload =
-        PointStateMerger.payload(segment.payload(old.row(), shard.tally()), known, incoming);
+    var before = old.payload().read(shard.tally()).payload();
+    var payload = PointStateMerger.payload(before, known, incoming);
     var taken = new LinkedHashMap<String, VectorValue>();
     var notCopied = new HashSet<VectorField>();
     for (var field : shard.schema().fields()) {
@@ -149,6 +156,14 @@ final class PointWriter {
         if (value != null) {
           taken.put(field.name(), value);
         }
+      }
+    }
+    if (notCopied.isEmpty() && stamps.existence().equals(known.existence())) {
+      var keys = PayloadEdit.differingKeys(before, payload);
+      if (!PayloadValueGrouper.changesGroup(keys, segment, shard.indexing())) {
+        var content = new Segment.Content(payload, cells(stamps));
+        segment.updates().add(old.row(), operation, content, keys, shard.tally());
+        return;
       }
     }
     copyVectors(old, notCopied);
@@ -176,9 +191,11 @@ final class PointWriter {
       Payload payload,
       long operation,
       @Nullable Location old) {
+    shard.points().add(of.id(), operation, stamps.existence(), payload, cells(stamps), old);
+  }
+
+  private byte[] cells(PointStamps stamps) {
     // Prune settled stamps, or a point would retain one for every key that it ever had.
-    var kept = stamps.since(shard.settled());
-    var cells = FieldWriteTimestamps.encode(kept, Map.of(), shard.schema());
-    shard.points().add(of.id(), operation, stamps.existence(), payload, cells, old);
+    return FieldWriteTimestamps.encode(stamps.since(shard.settled()), Map.of(), shard.schema());
   }
 }

@@ -4,7 +4,10 @@ import io.sampo.storage.index.graph.GraphBuildParallelLoop;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.MergeSourceGraph;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.payload.PayloadEdit;
 import io.sampo.storage.segment.IntColumn;
+import io.sampo.storage.segment.PayloadRewrite;
+import io.sampo.storage.segment.PayloadVersions;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentAppender;
 import io.sampo.storage.segment.SegmentFiles;
@@ -22,29 +25,34 @@ import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Merges sealed segments into a new one, sorted by id, concurrently with writes. Copies the rows
- * that are live or client-visible at the start, then replays later deletions from the sources'
- * logs. The output is private until {@link ShardWriter#replace}. Used by the merge thread, then
- * under the shard's lock.
+ * that are live or client-visible at the start, then replays later deletions and payload updates
+ * from the sources' logs. The output is private until {@link ShardWriter#replace}. Used by the
+ * merge thread, then under the shard's lock.
  */
 final class SegmentMerge {
   private final WritableSegmentSet group;
-  private final Segment merged;
+  private final boolean keepsRows;
+  private volatile Segment merged;
   private final List<Input> inputs;
   private final UsageCounter tally;
 
-  /** One source segment, with its old-to-new row mapping and the position in its deletion log. */
+  /** One source segment, with its old-to-new row mapping and the positions in its logs. */
   private static final class Input {
     private final Segment segment;
     private final long operation;
     private final RoaringBitmap former;
     private final IntColumn movedTo = new IntColumn();
+    private final PayloadVersions payloads;
     private int followed;
+    private int followedUpdates;
     private int place;
 
     Input(Segment segment, long operation, RoaringBitmap former) {
       this.segment = segment;
       this.operation = operation;
       this.former = former;
+      payloads = segment.updates().current();
+      followedUpdates = payloads.count();
       movedTo.grow(segment.rowCount());
     }
 
@@ -77,8 +85,15 @@ final class SegmentMerge {
    * @param merged the empty output segment
    * @param sources the sealed input segments
    * @param operation the last applied operation; rows live after it are copied
+   * @param keepsRows true for a {@link PayloadRewrite} of a single source
    */
-  SegmentMerge(WritableSegmentSet group, Segment merged, List<Segment> sources, long operation) {
+  SegmentMerge(
+      WritableSegmentSet group,
+      Segment merged,
+      List<Segment> sources,
+      long operation,
+      boolean keepsRows) {
+    this.keepsRows = keepsRows;
     this.group = group;
     this.merged = merged;
     tally = merged.place().usage().tally();
@@ -99,6 +114,10 @@ final class SegmentMerge {
     return group;
   }
 
+  boolean keepsRows() {
+    return keepsRows;
+  }
+
   Segment merged() {
     return merged;
   }
@@ -108,6 +127,20 @@ final class SegmentMerge {
    * batch.
    */
   boolean copy(BooleanSupplier cancelled) {
+    return keepsRows ? rewritePayloads(cancelled) : copyLiveRows(cancelled);
+  }
+
+  private boolean rewritePayloads(BooleanSupplier cancelled) {
+    var input = inputs.getFirst();
+    if (!ShardIntegrity.verify(input.segment, SegmentFiles.ROWS::equals, cancelled)) {
+      return false;
+    }
+    merged = PayloadRewrite.run(input.payloads, input.operation, merged, cancelled, tally);
+    tally.publish();
+    return true;
+  }
+
+  private boolean copyLiveRows(BooleanSupplier cancelled) {
     for (var source : sources()) {
       if (!ShardIntegrity.verify(source, name -> !SegmentFiles.isPayloadIndex(name), cancelled)) {
         return false;
@@ -124,7 +157,7 @@ final class SegmentMerge {
     }
     int row = 0;
     for (var input = next.poll(); input != null; input = next.poll()) {
-      add(appender, input.segment, input.row());
+      add(appender, input.payloads, input.row());
       input.movedTo.set(input.row(), ++row);
       input.place++;
       if (input.isAtRow()) {
@@ -142,12 +175,14 @@ final class SegmentMerge {
     return true;
   }
 
-  private void add(SegmentAppender appender, Segment from, int row) {
+  private void add(SegmentAppender appender, PayloadVersions payloads, int row) {
+    var from = payloads.segment();
+    var stored = payloads.of(row);
     var rows = from.rows();
     appender.copyVectors(from, row, Set.of());
-    var content = from.content(row, tally);
+    var content = stored.read(tally);
     appender.add(
-        rows.id(row), rows.operation(row), rows.stamp(row), content.payload(), content.cells());
+        rows.id(row), stored.operation(), rows.stamp(row), content.payload(), content.cells());
   }
 
   private void write(SegmentAppender appender) {
@@ -161,8 +196,9 @@ final class SegmentMerge {
    * @throws CancellationException if the merge is cancelled
    */
   void finish(VectorIndexPolicy indexing, GraphBuildParallelLoop workers) {
-
-    merged.indexVectors(indexing, this::inheritance, workers);
+    if (!keepsRows) {
+      merged.indexVectors(indexing, this::inheritance, workers);
+    }
     for (var file : merged.files().values()) {
       if (workers.cancelled().getAsBoolean()) {
         throw new CancellationException("the merge was cancelled");
@@ -177,13 +213,44 @@ final class SegmentMerge {
     return inputs.stream().flatMap(input -> input.inheritance(field, merged.rowCount())).toList();
   }
 
-  /** Replays the sources' new deletions on the output, and returns the number of rows deleted. */
+  /** Replays the sources' new deletions and payload updates, and returns their number. */
   int catchUp() {
+    return inputs.stream().mapToInt(this::replayUpdates).sum() + replayDeletions();
+  }
+
+  /** Returns the output row of a source row, or -1 if it was dropped. */
+  private int outputRow(Input input, int row) {
+    return keepsRows ? row : input.movedTo.get(row) - 1;
+  }
+
+  private int replayUpdates(Input input) {
+    var latest = input.segment.updates().current();
+    var output = merged.updates();
+    int first = input.followedUpdates;
+    for (int update = first; update < latest.count(); update++) {
+      int sourceRow = latest.rowOf(update);
+      if (sourceRow >= 0) {
+        int row = outputRow(input, sourceRow);
+        var stored = latest.ofUpdate(update);
+        var content = stored.read(tally);
+        var keys =
+            PayloadEdit.differingKeys(
+                output.current().of(row).read(tally).payload(), content.payload());
+        output.add(row, stored.operation(), content, keys, tally);
+      }
+    }
+    output.write(tally);
+    tally.publish();
+    input.followedUpdates = latest.count();
+    return latest.count() - first;
+  }
+
+  private int replayDeletions() {
     int ended = 0;
     for (var input : inputs) {
       var log = input.segment.deleted();
       for (int written = log.written(); input.followed < written; input.followed++) {
-        var movedTo = input.movedTo.get(log.deletedRow(input.followed)) - 1;
+        var movedTo = outputRow(input, log.deletedRow(input.followed));
         if (movedTo >= 0) {
           merged.deleted().end(movedTo, log.deletingOperation(input.followed));
           ended++;

@@ -1,6 +1,7 @@
 package io.sampo.storage.engine;
 
 import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.segment.IndexPart;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.SparseFieldStorage;
 import io.sampo.storage.segment.VectorField;
@@ -26,7 +27,7 @@ public final class SegmentStatsReader {
         view.live(),
         view.bound() - view.live(),
         vectors(view),
-        segment.payloads().file().lengthBytes(),
+        view.payloads().bytes(),
         segment.diskBytes(),
         fieldIndexes(view));
   }
@@ -58,7 +59,7 @@ public final class SegmentStatsReader {
 
   /** Estimates the payload bytes of live points, assuming rows of equal size. */
   static long payloadBytes(SegmentView view) {
-    return ofLive(view, view.segment().payloads().file().lengthBytes());
+    return ofLive(view, view.payloads().bytes());
   }
 
   private static long ofLive(SegmentView view, long bytes) {
@@ -135,6 +136,10 @@ public final class SegmentStatsReader {
 
   /** Returns the number of live points with at least one value in the field's index. */
   static long points(SegmentView view, JsonPath field) {
-    return view.indexes().pointsWithValue(field, row -> row < view.bound() && view.isAlive(row));
+    return IndexPart.of(view, field).stream()
+        .mapToLong(
+            part ->
+                part.indexes().pointsWithValue(field, entry -> part.matches(entry, view::isAlive)))
+        .sum();
   }
 }

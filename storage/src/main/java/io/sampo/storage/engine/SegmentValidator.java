@@ -9,6 +9,7 @@ import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.SealedFileVerifier;
 import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.Stamp;
 import io.sampo.storage.payload.CborValidator;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
@@ -22,6 +23,7 @@ import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.segment.SegmentFiles.Layout;
 import io.sampo.storage.segment.SegmentIndexFiles;
 import io.sampo.storage.segment.ShardIoUsageMeter;
+import io.sampo.storage.segment.StoredPayload;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorSchema;
 import java.lang.foreign.MemorySegment;
@@ -69,6 +71,10 @@ record SegmentValidator(
           "the vector counts do not match the rows");
       for (int row = 0; row < rows; row++) {
         checkRow(segment, row);
+      }
+      var updated = segment.updates().current();
+      for (int update = 0; update < updated.count(); update++) {
+        checkPayload(updated.ofUpdate(update), segment.rows().stamp(updated.targetOf(update)));
       }
       segment.indexFiles().validate(indexes);
       for (int slot = 0; slot < layout.slots().size(); slot++) {
@@ -186,19 +192,23 @@ record SegmentValidator(
     require(
         !entry.sorted() || row == 0 || rows.compareIds(row - 1, rows, row) <= 0,
         "the rows of a sorted segment are out of order");
-    int length = rows.payloadLength(row);
+    checkPayload(segment.originalPayload(row), rows.stamp(row));
+  }
+
+  private void checkPayload(StoredPayload stored, Stamp existence) {
+    int length = stored.length();
     if (length == 0) {
       return;
     }
-    long offset = rows.payloadOffset(row);
-    long room = segment.payloads().file().lengthBytes() - length;
+    long offset = stored.offsetBytes();
+    long room = stored.file().file().lengthBytes() - length;
     require(offset >= 0 && offset < room, "a row points beyond the end of `payloads`");
-    var bytes = segment.payloads().read(offset, length);
+    var bytes = stored.file().read(offset, length);
     int end = CborValidator.objectEnd(bytes);
-    require(end > 0 && (end < length) == rows.hasCells(row), "a payload is malformed");
+    require(end > 0 && (end < length) == stored.hasCells(), "a payload is malformed");
     if (end < length) {
       FieldWriteTimestamps.decode(
-          rows.stamp(row), !layout.tombstones(), Arrays.copyOfRange(bytes, end, length), schema);
+          existence, !layout.tombstones(), Arrays.copyOfRange(bytes, end, length), schema);
     }
   }
 }

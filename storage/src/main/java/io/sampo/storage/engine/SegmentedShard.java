@@ -468,7 +468,10 @@ public final class SegmentedShard implements ShardEngine {
     }
   }
 
-  /** Applies page cache settings to sealed segments, async; {@code isNew} is true at startup. */
+  /**
+   * Applies page cache settings to sealed segments and indexes their payload updates, in the
+   * background; {@code isNew} is true at startup.
+   */
   private void placeFiles(boolean isNew) {
     var sealed = current.segments().stream().filter(view -> view.segment().isSealed()).toList();
     if (sealed.isEmpty()) {
@@ -478,11 +481,13 @@ public final class SegmentedShard implements ShardEngine {
       settings
           .background()
           .execute(
-              () ->
-                  sealed.forEach(
-                      view ->
-                          SegmentPageCachePolicy.place(
-                              view.segment(), view.indexing(), isNew, optimizer::isClosed)));
+              () -> {
+                sealed.forEach(
+                    view ->
+                        SegmentPageCachePolicy.place(
+                            view.segment(), view.indexing(), isNew, optimizer::isClosed));
+                sealed.forEach(view -> view.segment().updates().index());
+              });
     } catch (RejectedExecutionException _) {
       // The node is shutting down.
     }

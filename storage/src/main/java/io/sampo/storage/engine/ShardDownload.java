@@ -121,7 +121,7 @@ public final class ShardDownload implements AutoCloseable {
   private record OwnSegment(Path folder, SegmentFiles files) {
     /** Returns true if this segment has the same file, undamaged and no longer growing. */
     boolean has(String name, FileLengthAndChecksums extent) {
-      return !name.equals(SegmentFiles.DELETED)
+      return !SegmentFiles.isLog(name)
           && extent.equals(files.extents().get(name))
           && ResumableDownload.isComplete(DISK, folder.resolve(name), extent);
     }

@@ -65,14 +65,11 @@ public final class ShardMemoryReader {
       others.removeAll(vectors.rowFiles().values());
       others.removeAll(vectors.indexFiles().values());
     }
-    var payloads = segment.payloads().file();
-    others.remove(payloads);
+    var payloads = new ArrayList<>(segment.updates().files().values());
+    payloads.add(segment.payloads().file());
+    others.removeAll(payloads);
     var params = view.indexing().config().params();
-    add(
-        Kind.PAYLOAD,
-        "",
-        measure(List.of(payloads)),
-        mode(params.payloadMemory(), params.onDiskPayload()));
+    add(Kind.PAYLOAD, "", measure(payloads), mode(params.payloadMemory(), params.onDiskPayload()));
     view.indexes()
         .schemas()
         .forEach(

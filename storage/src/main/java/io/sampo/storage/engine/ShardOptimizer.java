@@ -40,8 +40,11 @@ import org.jspecify.annotations.Nullable;
  * the shard's lock is held only to pick the sources and to swap in the output.
  */
 final class ShardOptimizer {
-  /** Maximum backlog of deletions to replay under the lock, well below 1 ms of work. */
+  /** Backlog of deletions and payload updates that is replayed under the lock, in about 1 ms. */
   private static final int MAX_LOCKED_CATCH_UP = 1000;
+
+  /** Rounds of catching up after which a writer that is faster than the merge has to wait. */
+  private static final int MAX_CATCH_UP_ROUNDS = 8;
 
   /** Heap bytes per row of a graph build. Links and quantized vectors are off heap. */
   private static final int GRAPH_HEAP_BYTES_PER_ROW = 32;
@@ -260,7 +263,9 @@ final class ShardOptimizer {
 
   private long heapBytesPerRow(RunningMerge now) {
     boolean buildsGraph =
-        writer.indexing().indexingBytes() > 0 && now.graphs.stream().anyMatch(Objects::nonNull);
+        !now.merge.keepsRows()
+            && writer.indexing().indexingBytes() > 0
+            && now.graphs.stream().anyMatch(Objects::nonNull);
     return buildsGraph ? GRAPH_HEAP_BYTES_PER_ROW : Integer.BYTES;
   }
 
@@ -354,8 +359,7 @@ final class ShardOptimizer {
       var sizes =
           MergeHistory.sizes(
               isOfPoints ? owner.view().segments() : owner.view().tombstones(), rewrite.segments());
-      var merge =
-          writer.beginMerge(next.get().group(), rewrite.segments(), owner.view().operation());
+      var merge = writer.beginMerge(next.get().group(), rewrite, owner.view().operation());
       owner.segmentsChanged();
       var now =
           new RunningMerge(
@@ -378,7 +382,9 @@ final class ShardOptimizer {
   private boolean replace(RunningMerge now) {
     var merge = now.merge;
     while (!isOver(now)) {
-      while (merge.catchUp() > MAX_LOCKED_CATCH_UP) {
+      for (int round = 0;
+          round < MAX_CATCH_UP_ROUNDS && merge.catchUp() > MAX_LOCKED_CATCH_UP;
+          round++) {
         if (isOver(now)) {
           return false;
         }

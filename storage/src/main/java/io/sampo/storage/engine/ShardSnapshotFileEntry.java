@@ -41,7 +41,7 @@ public record ShardSnapshotFileEntry(
                           folder + name,
                           key(points, name, extent),
                           extent,
-                          segment.sealed() && !name.equals(SegmentFiles.DELETED))));
+                          segment.sealed() && !SegmentFiles.isLog(name))));
     }
     return files;
   }

@@ -6,6 +6,7 @@ import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Reservation;
+import io.sampo.storage.optimizer.MergeTask;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.search.ShardSearcher;
@@ -125,8 +126,11 @@ final class ShardWriter {
 
   /** Creates a segment without payload indexes. */
   private Segment newSegment(boolean ofTombstones) {
+    return newSegment(ofTombstones ? Layout.TOMBSTONES : Layout.points(schema.fields()));
+  }
+
+  private Segment newSegment(Layout layout) {
     var number = nextSegment++;
-    var layout = ofTombstones ? Layout.TOMBSTONES : Layout.points(schema.fields());
     return Segment.create(number, place(number), layout, FieldIndexes.empty(memory))
         .reserving(memory);
   }
@@ -206,9 +210,10 @@ final class ShardWriter {
     return all;
   }
 
-  /** Writes the buffered rows and deletes the rows that they supersede. */
+  /** Writes the buffered rows and payload updates, and deletes the superseded rows. */
   void write(long operation) {
     points.write(operation);
+    points.segments().forEach(segment -> segment.updates().write(tally));
     tombstones.write(operation);
     indexes.noticeFailures(points);
   }
@@ -305,9 +310,16 @@ final class ShardWriter {
    *
    * @param operation the last applied operation
    */
-  SegmentMerge beginMerge(WritableSegmentSet group, List<Integer> numbers, long operation) {
-    var sources = group.sealed(numbers);
-    return new SegmentMerge(group, newSegment(group == tombstones), sources, operation);
+  SegmentMerge beginMerge(WritableSegmentSet group, MergeTask task, long operation) {
+    var sources = group.sealed(task.segments());
+    var first = sources.getFirst();
+    // Only a full merge resolves rows that are hidden, or kept visible, until indexing.
+    boolean keepsRows =
+        task.why() == MergeTask.Reason.PAYLOADS
+            && first.seen().deferred() == 0
+            && first.seen().formerCount() == 0;
+    var output = keepsRows ? newSegment(first.layout()) : newSegment(group == tombstones);
+    return new SegmentMerge(group, output, sources, operation, keepsRows);
   }
 
   /** Returns the payload indexes that the merge output must have. Thread-safe. */
@@ -367,7 +379,8 @@ final class ShardWriter {
         Math.min(view.bound(), seen.bound()),
         view.live() - seen.deferred() + seen.formerCount(),
         view.operation(),
-        seen.former());
+        seen.former(),
+        view.payloads());
   }
 
   private List<SegmentView> views(WritableSegmentSet group, long operation) {
@@ -375,7 +388,14 @@ final class ShardWriter {
     for (var segment : group.segments()) {
       views.add(
           new SegmentView(
-              segment, schema, indexing, segment.rowCount(), segment.liveCount(), operation, null));
+              segment,
+              schema,
+              indexing,
+              segment.rowCount(),
+              segment.liveCount(),
+              operation,
+              null,
+              segment.updates().current()));
     }
     return views;
   }

@@ -44,7 +44,7 @@ public final class FilterPlan {
   public static FilterPlan of(Filter filter, FilterableSegment rows, Deadline deadline) {
     int bound = rows.rows();
     var limits = new FilterCompileBudget(deadline);
-    var part = new Compiler(rows, bound, limits).filter(filter);
+    var part = new Compiler(rows, bound, limits, deadline).filter(filter);
     if (part.exact()) {
       limits.release();
     }
@@ -55,7 +55,7 @@ public final class FilterPlan {
   public static List<FilterPlan> ofEach(
       List<Condition> conditions, FilterableSegment rows, Deadline deadline) {
     int bound = rows.rows();
-    return new Compiler(rows, bound, new FilterCompileBudget(deadline))
+    return new Compiler(rows, bound, new FilterCompileBudget(deadline), deadline)
         .conditions(conditions).stream()
             .map(part -> new FilterPlan(rows, bound, part, deadline))
             .toList();
@@ -97,7 +97,8 @@ public final class FilterPlan {
     return part.cardinality();
   }
 
-  private record Compiler(FilterableSegment rows, int bound, FilterCompileBudget limits) {
+  private record Compiler(
+      FilterableSegment rows, int bound, FilterCompileBudget limits, Deadline deadline) {
 
     /** Compiles a filter. Unlike in a nested filter, an empty {@code should} matches everything. */
     CompiledClause filter(Filter filter) {
@@ -137,7 +138,7 @@ public final class FilterPlan {
       var unloadedBefore = rows.indexes().unloadedFor(condition);
       var known = rows.indexes().rows(condition, bound);
       if (known != null) {
-        return CompiledClause.exactly(known);
+        return CompiledClause.exactly(rows.withUpdates(condition, known, deadline));
       }
       // The writer may load or unload the index between these calls.
       var unloaded =
@@ -179,7 +180,9 @@ public final class FilterPlan {
       var inBox =
           new Condition.Field(field.key(), null, null, null, box, null, null, null, null, null);
       var candidates = rows.indexes().rows(inBox, bound);
-      return candidates == null ? tested : tested.among(candidates);
+      return candidates == null
+          ? tested
+          : tested.among(rows.withUpdates(inBox, candidates, deadline));
     }
 
     private CompiledClause hashIn(Condition.HashIn ranges) {
@@ -206,7 +209,8 @@ public final class FilterPlan {
       if (known == null) {
         return looked;
       }
-      return known.exact() ? CompiledClause.exactly(known.rows()) : looked.among(known.rows());
+      var current = rows.withUpdates(nested, known.rows(), deadline);
+      return known.exact() ? CompiledClause.exactly(current) : looked.among(current);
     }
 
     private CompiledClause hasId(Condition.HasId hasId) {

@@ -3,6 +3,7 @@ package io.sampo.storage.filter;
 import io.sampo.storage.index.field.FieldIndexes;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.shard.Deadline;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -31,5 +32,13 @@ public interface FilterableSegment {
   /** Returns a read-only bitmap of the rows in these hash ring ranges, or null if unknown. */
   default @Nullable RoaringBitmap rowsIn(Condition.HashIn ranges) {
     return null;
+  }
+
+  /**
+   * Corrects the rows that {@link #indexes} returned for a condition: a row whose payload was
+   * updated after indexing is in the result exactly if it matches now.
+   */
+  default RoaringBitmap withUpdates(Condition condition, RoaringBitmap indexed, Deadline deadline) {
+    return indexed;
   }
 }

@@ -22,12 +22,16 @@ public final class MergePolicy {
 
   private static final int MUCH_LARGER = 2;
 
+  /** What a payload rewrite writes per row besides the payload. */
+  private static final long ROW_BYTES = 72;
+
   private MergePolicy() {}
 
   /** Returns the most useful merge, if one is due. */
   public static Optional<MergeTask> next(
       List<SegmentMergeStats> segments, MergeThresholds thresholds) {
     return vacuum(segments, thresholds)
+        .or(() -> payloads(segments, thresholds))
         .or(() -> index(segments, thresholds))
         .or(() -> rebuild(segments))
         .or(() -> merge(segments, thresholds));
@@ -60,6 +64,30 @@ public final class MergePolicy {
     }
     return segment.rows() >= thresholds.vacuumRows()
         && segment.deadShare() > thresholds.deadShare()
+        && (savesSpace || !segment.appendable());
+  }
+
+  /** Plans a payload rewrite, unless the segment is due for a merge that includes one. */
+  private static Optional<MergeTask> payloads(
+      List<SegmentMergeStats> segments, MergeThresholds thresholds) {
+    long indexingBytes = thresholds.indexingBytes();
+    return segments.stream()
+        .filter(segment -> hasManyUpdates(segment, thresholds) && !segment.outdated())
+        .filter(segment -> indexingBytes == 0 || segment.unindexedBytes() < indexingBytes)
+        .max(Comparator.comparingLong(segment -> segment.updates().bytes()))
+        .map(segment -> new MergeTask(MergeTask.Reason.PAYLOADS, List.of(segment.number())));
+  }
+
+  private static boolean hasManyUpdates(SegmentMergeStats segment, MergeThresholds thresholds) {
+    var updates = segment.updates();
+    double share = thresholds.deadShare();
+    boolean savesSpace = updates.bytes() >= MIN_RECLAIMED_BYTES;
+    if (savesSpace
+        && updates.bytes() > share * (updates.originalBytes() + ROW_BYTES * segment.rows())) {
+      return true;
+    }
+    return updates.count() >= thresholds.vacuumRows()
+        && updates.count() > share * segment.rows()
         && (savesSpace || !segment.appendable());
   }
 

@@ -12,6 +12,8 @@ public record MergeTask(Reason why, List<Integer> segments) {
   public enum Reason {
     /** Too many rows or bytes are deleted. */
     VACUUM,
+    /** Many payloads were updated. Vectors and their indexes are not rewritten. */
+    PAYLOADS,
     /** Vectors need a graph index. */
     INDEX,
     /** A graph was built with outdated settings. */

@@ -18,7 +18,37 @@ public record SegmentMergeStats(
     long bytes,
     long deadBytes,
     long unindexedBytes,
-    boolean outdated) {
+    boolean outdated,
+    Updates updates) {
+  /**
+   * The payload updates of a segment.
+   *
+   * @param bytes their size, or that of the payloads that they replaced if it is larger
+   * @param originalBytes size of the payloads that the rows were written with
+   */
+  public record Updates(int count, long bytes, long originalBytes) {}
+
+  /** Creates the statistics of a segment without payload updates. */
+  public SegmentMergeStats(
+      int number,
+      boolean appendable,
+      int rows,
+      int deadRows,
+      long bytes,
+      long deadBytes,
+      long unindexedBytes,
+      boolean outdated) {
+    this(
+        number,
+        appendable,
+        rows,
+        deadRows,
+        bytes,
+        deadBytes,
+        unindexedBytes,
+        outdated,
+        new Updates(0, 0, 0));
+  }
 
   /** Returns the fraction of rows that are deleted. */
   double deadShare() {

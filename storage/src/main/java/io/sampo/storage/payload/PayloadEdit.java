@@ -4,6 +4,7 @@ import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -110,6 +111,29 @@ public final class PayloadEdit {
       at = Cbor.skip(bytes, value);
     }
     return values;
+  }
+
+  /** Returns the top-level keys that only one payload has, or whose encoded values differ. */
+  public static Set<String> differingKeys(Payload one, Payload other) {
+    var bytes = one.cbor();
+    var otherBytes = other.cbor();
+    var differing = valuesByName(other, _ -> true);
+    valuesByName(one, _ -> true)
+        .forEach(
+            (name, at) -> {
+              var otherAt = differing.put(name, at);
+              if (otherAt != null
+                  && Arrays.equals(
+                      bytes,
+                      at,
+                      Cbor.skip(bytes, at),
+                      otherBytes,
+                      otherAt,
+                      Cbor.skip(otherBytes, otherAt))) {
+                differing.remove(name);
+              }
+            });
+    return differing.keySet();
   }
 
   /** Returns the names of the top-level members. */

@@ -7,7 +7,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.schema.FieldSchema;
-import io.sampo.storage.segment.PayloadIndexBuilder;
+import io.sampo.storage.segment.IndexPart;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.shard.Deadline;
@@ -15,6 +15,7 @@ import io.sampo.storage.shard.HeapSizes;
 import io.sampo.storage.shard.TextSearch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /**
  * Ranks points by BM25 on a text index, with statistics from all segments. If array elements are
@@ -27,7 +28,6 @@ final class Bm25Search {
   private final TextSearch search;
   private final Deadline deadline;
   private final UsageCounter tally;
-  private final List<TermPostings> words = new ArrayList<>();
 
   /** Corpus statistics: documents, total tokens, and the document frequency of each query term. */
   private long texts;
@@ -43,18 +43,24 @@ final class Bm25Search {
     this.tally = tally;
   }
 
+  /** The postings of the query terms in one index part of the view at index {@code segment}. */
+  private record Source(int segment, IndexPart part, TermPostings postings) {}
+
   List<ScoredPoint> run() {
-    for (var view : views) {
-      words.add(words(view));
-    }
+    var sources = new ArrayList<Source>();
     for (int i = 0; i < views.size(); i++) {
+      for (var part : IndexPart.forRead(views.get(i), search.field(), deadline, tally)) {
+        sources.add(new Source(i, part, words(part)));
+      }
+    }
+    for (var source : sources) {
       deadline.check();
-      count(views.get(i), words.get(i));
+      count(source.part(), source.postings());
     }
     var hits = new TopHits(views, search.limit(), /* largerIdFirst= */ true, 0, deadline.memory());
-    for (int i = 0; i < views.size(); i++) {
+    for (var source : sources) {
       deadline.check();
-      score(i, hits);
+      score(source, hits);
     }
     hits.sort();
     deadline.memory().grow(hits.size() * HeapSizes.RANKED_HIT_BYTES);
@@ -63,7 +69,7 @@ final class Bm25Search {
       var view = hits.view(i);
       int row = hits.row(i);
       if (search.scoreThreshold() == null || hits.score(i) > search.scoreThreshold()) {
-        long operation = view.segment().rows().operation(row);
+        long operation = view.version(row);
         points.add(new ScoredPoint(view.id(row), operation, hits.score(i), null, null, null, null));
       }
     }
@@ -71,14 +77,12 @@ final class Bm25Search {
   }
 
   /** Returns the postings of the query terms. Rejects a field without a scoring text index. */
-  private TermPostings words(SegmentView view) {
-    var ranked =
-        PayloadIndexBuilder.forRead(view, search.field(), deadline, tally)
-            .ranked(search.field(), search.text());
+  private TermPostings words(IndexPart part) {
+    var ranked = part.indexes().ranked(search.field(), search.text());
     if (ranked != null) {
       return ranked;
     }
-    var schema = view.indexes().schemas().get(search.field());
+    var schema = part.indexes().schemas().get(search.field());
     var field = search.field().text();
     if (schema == null || schema.type() != FieldSchema.FieldType.TEXT) {
       throw rejected("BM25 requires a text index on field " + field + ", which has none");
@@ -101,13 +105,13 @@ final class Bm25Search {
     return new MatchingRows(view, FilterPlan.of(filter, view, deadline), tally);
   }
 
-  private void count(SegmentView view, TermPostings rows) {
-    var corpus = matching(view, search.corpus());
-    int documents = rows.documents(view.bound());
+  private void count(IndexPart part, TermPostings rows) {
+    IntPredicate corpus = matching(part.view(), search.corpus())::matches;
+    int documents = rows.documents(part.bound());
     for (int document = 0; document < documents; document++) {
       checkTimeout();
       int length = rows.length(document);
-      if (length > 0 && corpus.matches(rows.row(document))) {
+      if (length > 0 && part.matches(rows.row(document), corpus)) {
         texts++;
         tokens += length;
       }
@@ -117,7 +121,7 @@ final class Bm25Search {
         documents,
         (document, times) -> {
           checkTimeout();
-          if (corpus.matches(rows.row(document))) {
+          if (part.matches(rows.row(document), corpus)) {
             for (int word = 0; word < times.length; word++) {
               textsWith[word] += times[word] > 0 ? 1 : 0;
             }
@@ -125,17 +129,17 @@ final class Bm25Search {
         });
   }
 
-  private void score(int segment, TopHits hits) {
-    var view = views.get(segment);
-    var matching = matching(view, search.filter());
-    var rows = words.get(segment);
+  private void score(Source source, TopHits hits) {
+    var part = source.part();
+    var matching = matching(part.view(), search.filter());
+    var rows = source.postings();
     var rarity = new double[textsWith.length];
     for (int word = 0; word < rarity.length; word++) {
       rarity[word] = Math.log((texts - textsWith[word] + 0.5) / (textsWith[word] + 0.5) + 1);
     }
-    var best = new BestOfRow(segment, matching, hits);
+    var best = new BestOfRow(source.segment(), matching, hits);
     rows.forEach(
-        rows.documents(view.bound()),
+        rows.documents(part.bound()),
         (document, times) -> {
           checkTimeout();
           double relative = texts == 0 ? 1 : rows.length(document) * (double) texts / tokens;
@@ -146,7 +150,7 @@ final class Bm25Search {
               score += rarity[word] * times[word] * (search.k() + 1) / (times[word] + norm);
             }
           }
-          best.add(rows.row(document), (float) score);
+          best.add(part.row(rows.row(document)), (float) score);
         });
     best.end();
   }

@@ -7,7 +7,7 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.segment.PayloadIndexBuilder;
+import io.sampo.storage.segment.IndexPart;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.shard.Deadline;
@@ -35,14 +35,12 @@ final class FacetCount {
   /** Returns the {@code limit} most frequent values. */
   List<FacetHit> of(List<SegmentView> views, int limit, Deadline deadline, UsageCounter tally) {
     for (var view : views) {
-      boolean isCounted =
-          PayloadIndexBuilder.forRead(view, key, deadline, tally)
-              .count(
-                  key,
-                  matching(view, deadline, tally),
-                  (value, count) -> add(value, count, deadline));
-      if (!isCounted) {
-        throw new RejectedException(noIndex(key));
+      var rows = matching(view, deadline, tally);
+      for (var part : IndexPart.forRead(view, key, deadline, tally)) {
+        var entries = rows == null ? null : part.entriesOf(rows);
+        if (!part.indexes().count(key, entries, (value, count) -> add(value, count, deadline))) {
+          throw new RejectedException(noIndex(key));
+        }
       }
     }
     return counts.entrySet().stream()
@@ -61,11 +59,15 @@ final class FacetCount {
     }
   }
 
-  /** Returns the matching rows, or {@code null} if the segment is sealed and all its rows match. */
+  /** Returns the matching rows, or {@code null} if every entry of the segment's index counts. */
   private @Nullable RoaringBitmap matching(
       SegmentView view, Deadline deadline, UsageCounter tally) {
     var plan = FilterPlan.of(filter, view, deadline);
-    if (plan.matchesAll() && view.live() == view.bound() && view.segment().isSealed()) {
+    if (plan.matchesAll()
+        && view.live() == view.bound()
+        && view.payloads().count() == 0
+        && view.segment().isSealed()
+        && view.bound() == view.segment().rowCount()) {
       return null;
     }
     return new MatchingRows(view, plan, tally).toBitmap(deadline);

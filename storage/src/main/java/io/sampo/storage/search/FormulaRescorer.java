@@ -48,7 +48,7 @@ final class FormulaRescorer {
           rows[i] = point;
           float score = formula.score(point.at(row, candidate.scores()));
           if (threshold == null || score >= threshold) {
-            long version = view.segment().rows().operation(row);
+            long version = view.version(row);
             points.add(new ScoredPoint(candidate.id(), version, score, null, null, null, null));
           }
           break;
@@ -89,7 +89,7 @@ final class FormulaRescorer {
     private Payload read() {
       var known = payload;
       if (known == null) {
-        known = view.segment().payload(row, tally);
+        known = view.payload(row, tally);
         payload = known;
       }
       return known;

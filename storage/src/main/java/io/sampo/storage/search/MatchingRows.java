@@ -29,7 +29,7 @@ final class MatchingRows {
     test =
         plan.matchesAll() || (candidates != null && plan.exact())
             ? null
-            : plan.newTest(row -> view.segment().payload(row, tally));
+            : plan.newTest(row -> view.payload(row, tally));
   }
 
   /** Returns a superset of the matching rows, or {@code null} if any row may match. */

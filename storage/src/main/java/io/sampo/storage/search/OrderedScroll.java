@@ -8,7 +8,7 @@ import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.segment.PayloadIndexBuilder;
+import io.sampo.storage.segment.IndexPart;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.shard.Deadline;
@@ -43,16 +43,17 @@ final class OrderedScroll {
     var ascending = order.direction() == OrderBy.Direction.ASC;
     values = ascending ? OrderedScroll::compare : (a, b) -> compare(b, a);
     for (var view : views) {
-      var rows =
-          PayloadIndexBuilder.forRead(view, order.key(), deadline, tally)
-              .ordered(order.key(), order.direction(), order.startFrom(), view.bound());
-      if (rows == null) {
-        throw new RejectedException(noIndex(order));
-      }
       var matching = new MatchingRows(view, FilterPlan.of(filter, view, deadline), tally);
-      var cursor = new Cursor(view, rows, matching);
-      if (cursor.advance()) {
-        cursors.add(cursor);
+      for (var part : IndexPart.forRead(view, order.key(), deadline, tally)) {
+        var rows =
+            part.indexes().ordered(order.key(), order.direction(), order.startFrom(), part.bound());
+        if (rows == null) {
+          throw new RejectedException(noIndex(order));
+        }
+        var cursor = new Cursor(part, rows, matching);
+        if (cursor.advance()) {
+          cursors.add(cursor);
+        }
       }
     }
   }
@@ -104,7 +105,7 @@ final class OrderedScroll {
           deadline.memory().grow(CHECK_EVERY * TIE_BYTES);
           reserved += CHECK_EVERY;
         }
-        hits.add(new Hit(cursor.view, cursor.rows.row()));
+        hits.add(new Hit(cursor.part.view(), cursor.part.row(cursor.rows.row())));
         if (hits.size() >= 2L * limit + CHECK_EVERY) {
           keepFirst(hits, byId, limit);
         }
@@ -129,14 +130,14 @@ final class OrderedScroll {
         (a, b) -> a.view.segment().rows().compareIds(a.row, b.view.segment().rows(), b.row);
   }
 
-  /** Iterates over one segment's matching rows in value order. */
+  /** Iterates over the matching rows of one index part in value order. */
   private final class Cursor {
-    private final SegmentView view;
+    private final IndexPart part;
     private final RangeIndexCursor rows;
     private final MatchingRows matching;
 
-    Cursor(SegmentView view, RangeIndexCursor rows, MatchingRows matching) {
-      this.view = view;
+    Cursor(IndexPart part, RangeIndexCursor rows, MatchingRows matching) {
+      this.part = part;
       this.rows = rows;
       this.matching = matching;
     }
@@ -146,7 +147,7 @@ final class OrderedScroll {
         if ((steps++ & (CHECK_EVERY - 1)) == 0) {
           deadline.check();
         }
-        if (matching.matches(rows.row())) {
+        if (part.matches(rows.row(), matching::matches)) {
           return true;
         }
       }

@@ -72,7 +72,7 @@ final class PointReader {
     if (remainingBytes <= 0 || (payload.isNone() && vectors == null)) {
       return NO_CONTENT;
     }
-    long payloadBytes = payload.isNone() ? 0 : view.segment().rows().payloadLength(row);
+    long payloadBytes = payload.isNone() ? 0 : view.payloads().of(row).length();
     long vectorBytes = storedVectorBytes(view, row);
     if (vectorBytes + (selectsWholePayload ? payloadBytes : 0) > remainingBytes) {
       remainingBytes = 0;
@@ -109,7 +109,7 @@ final class PointReader {
 
   /** Returns the selected payload, or {@code null} if none was requested. */
   private @Nullable Payload payload(SegmentView view, int row) {
-    return payload.isNone() ? null : payload.apply(view.segment().payload(row, tally));
+    return payload.isNone() ? null : payload.apply(view.payload(row, tally));
   }
 
   /** Returns the selected vectors, or {@code null} if none were requested. */

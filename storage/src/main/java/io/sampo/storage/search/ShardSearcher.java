@@ -295,7 +295,7 @@ public record ShardSearcher(
               (view, row) -> {
                 view.segment().verify(row);
                 if (after == null || view.segment().rows().compareId(row, after) > 0) {
-                  states.add(PointStateMerger.read(view.segment(), row, schema, tally));
+                  states.add(PointStateMerger.read(view.payloads(), row, schema, tally));
                 }
               })) {
         deadline.check();
@@ -318,7 +318,7 @@ public record ShardSearcher(
                   var segment = view.segment();
                   builder.add(
                       view.id(row),
-                      segment.payload(row, tally),
+                      view.payload(row, tally),
                       PointStateMerger.vectors(segment, row, schema, tally));
                 });
       }

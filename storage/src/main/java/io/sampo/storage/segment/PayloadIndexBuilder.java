@@ -1,6 +1,5 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.index.field.FieldIndexes;
 import io.sampo.storage.index.field.LegacyIndexReader;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.AppendFileInputStream;
@@ -11,7 +10,6 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.operation.LoggedOperation;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
-import io.sampo.storage.shard.Deadline;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -84,28 +82,5 @@ public final class PayloadIndexBuilder {
           e.getClass().getSimpleName());
     }
     tally.indexesRead(file.lengthBytes());
-  }
-
-  /**
-   * Returns the indexes for a read that requires the index on {@code field}. If that index is not
-   * loaded, builds a temporary one from the read's memory reservation.
-   */
-  public static FieldIndexes forRead(
-      SegmentView view, JsonPath field, Deadline deadline, UsageCounter tally) {
-    var shared = view.indexes();
-    var schema = shared.failure(field) == null ? null : shared.schemas().get(field);
-    if (schema == null) {
-      return shared;
-    }
-    var own = FieldIndexes.empty(deadline.memory());
-    own.createOrThrow(
-        field,
-        schema,
-        view.bound(),
-        row -> {
-          deadline.check();
-          return view.isAlive(row) ? view.segment().payload(row, tally) : Payload.EMPTY;
-        });
-    return own;
   }
 }

@@ -1,6 +1,7 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.FacetValue;
 import io.sampo.storage.model.Filter;
@@ -9,6 +10,9 @@ import io.sampo.storage.schema.FieldSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -44,6 +48,27 @@ public final class PayloadValueGrouper {
           case KEYWORD, INTEGER, BOOL, UUID -> true;
           case FLOAT, GEO, TEXT, DATETIME -> false;
         };
+  }
+
+  /** Returns true if changing these top-level keys may move a row to another group's graph. */
+  public static boolean changesGroup(
+      Set<String> keys, Segment segment, VectorIndexPolicy indexing) {
+    for (var vector : segment.layout().slots()) {
+      if (Objects.requireNonNullElse(indexing.hnsw(vector).payloadM(), 0L) > 0) {
+        var field = field(segment.indexes().schemas());
+        return field != null && keys.contains(field.getKey().root());
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns true if payload updates may have moved rows out of their groups in this graph. That
+   * happens if they arrive while the settings call for other groups, or for none.
+   */
+  public static boolean isStale(GraphIndex graph, SegmentView view) {
+    var field = graph.settings().group() == 0 ? null : field(view.indexes().schemas());
+    return field != null && view.payloads().mayHaveChanged(field.getKey());
   }
 
   /** Returns a hash of the payload field that {@code payload_m} graphs group by, or 0. */
@@ -120,7 +145,9 @@ public final class PayloadValueGrouper {
       }
       if (condition instanceof Condition.Field field && isOne(field.match())) {
         var schema = view.indexes().schemas().get(field.key());
-        if (schema != null && key(field.key(), schema) == key) {
+        if (schema != null
+            && key(field.key(), schema) == key
+            && !view.payloads().mayHaveChanged(field.key())) {
           var group = view.indexes().rows(field, view.bound());
           return group == null || group.getCardinality() < MIN_GROUP_ROWS ? null : group;
         }

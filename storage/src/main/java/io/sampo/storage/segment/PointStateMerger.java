@@ -13,21 +13,22 @@ import java.util.Map;
 public final class PointStateMerger {
   private PointStateMerger() {}
 
-  /** Reads a row's last-writer-wins timestamps. */
+  /** Reads a row's latest last-writer-wins timestamps. Writer thread only. */
   public static PointStamps stamps(
       Segment segment, int row, VectorSchema schema, UsageCounter tally) {
     var alive = !segment.layout().tombstones();
     var existence = segment.rows().stamp(row);
-    return segment.rows().hasCells(row)
-        ? FieldWriteTimestamps.decode(existence, alive, segment.content(row, tally).cells(), schema)
-            .stamps()
+    var stored = segment.updates().current().of(row);
+    return stored.hasCells()
+        ? FieldWriteTimestamps.decode(existence, alive, stored.read(tally).cells(), schema).stamps()
         : new PointStamps(existence, alive, null, Map.of(), Map.of());
   }
 
   /** Reads the full state of a row: write timestamps, payload and vectors. */
   public static ReplicatedPoint read(
-      Segment segment, int row, VectorSchema schema, UsageCounter tally) {
-    var content = segment.content(row, tally);
+      PayloadVersions payloads, int row, VectorSchema schema, UsageCounter tally) {
+    var segment = payloads.segment();
+    var content = payloads.of(row).read(tally);
     var alive = !segment.layout().tombstones();
     var cells =
         FieldWriteTimestamps.decode(segment.rows().stamp(row), alive, content.cells(), schema);

@@ -128,6 +128,13 @@ public final class RowFile {
     return new long[flagWords];
   }
 
+  /** Returns a copy of a row's flag words. */
+  long[] flags(int row) {
+    var flags = newFlags();
+    MemorySegment.copy(chunk(row), LONG, at(row) + FLAGS, flags, 0, flagWords);
+    return flags;
+  }
+
   static void setVector(long[] flags, int slot) {
     flags[(slot + 1) >>> 6] |= 1L << (slot + 1);
   }

@@ -9,13 +9,11 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.SegmentFiles.Layout;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +24,7 @@ import java.util.stream.IntStream;
 /**
  * A set of point rows with their own files and indexes. Rows are immutable: one operation appends a
  * row, and a later one may supersede or delete it. The appendable segment receives rows through
- * {@link SegmentAppender}; a sealed segment only records deletions.
+ * {@link SegmentAppender}; a sealed segment only records deletions and {@link PayloadUpdates}.
  *
  * <p>One writer thread. Any thread may read the rows below the bound of its view.
  */
@@ -38,6 +36,7 @@ public final class Segment {
   private final PayloadFile payloads;
   private final List<VectorFieldStorage> vectors;
   private final DeletedRows deleted;
+  private final PayloadUpdates updates = new PayloadUpdates(this);
   private volatile PointIdIndex ids;
   private final RowsById order;
   private final ReshardingRowFilterCache ranges;
@@ -134,6 +133,7 @@ public final class Segment {
 
     opened.namesForced = true;
     opened.openIds(files);
+    opened.updates.open(files);
     for (int slot = 0; slot < layout.slots().size(); slot++) {
       if (entry.counts().isEmpty()) {
         opened.vectors(slot).countIn(rows, slot);
@@ -207,6 +207,14 @@ public final class Segment {
 
   public DeletedRows deleted() {
     return deleted;
+  }
+
+  public PayloadUpdates updates() {
+    return updates;
+  }
+
+  Reservation memory() {
+    return memory;
   }
 
   public SegmentIndexFiles indexFiles() {
@@ -304,6 +312,7 @@ public final class Segment {
   public long bytes() {
     return rows.file().lengthBytes()
         + payloads.file().lengthBytes()
+        + updates.bytes()
         + vectors.stream().mapToLong(slot -> lengthBytes(slot.rowFiles())).sum();
   }
 
@@ -321,8 +330,9 @@ public final class Segment {
     return files.values().stream().mapToLong(AppendFile::lengthBytes).sum();
   }
 
-  public Payload payload(int row, UsageCounter tally) {
-    return content(row, tally).payload();
+  /** Returns the payload that the row was written with, which {@link #indexes} cover. */
+  Payload payload(int row, UsageCounter tally) {
+    return originalPayload(row).read(tally).payload();
   }
 
   /** Returns a copy of the row's vector in the field at index {@code slot}. It must exist. */
@@ -333,24 +343,18 @@ public final class Segment {
 
   /** A row's payload and its encoded {@link FieldWriteTimestamps}, which may be empty. */
   public record Content(Payload payload, byte[] cells) {
-    private static final byte[] NO_CELLS = {};
-    private static final Content EMPTY = new Content(Payload.EMPTY, NO_CELLS);
+    static final byte[] NO_CELLS = {};
+    static final Content EMPTY = new Content(Payload.EMPTY, NO_CELLS);
   }
 
-  public Content content(int row, UsageCounter tally) {
-    var length = rows.payloadLength(row);
-    tally.payloadsRead(PayloadFile.storedBytes(length));
-    if (length == 0) {
-      return Content.EMPTY;
-    }
-    var bytes = payloads.read(rows.payloadOffset(row), length);
-    if (!rows.hasCells(row)) {
-      return new Content(new Payload(bytes), Content.NO_CELLS);
-    }
-    var cells = Cbor.skip(bytes, 0);
-    return new Content(
-        cells == 1 ? Payload.EMPTY : new Payload(Arrays.copyOf(bytes, cells)),
-        Arrays.copyOfRange(bytes, cells, length));
+  /** Locates the payload that the row was written with. Updates may have replaced it. */
+  public StoredPayload originalPayload(int row) {
+    return new StoredPayload(
+        payloads,
+        rows.payloadOffset(row),
+        rows.payloadLength(row),
+        rows.hasCells(row),
+        rows.operation(row));
   }
 
   /** Returns the id's newest row below {@code bound}, live or deleted, or -1. */
@@ -377,6 +381,7 @@ public final class Segment {
     files.put(SegmentFiles.PAYLOADS, payloads.file());
     vectors.forEach(slot -> files.putAll(slot.rowFiles()));
     files.put(SegmentFiles.DELETED, deleted.file());
+    files.putAll(updates.files());
     vectors.forEach(slot -> files.putAll(slot.indexFiles()));
     files.putAll(indexFiles.files());
     return files;
@@ -394,6 +399,7 @@ public final class Segment {
   public void releaseMemory() {
     memory.shrink(footprintBytes.getAndSet(0));
     indexes.release();
+    updates.indexes().release();
     for (var slot : vectors) {
       if (slot instanceof SparseFieldStorage sparse) {
         sparse.releaseMemory();

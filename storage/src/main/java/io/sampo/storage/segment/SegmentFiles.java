@@ -17,6 +17,9 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
   public static final String PAYLOADS = "payloads";
   public static final String DELETED = "deleted";
   public static final String IDS = "ids";
+  static final String UPDATES = "updates";
+  static final String UPDATED_PAYLOADS = "updated-payloads";
+  static final String UPDATED_KEYS = "updated-keys";
 
   /** The file in which earlier releases stored all payload indexes. */
   public static final String INDEXES = "indexes";
@@ -53,6 +56,11 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
   /** Returns the file name of the per-payload-value graph (Qdrant's {@code payload_m}). */
   public static String groups(VectorField field) {
     return "groups-" + field.number();
+  }
+
+  /** Returns true for a file that grows even after its segment is sealed. */
+  public static boolean isLog(String name) {
+    return List.of(DELETED, UPDATES, UPDATED_PAYLOADS, UPDATED_KEYS).contains(name);
   }
 
   /** Returns true for a file that holds payload indexes. */

@@ -3,7 +3,10 @@ package io.sampo.storage.segment;
 import io.sampo.storage.filter.FilterableSegment;
 import io.sampo.storage.index.field.FieldIndexes;
 import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import io.sampo.storage.shard.Deadline;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -23,7 +26,8 @@ public record SegmentView(
     int bound,
     int live,
     long operation,
-    @Nullable RoaringBitmap former)
+    @Nullable RoaringBitmap former,
+    PayloadVersions payloads)
     implements FilterableSegment {
 
   /** Returns true if the row, which must be below {@code bound()}, is visible in this view. */
@@ -35,6 +39,15 @@ public record SegmentView(
   public int find(PointId id) {
     var row = segment.find(id, bound);
     return row >= 0 && isAlive(row) ? row : -1;
+  }
+
+  public Payload payload(int row, UsageCounter tally) {
+    return payloads.of(row).read(tally).payload();
+  }
+
+  /** Returns the number of the last operation that changed the point in this row. */
+  public long version(int row) {
+    return payloads.of(row).operation();
   }
 
   /** Returns the field's index among the segment's vector fields, or -1 if it is absent. */
@@ -91,5 +104,12 @@ public record SegmentView(
   @Override
   public @Nullable RoaringBitmap rowsIn(Condition.HashIn ranges) {
     return segment.ranges().in(ranges, bound);
+  }
+
+  @Override
+  public RoaringBitmap withUpdates(Condition condition, RoaringBitmap indexed, Deadline deadline) {
+    return payloads.count() == 0
+        ? indexed
+        : UpdatedPayloadFilter.correct(this, condition, indexed, deadline);
   }
 }

@@ -43,6 +43,11 @@ public final class WritableSegmentSet {
       return segment.rows().id(row);
     }
 
+    /** Locates the latest payload, ignoring buffered updates. */
+    public StoredPayload payload() {
+      return segment.updates().current().of(row);
+    }
+
     /** Returns the number of the operation that appended the row. */
     long began() {
       return segment.rows().operation(row);
@@ -217,6 +222,7 @@ public final class WritableSegmentSet {
 
   /** Frees the batch buffers, which have grown to the largest batch. Call between operations. */
   public void releaseBuffers() {
+    segments().forEach(segment -> segment.updates().releaseBuffers());
     if (appender != null && appender.isEmpty()) {
       appender = new SegmentAppender(appender.segment(), tally);
     }

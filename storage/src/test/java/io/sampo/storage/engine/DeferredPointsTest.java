@@ -7,10 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.model.PayloadKeyEdit;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointStamps;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.UpdateOperation;
@@ -284,6 +285,21 @@ class DeferredPointsTest {
   }
 
   @Test
+  void aPayloadChangeNeitherHidesNorRevealsAPoint() {
+    try (var rig = rig(true)) {
+      rig.apply(upsert(0, 100, "a"));
+
+      rig.apply(
+          new UpdateOperation.SetPayload(ids(5, 99), Payloads.encode(Map.of("x", "c")), null));
+
+      assertThat(payload(rig.engine().view(), 5)).containsKey("x");
+      assertThat(version(rig, 99)).isEqualTo("none");
+      rig.runBackground();
+      assertThat(payload(rig.engine().view(), 99)).containsKey("x");
+    }
+  }
+
+  @Test
   void anIdThatComesSeveralTimesAtOnceIsDeferredOnce() {
     try (var rig = rig(true)) {
       rig.apply(upsert(0, 100, "a"));
@@ -293,12 +309,16 @@ class DeferredPointsTest {
             rig.apply(upsert(200, 300, "b"));
             rig.apply(new UpdateOperation.DeletePoints(ids(6)));
             rig.apply(upsert(6, 7, "b"));
-            var thrice = new ArrayList<PayloadKeyEdit>();
+            var thrice = new ArrayList<ReplicatedPoint>();
             for (var key : List.of("x", "y", "z")) {
               var set = Payloads.encode(Map.of(key, "c"));
-              ids(5, 6).forEach(id -> thrice.add(new PayloadKeyEdit(id, set, List.of())));
+              var stamp = EngineHarness.stamp(100L + thrice.size());
+              var stamps =
+                  PointStamps.keys(List.of(key), stamp)
+                      .joined(PointStamps.vectors(List.of(""), stamp));
+              ids(5, 6).forEach(id -> thrice.add(new ReplicatedPoint(id, stamps, set, Map.of())));
             }
-            rig.apply(new UpdateOperation.PutPayloadKeys(thrice));
+            rig.apply(new UpdateOperation.MergePoints(thrice));
           });
       rig.background().remove().run();
       assertThat(version(rig, 5)).isEqualTo("a");

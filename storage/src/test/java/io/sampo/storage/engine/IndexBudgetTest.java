@@ -8,6 +8,8 @@ import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.memory.MemoryBudget.Use;
 import io.sampo.storage.model.CollectionInfo.Status;
 import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.FacetHit;
+import io.sampo.storage.model.FacetValue;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.OrderBy;
@@ -26,6 +28,7 @@ import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.SparseVectorParams;
 import io.sampo.storage.schema.VectorsConfig;
+import io.sampo.storage.segment.IndexPart;
 import io.sampo.storage.shard.ShardRead;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -105,6 +108,26 @@ class IndexBudgetTest {
       assertThat(matching(rig, 7)).containsExactly(PointId.num(7));
     }
     assertThat(used()).isZero();
+  }
+
+  @Test
+  void payloadUpdatesWhoseIndexDoesNotFitAreStillFound() {
+    try (var rig = rig()) {
+      upsert(rig, 0, POINTS);
+      index(rig, FieldType.INTEGER);
+      leave(0);
+      var ids = IntStream.range(0, POINTS / 2).mapToObj(PointId::num).toList();
+      rig.apply(new UpdateOperation.SetPayload(ids, Payloads.encode(Map.of("INTEGER", -1L)), null));
+      var view = rig.engine().view();
+      var updated = Filter.must(Condition.Field.match("INTEGER", new Condition.Match.Int(-1)));
+
+      assertThat(
+              IndexPart.of(view.segments().getFirst(), NUMBER).getLast().indexes().failure(NUMBER))
+          .isNotNull();
+      assertThat(view.resolve(updated, EngineHarness.LATE)).isEqualTo(ids);
+      assertThat(view.readSync(new ShardRead.Facet(NUMBER, Filter.ALL, 1), EngineHarness.LATE))
+          .containsExactly(new FacetHit(new FacetValue.Int(-1), POINTS / 2));
+    }
   }
 
   @Test

@@ -261,8 +261,8 @@ class ShardStatsTest {
           .isEqualTo(new Usage(0, 4 * A_BYTES + 3 * B_BYTES, 0, 3 * PAYLOAD_BYTES, 0, 0, 0));
 
       rig.apply(new UpdateOperation.ClearPayload(ids(1)));
-      assertThat(usage(rig).vectorBytesRead()).isEqualTo(A_BYTES + B_BYTES);
-      assertThat(usage(rig).vectorBytesWritten()).isEqualTo(5 * A_BYTES + 4 * B_BYTES);
+      assertThat(usage(rig).vectorBytesRead()).isZero();
+      assertThat(usage(rig).vectorBytesWritten()).isEqualTo(4 * A_BYTES + 3 * B_BYTES);
       assertThat(usage(rig).payloadBytesRead()).isEqualTo(PAYLOAD_BYTES);
     }
   }

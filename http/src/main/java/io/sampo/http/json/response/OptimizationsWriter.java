@@ -250,7 +250,7 @@ public final class OptimizationsWriter {
 
   private static String optimizer(MergeTask.Reason why) {
     return switch (why) {
-      case VACUUM -> "vacuum";
+      case VACUUM, PAYLOADS -> "vacuum";
       case INDEX -> "indexing";
       case SETTINGS -> "config mismatch";
       case MERGE -> "merge";

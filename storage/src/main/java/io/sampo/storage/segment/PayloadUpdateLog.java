@@ -1,0 +1,151 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.WriteBuffer;
+import io.sampo.storage.segment.SegmentFiles.SegmentIo;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntConsumer;
+
+/// The files of a segment's {@link PayloadUpdates}: the new payloads, 4-byte hashes of the
+/// top-level keys that have changed, and one little-endian record per update. One writer thread,
+/// any number of readers.
+///
+/// | offset | content |
+/// |---|---|
+/// | 0 | the row |
+/// | 4 | the row's previous update, or -1 |
+/// | 8 | number of the operation |
+/// | 16, 24 | payload offset and length; top bit set if it has {@link FieldWriteTimestamps} |
+/// | 28 | length of the payload that it replaces |
+record PayloadUpdateLog(AppendFile records, PayloadFile payloads, AppendFile keys) {
+  private static final int RECORD_BYTES = 32;
+  private static final long CHUNK = 1L << 20;
+  private static final int HAS_CELLS = Integer.MIN_VALUE;
+  private static final ValueLayout.OfLong LONG =
+      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+  private static final ValueLayout.OfInt INT =
+      ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+
+  static PayloadUpdateLog create(SegmentIo place) {
+    var disk = place.disk();
+    var log =
+        new PayloadUpdateLog(
+            AppendFile.create(disk, place.file(SegmentFiles.UPDATES), CHUNK),
+            PayloadFile.create(disk, place.file(SegmentFiles.UPDATED_PAYLOADS)),
+            AppendFile.create(disk, place.file(SegmentFiles.UPDATED_KEYS), CHUNK));
+    disk.forceFolder(place.folder());
+    return log;
+  }
+
+  static PayloadUpdateLog open(SegmentIo place, SegmentFiles files) {
+    var payloads = SegmentFiles.UPDATED_PAYLOADS;
+    ManifestValidator.require(
+        files.extents().keySet().containsAll(List.of(payloads, SegmentFiles.UPDATED_KEYS))
+            && files.extent(SegmentFiles.UPDATES).lengthBytes() % RECORD_BYTES == 0
+            && files.extent(SegmentFiles.UPDATED_KEYS).lengthBytes() % Integer.BYTES == 0,
+        "the payload update log is incomplete");
+    return new PayloadUpdateLog(
+        open(place, files, SegmentFiles.UPDATES),
+        PayloadFile.open(place.disk(), place.file(payloads), files.extent(payloads), true),
+        open(place, files, SegmentFiles.UPDATED_KEYS));
+  }
+
+  private static AppendFile open(SegmentIo place, SegmentFiles files, String name) {
+    return AppendFile.open(place.disk(), place.file(name), CHUNK, files.extent(name));
+  }
+
+  Map<String, AppendFile> files() {
+    return Map.of(
+        SegmentFiles.UPDATES,
+        records,
+        SegmentFiles.UPDATED_PAYLOADS,
+        payloads.file(),
+        SegmentFiles.UPDATED_KEYS,
+        keys);
+  }
+
+  long bytes() {
+    return records.lengthBytes() + payloads.file().lengthBytes();
+  }
+
+  int count() {
+    return Math.toIntExact(records.lengthBytes() / RECORD_BYTES);
+  }
+
+  int row(int update) {
+    return intAt(update, 0);
+  }
+
+  int previous(int update) {
+    return intAt(update, 4);
+  }
+
+  int replacedLength(int update) {
+    return intAt(update, 28);
+  }
+
+  StoredPayload payload(int update) {
+    int length = intAt(update, 24);
+    return new StoredPayload(
+        payloads, longAt(update, 16), length & ~HAS_CELLS, length < 0, longAt(update, 8));
+  }
+
+  void forEachKey(IntConsumer hashes) {
+    for (long at = 0; at < keys.lengthBytes(); at += Integer.BYTES) {
+      hashes.accept(keys.chunk((int) (at / CHUNK)).get(INT, at % CHUNK));
+    }
+  }
+
+  private int intAt(int update, int offset) {
+    long at = (long) update * RECORD_BYTES + offset;
+    return records.chunk((int) (at / CHUNK)).get(INT, at % CHUNK);
+  }
+
+  private long longAt(int update, int offset) {
+    long at = (long) update * RECORD_BYTES + offset;
+    return records.chunk((int) (at / CHUNK)).get(LONG, at % CHUNK);
+  }
+
+  /** Updates that are not in the files yet. */
+  final class Batch {
+    private static final int INITIAL_BYTES = 1 << 10;
+
+    private final WriteBuffer newRecords = new WriteBuffer(INITIAL_BYTES);
+    private final WriteBuffer newPayloads = new WriteBuffer(INITIAL_BYTES);
+    private final WriteBuffer newKeys = new WriteBuffer(INITIAL_BYTES);
+
+    void add(int row, int previous, long operation, Segment.Content content, int replacedLength) {
+      int length = PayloadFile.length(content.payload(), content.cells());
+      newRecords.putInt(row);
+      newRecords.putInt(previous);
+      newRecords.putLong(operation);
+      newRecords.putLong(payloads.file().lengthBytes() + newPayloads.position());
+      newRecords.putInt(content.cells().length > 0 ? length | HAS_CELLS : length);
+      newRecords.putInt(replacedLength);
+      PayloadFile.put(newPayloads, content.payload(), content.cells());
+    }
+
+    void addKey(int hash) {
+      newKeys.putInt(hash);
+    }
+
+    long bytes() {
+      return newRecords.position() + newPayloads.position();
+    }
+
+    /** Appends the batch to the files and empties it. */
+    void write(UsageCounter tally) {
+      tally.payloadsWritten(newPayloads.position());
+      payloads.file().append(newPayloads.content());
+      keys.append(newKeys.content());
+      records.append(newRecords.content());
+      newPayloads.clear();
+      newKeys.clear();
+      newRecords.clear();
+    }
+  }
+}

@@ -1,0 +1,157 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import java.lang.invoke.VarHandle;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * The payloads that have replaced those with which a segment's rows were written. An updated row
+ * keeps its number, and so its vectors and its place in the graph. Updates are numbered from 0 in
+ * the order of writing; a merge or a {@link PayloadRewrite} folds them into a new segment.
+ *
+ * <p>One writer thread. Any thread may read through {@link #current}.
+ */
+public final class PayloadUpdates {
+  /** Batch size limit. Filters on a changed field may wait while one batch is indexed. */
+  private static final long BATCH_BYTES = 256L << 10;
+
+  /** Bits of a key's hash, which bounds the set of changed keys to 128 KiB. */
+  private static final int KEY_HASH_BITS = 20;
+
+  private final Segment segment;
+  private final UpdatedPayloadIndexes indexes;
+
+  /** The newest update of each updated row. Older ones are chained to it in the log. */
+  private final IntColumn newest = new IntColumn();
+
+  private final RoaringBitmap changedKeys = new RoaringBitmap();
+  private volatile @Nullable PayloadUpdateLog log;
+  private volatile PayloadVersions current;
+  private PayloadUpdateLog.@Nullable Batch batch;
+
+  PayloadUpdates(Segment segment) {
+    this.segment = segment;
+    indexes = new UpdatedPayloadIndexes(segment);
+    current = new PayloadVersions(segment, 0, new RoaringBitmap(), new RoaringBitmap(), 0, 0);
+  }
+
+  /** Loads the log if the segment has one. */
+  void open(SegmentFiles files) {
+    if (files.extents().containsKey(SegmentFiles.UPDATES)) {
+      log = PayloadUpdateLog.open(segment.place(), files);
+      log().forEachKey(changedKeys::add);
+      publish();
+    }
+  }
+
+  /** Returns the payloads as of the last {@link #write}. */
+  public PayloadVersions current() {
+    return current;
+  }
+
+  /**
+   * Buffers a new payload for a row. A row may be updated only once between two calls of {@link
+   * #write}.
+   *
+   * @param keys the top-level keys in which it differs from the row's current payload
+   */
+  public void add(
+      int row, long operation, Segment.Content content, Set<String> keys, UsageCounter tally) {
+    if (log == null) {
+      log = PayloadUpdateLog.create(segment.place());
+    }
+    if (batch == null) {
+      batch = log().new Batch();
+    }
+    batch.add(row, current.updateOf(row), operation, content, current.of(row).length());
+    for (var key : keys) {
+      if (changedKeys.checkedAdd(hash(key))) {
+        batch.addKey(hash(key));
+      }
+    }
+    if (batch.bytes() >= BATCH_BYTES) {
+      write(tally);
+    }
+  }
+
+  /** Writes the buffered updates, and brings their indexes up to date. */
+  public void write(UsageCounter tally) {
+    if (batch != null && batch.bytes() > 0) {
+      batch.write(tally);
+      publish();
+    }
+    index();
+  }
+
+  /** Indexes the written updates, which the next filter would do otherwise. Thread-safe. */
+  public void index() {
+    if (current.count() > 0) {
+      indexes.covering(current);
+    }
+  }
+
+  private void publish() {
+    var written = log();
+    var rows = current.updatedRows().clone();
+    long replacedBytes = current.replacedBytes();
+    long addedBytes = written.payloads().file().lengthBytes();
+    VarHandle.releaseFence(); // a reader that finds a new update must also find its record
+    for (int update = current.count(); update < written.count(); update++) {
+      int row = written.row(update);
+      ManifestValidator.require(
+          row >= 0
+              && row < segment.rowCount()
+              && written.previous(update) == (rows.checkedAdd(row) ? -1 : newest.get(row)),
+          "a payload update does not match its row");
+      newest.set(row, update);
+      replacedBytes += PayloadFile.storedBytes(written.replacedLength(update));
+    }
+    current =
+        new PayloadVersions(
+            segment, written.count(), rows, changedKeys.clone(), addedBytes, replacedBytes);
+  }
+
+  /** Returns the last of the first {@code count} updates for a row that has one among them. */
+  int lastOf(int row, int count) {
+    int update = newest.get(row);
+    VarHandle.acquireFence();
+    while (update >= count) {
+      update = log().previous(update);
+    }
+    return update;
+  }
+
+  /** Hashes a top-level key. The log stores these values, so the function must not change. */
+  static int hash(String key) {
+    return (key.hashCode() * 0x9E3779B9) >>> (Integer.SIZE - KEY_HASH_BITS);
+  }
+
+  PayloadUpdateLog log() {
+    return Objects.requireNonNull(log);
+  }
+
+  UpdatedPayloadIndexes indexes() {
+    return indexes;
+  }
+
+  /** Returns the size of the log. Thread-safe. */
+  public long bytes() {
+    var open = log;
+    return open == null ? 0 : open.bytes();
+  }
+
+  public Map<String, AppendFile> files() {
+    var open = log;
+    return open == null ? Map.of() : open.files();
+  }
+
+  /** Frees the batch buffers. Call between operations. */
+  void releaseBuffers() {
+    batch = null;
+  }
+}

@@ -1,0 +1,56 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.model.JsonPath;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * The payloads of a segment after its first {@code count} {@linkplain PayloadUpdates updates}.
+ * Immutable.
+ *
+ * @param changedKeys hashes of the top-level keys whose value any of these updates has changed
+ * @param addedBytes size of the payloads of these updates
+ * @param replacedBytes size of the payloads that they have replaced
+ */
+public record PayloadVersions(
+    Segment segment,
+    int count,
+    RoaringBitmap updatedRows,
+    RoaringBitmap changedKeys,
+    long addedBytes,
+    long replacedBytes) {
+  /** Returns the row's current payload. */
+  public StoredPayload of(int row) {
+    int update = updateOf(row);
+    return update < 0 ? segment.originalPayload(row) : ofUpdate(update);
+  }
+
+  public StoredPayload ofUpdate(int update) {
+    return segment.updates().log().payload(update);
+  }
+
+  /** Returns the update that holds the row's current payload, or -1. */
+  int updateOf(int row) {
+    return count > 0 && updatedRows.contains(row) ? segment.updates().lastOf(row, count) : -1;
+  }
+
+  /** Returns the row that an update was written for. */
+  public int targetOf(int update) {
+    return segment.updates().log().row(update);
+  }
+
+  /** Returns the row of an update, or -1 if a later update has replaced it. */
+  public int rowOf(int update) {
+    int row = targetOf(update);
+    return segment.updates().lastOf(row, count) == update ? row : -1;
+  }
+
+  /** Returns false if the field has its original value in every row, so its index is current. */
+  boolean mayHaveChanged(JsonPath field) {
+    return count > 0 && changedKeys.contains(PayloadUpdates.hash(field.root()));
+  }
+
+  /** Returns the size of the current payloads, including those of deleted rows. */
+  public long bytes() {
+    return segment.payloads().file().lengthBytes() + addedBytes - replacedBytes;
+  }
+}

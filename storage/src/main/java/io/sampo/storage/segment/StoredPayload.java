@@ -1,0 +1,31 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.payload.Cbor;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import java.util.Arrays;
+
+/**
+ * The location of one version of a row's payload.
+ *
+ * @param length includes the {@link FieldWriteTimestamps}, which follow if {@code hasCells}
+ * @param operation the operation that wrote it, which clients see as the point's version
+ */
+public record StoredPayload(
+    PayloadFile file, long offsetBytes, int length, boolean hasCells, long operation) {
+  /** Reads the payload and verifies its checksum. */
+  public Segment.Content read(UsageCounter tally) {
+    tally.payloadsRead(PayloadFile.storedBytes(length));
+    if (length == 0) {
+      return Segment.Content.EMPTY;
+    }
+    var bytes = file.read(offsetBytes, length);
+    if (!hasCells) {
+      return new Segment.Content(new Payload(bytes), Segment.Content.NO_CELLS);
+    }
+    var cells = Cbor.skip(bytes, 0);
+    return new Segment.Content(
+        cells == 1 ? Payload.EMPTY : new Payload(Arrays.copyOf(bytes, cells)),
+        Arrays.copyOfRange(bytes, cells, length));
+  }
+}

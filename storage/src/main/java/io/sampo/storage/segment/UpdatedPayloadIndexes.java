@@ -1,0 +1,83 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.schema.FieldSchema;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Heap indexes over a segment's payload updates, by update number. They follow the segment's own
+ * indexes, but only for the fields that an update has changed. Thread-safe.
+ */
+final class UpdatedPayloadIndexes {
+  private final Segment segment;
+  private volatile @Nullable FieldIndexes indexes;
+  private volatile int indexed;
+  private boolean released;
+
+  UpdatedPayloadIndexes(Segment segment) {
+    this.segment = segment;
+  }
+
+  /** Returns indexes of at least these updates. One that was denied memory is unloaded. */
+  FieldIndexes covering(PayloadVersions versions) {
+    var known = indexes;
+    return known != null && indexed >= versions.count() && known.schemas().equals(wanted(versions))
+        ? known
+        : catchUp();
+  }
+
+  private Map<JsonPath, FieldSchema> wanted(PayloadVersions versions) {
+    var schemas = new LinkedHashMap<>(segment.indexes().schemas());
+    schemas.keySet().removeIf(field -> !versions.mayHaveChanged(field));
+    return schemas;
+  }
+
+  private synchronized FieldIndexes catchUp() {
+    var versions = segment.updates().current();
+    var wanted = wanted(versions);
+    if (released) {
+      return unloaded(wanted);
+    }
+    var known = Objects.requireNonNullElseGet(indexes, () -> FieldIndexes.empty(segment.memory()));
+    indexes = known;
+    var present = known.schemas();
+    present.keySet().stream().filter(field -> !wanted.containsKey(field)).forEach(known::drop);
+    try (var tally = segment.place().usage().tally()) {
+      IntFunction<Payload> payloads = update -> versions.ofUpdate(update).read(tally).payload();
+      for (int update = indexed; update < versions.count() && !present.isEmpty(); update++) {
+        known.add(update, payloads.apply(update));
+        indexed = update + 1;
+      }
+      indexed = versions.count();
+      wanted.forEach(
+          (field, schema) -> {
+            if (!schema.equals(present.get(field))) {
+              known.create(field, schema, versions.count(), payloads);
+            }
+          });
+    }
+    return known;
+  }
+
+  private static FieldIndexes unloaded(Map<JsonPath, FieldSchema> schemas) {
+    var why = new FieldIndexes.Failure(new IllegalStateException("the segment is closed"), 0);
+    var unloaded = FieldIndexes.empty();
+    schemas.forEach((field, schema) -> unloaded.unload(field, schema, why));
+    return unloaded;
+  }
+
+  /** Returns the heap to the budget. Running reads are unaffected. */
+  synchronized void release() {
+    released = true;
+    var known = indexes;
+    if (known != null) {
+      known.release();
+    }
+  }
+}
