@@ -250,6 +250,7 @@ final class ClusterMetadataPlane implements MetadataPlane {
     new PeerRequestHandlers(
             network,
             metadata.catalog(),
+            gateway,
             remote,
             client(self, executors.gathers()),
             throttle,

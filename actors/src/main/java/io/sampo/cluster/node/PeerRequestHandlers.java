@@ -1,12 +1,14 @@
 package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.coordinator.MetadataGateway;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
 import io.sampo.cluster.data.remote.client.PeerFileClient;
 import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
 import io.sampo.cluster.data.remote.server.FileServer;
 import io.sampo.cluster.data.remote.server.ReplicationServer;
 import io.sampo.cluster.data.remote.server.ShardServer;
+import io.sampo.cluster.data.transfer.FileFormatGuard;
 import io.sampo.cluster.data.transfer.ReplicaCheckpointStore;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.cluster.wire.PeerNetwork;
@@ -32,6 +34,7 @@ import java.util.function.LongSupplier;
 record PeerRequestHandlers(
     PeerNetwork network,
     Catalog catalog,
+    MetadataGateway gateway,
     PeerShardRequestClient others,
     ReplicaClient client,
     TransferRateLimiter throttle,
@@ -69,6 +72,7 @@ record PeerRequestHandlers(
         catalog,
         replication,
         new ShardServer.TransferServices(
+            new FileFormatGuard(catalog, others::protocolOf, gateway::execute),
             frozen,
             fileCopy,
             new FilteredPointSender(feed, others::merge),

@@ -139,7 +139,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
   }
 
   /** Returns a peer's protocol version, or this node's own version if the peer is unknown. */
-  private int protocolOf(PeerId peer) {
+  public int protocolOf(PeerId peer) {
     return metadata
         .state()
         .peers()

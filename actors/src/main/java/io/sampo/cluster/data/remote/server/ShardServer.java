@@ -12,6 +12,7 @@ import io.sampo.cluster.data.remote.codec.ShardCodec;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.data.remote.codec.WriteCodec;
+import io.sampo.cluster.data.transfer.FileFormatGuard;
 import io.sampo.cluster.data.transfer.ReplicaCheckpointStore;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.cluster.wire.PeerNetwork;
@@ -57,6 +58,7 @@ public final class ShardServer {
    *     behind them
    */
   public record TransferServices(
+      FileFormatGuard formats,
       ReplicaCheckpointStore frozen,
       ReplicaFileCopier fileCopy,
       FilteredPointSender points,
