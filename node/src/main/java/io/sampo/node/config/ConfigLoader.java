@@ -161,7 +161,6 @@ public final class ConfigLoader {
         workingFolder.resolve(from.text("storage.snapshots_path")).normalize(),
         bucket.settings(),
         from.text("storage.snapshots_config.snapshots_storage").equals("links"),
-        from.optionalText("storage.temp_path").map(path -> workingFolder.resolve(path).normalize()),
         Fsync.valueOf(from.text("storage.wal.fsync").toUpperCase(Locale.ROOT)),
         from.whole("storage.wal.history_mb") << 20,
         from.whole("storage.scrub_mb_per_sec") << 20,

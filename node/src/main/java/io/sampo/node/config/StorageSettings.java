@@ -15,7 +15,6 @@ import java.util.OptionalInt;
  *
  * @param snapshotsBucket the S3 bucket for finished snapshots, if they are not stored locally
  * @param linksSnapshots whether snapshots are directories of hard links instead of archives
- * @param tempPath directory for temporary files; empty for one inside the storage
  * @param historyBytes WAL retained after flushes for lagging replicas; 0 for none
  * @param scrubBytesPerSecond rate at which sealed files are verified; 0 turns that off
  * @param searchTimeout default timeout of a read
@@ -33,7 +32,6 @@ public record StorageSettings(
     Path snapshotsPath,
     Optional<S3BucketSettings> snapshotsBucket,
     boolean linksSnapshots,
-    Optional<Path> tempPath,
     Fsync fsync,
     long historyBytes,
     long scrubBytesPerSecond,
