@@ -5,6 +5,8 @@ import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.security.Security;
+import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /** The entry point: runs an operator command, or a node until a signal stops it. */
@@ -35,6 +37,7 @@ public final class Main {
   }
 
   private static void run(CommandLineArguments arguments) {
+    shortenDnsCache();
     var workingFolder = Path.of("").toAbsolutePath();
     switch (ConfigLoader.load(workingFolder, System.getenv(), arguments.configPath())) {
       case ConfigLoadResult.Invalid(var faults) -> {
@@ -81,6 +84,17 @@ public final class Main {
     } catch (RuntimeException e) {
       log.error("Start failed, and this should not happen", e);
       shutdown.exit(ExitCode.FAILED);
+    }
+  }
+
+  /**
+   * Caches DNS answers for one second, unless JVM options say otherwise. The defaults of 30 s, and
+   * 10 s for unknown names, would cut off a peer that restarts at a new address for that long.
+   */
+  private static void shortenDnsCache() {
+    for (var ttl : List.of("ttl", "negative.ttl")) {
+      Security.setProperty(
+          "networkaddress.cache." + ttl, System.getProperty("sun.net.inetaddr." + ttl, "1"));
     }
   }
 

@@ -294,7 +294,8 @@ final class ClusterMetadataPlane implements MetadataPlane {
     SelfRemovalDetector.start(group, metadata, status, settings.nanoTime(), this::leave);
     var readiness =
         ReadinessCheck.start(
-            new ReadinessCheck.Dependencies(group, metadata, status, self, replicas, joined));
+            new ReadinessCheck.Dependencies(
+                group, metadata, status, self, replicas, peers::isAlive, joined));
     return Optional.of(
         new DistributedClusterApi(
             new DistributedClusterApi.Dependencies(

@@ -1,7 +1,6 @@
 package io.sampo.cluster.control.membership;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.consensus.RaftMemberStatus.Condition;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
@@ -13,16 +12,15 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
- * The readiness check. A peer becomes ready once it has applied the commit index of a majority and
- * its replicas are healthy. It then stays ready for as long as it is a member and applies the Raft
- * log.
+ * The readiness check. A peer becomes ready once the running peers can reach it, it has applied
+ * their commit index, and its replicas are healthy. It then stays ready for as long as it is a
+ * member and applies the Raft log.
  */
 public final class ReadinessCheck {
   private static final Duration PERIOD = Duration.ofMillis(100);
@@ -36,6 +34,7 @@ public final class ReadinessCheck {
    * The inputs of the readiness check.
    *
    * @param replicas the local replicas
+   * @param alive tests whether heartbeats arrive from a peer
    * @param joined true if this peer joined at this startup, so it must first learn of the other
    *     peers
    */
@@ -45,6 +44,7 @@ public final class ReadinessCheck {
       PeerStatusService status,
       PeerId self,
       ReplicaRegistry replicas,
+      Predicate<PeerId> alive,
       boolean joined) {}
 
   public static ReadinessCheck start(Dependencies dependencies) {
@@ -104,49 +104,29 @@ public final class ReadinessCheck {
     if (known.size() == 1 || !healthy) {
       return CompletableFuture.completedFuture(healthy);
     }
-    return othersCommit(known.values().stream().toList(), known.size() / 2)
-        .thenApply(
-            commit -> dependencies.group().view().applied() >= commit && replicasAreHealthy());
+    return known.values().stream()
+        .filter(peer -> !peer.memberId().peer().equals(dependencies.self()))
+        .map(this::isInSyncWith)
+        .reduce((one, other) -> one.thenCombine(other, Boolean::logicalAnd))
+        .orElseThrow()
+        .thenApply(inSync -> inSync && replicasAreHealthy());
   }
 
   /**
-   * Returns the highest commit index among the first {@code wanted} other peers to respond, or
-   * among fewer if the rest fail.
+   * Yields false if the peer is ahead of this one, or if only one of the two can connect to the
+   * other, as when DNS still has the previous address of a restarted peer. A peer that is down does
+   * not block readiness.
    */
-  private CompletionStage<Long> othersCommit(List<PeerRegistry.Peer> peers, int wanted) {
-    var highest = new CompletableFuture<Long>();
-    var responses = new ArrayList<Long>();
-    var asked = new ArrayList<CompletableFuture<?>>();
-    for (var peer : peers) {
-      MemberId member = peer.memberId();
-      if (member.peer().equals(dependencies.self())) {
-        continue;
-      }
-      asked.add(
-          dependencies
-              .status()
-              .ask(PeerAddress.of(peer.uri()), 0, REQUEST_TIMEOUT)
-              .thenAccept(
-                  report -> {
-                    synchronized (responses) {
-                      responses.add(report.commit());
-                      if (responses.size() >= wanted) {
-                        highest.complete(
-                            responses.stream().mapToLong(Long::longValue).max().orElse(0));
-                      }
-                    }
-                  })
-              .exceptionally(_ -> null)
-              .toCompletableFuture());
-    }
-    CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-        .thenRun(
-            () -> {
-              synchronized (responses) {
-                highest.complete(responses.stream().mapToLong(Long::longValue).max().orElse(0));
-              }
-            });
-    return highest;
+  private CompletionStage<Boolean> isInSyncWith(PeerRegistry.Peer peer) {
+    var id = peer.memberId().peer();
+    return dependencies
+        .status()
+        .ask(PeerAddress.of(peer.uri()), 0, REQUEST_TIMEOUT)
+        .thenApply(
+            report ->
+                dependencies.group().view().applied() >= report.commit()
+                    && (!report.knowsAsker() || dependencies.alive().test(id)))
+        .exceptionally(_ -> !dependencies.alive().test(id));
   }
 
   private boolean replicasAreHealthy() {

@@ -85,12 +85,30 @@ class ReadinessCheckTest {
   }
 
   @Test
-  void anUnreachablePeerDoesNotDelayReadiness() {
+  void everyRunningPeerMustReachIt() {
+    knowsAll();
+    follower.knows(SELF, self.address());
+    self.silent.add(member(2).peer());
+    var readiness = ReadinessCheck.start(self.readiness(false));
+    assertThat(within(readiness, WHILE)).isFalse();
+
+    self.silent.clear();
+
+    assertThat(within(readiness, PATIENCE)).isTrue();
+  }
+
+  @Test
+  void anUnreachablePeerDelaysReadinessOnlyWhileItSendsHeartbeats() {
     knowsAll();
     leader.close();
     follower.close();
+    self.silent.add(member(1).peer());
+    var readiness = ReadinessCheck.start(self.readiness(false));
+    assertThat(within(readiness, WHILE)).isFalse();
 
-    assertThat(within(ReadinessCheck.start(self.readiness(false)), PATIENCE)).isTrue();
+    self.silent.add(member(2).peer());
+
+    assertThat(within(readiness, PATIENCE)).isTrue();
   }
 
   @Test

@@ -18,10 +18,13 @@ import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.storage.model.PeerId;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
 
 /** A test peer that serves a status chosen by the test over the network. */
@@ -30,6 +33,9 @@ final class StatusTestPeer implements AutoCloseable {
   static final String VERSION = "1.19.0";
 
   private static final UUID WRITER = new UUID(2, 2);
+
+  /** The peers whose heartbeats do not arrive. */
+  final Set<PeerId> silent = ConcurrentHashMap.newKeySet();
 
   private final TestPeer network = TestPeer.start();
   private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
@@ -104,7 +110,8 @@ final class StatusTestPeer implements AutoCloseable {
   }
 
   ReadinessCheck.Dependencies readiness(boolean joined) {
-    return new ReadinessCheck.Dependencies(group, metadata, status, self.peer(), replicas, joined);
+    return new ReadinessCheck.Dependencies(
+        group, metadata, status, self.peer(), replicas, peer -> !silent.contains(peer), joined);
   }
 
   /** Returns a copy of the view with the given commit index, applied index and condition. */
