@@ -23,11 +23,13 @@ import io.sampo.cluster.data.access.ClientSecuritySettings;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UpdateResult;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -46,7 +48,7 @@ class GrpcLoadTest {
 
   private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "grpc-load-test");
 
-  private final MemoryBudget memory = new MemoryBudget(7 << 20, Duration.ZERO);
+  private MemoryBudget memory = new MemoryBudget(7 << 20, Duration.ZERO);
 
   /** The pending results of updates, which the test completes. */
   private final LinkedBlockingQueue<CompletableFuture<UpdateResult>> waiting =
@@ -130,6 +132,53 @@ class GrpcLoadTest {
     response.complete(done());
     first.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertResponded(upsert(MAX_MESSAGE_BYTES - 1000));
+  }
+
+  @Test
+  void bulkUpsertThatFitsAnIdleNodeIsRetryableOnABusyOne() throws Exception {
+    try (var _ = occupyMostMemory()) {
+      var failure = assertFails(bulkUpsert(), Status.Code.RESOURCE_EXHAUSTED, "Overloaded");
+      assertThat(String.valueOf(failure.getTrailers())).contains("retry-after=1");
+    }
+    assertResponded(bulkUpsert());
+  }
+
+  @Test
+  void bulkUpsertWaitsForMemory() throws Exception {
+    memory = new MemoryBudget(memory.limitBytes(), Duration.ofSeconds(TIMEOUT_SECONDS));
+    start();
+    var occupied = occupyMostMemory();
+    var call =
+        PointsGrpc.newFutureStub(channel)
+            .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+            .upsert(bulkUpsert());
+    while (memory.waiting() == 0 && !call.isDone()) {
+      Thread.onSpinWait();
+    }
+    assertThat(call).isNotDone();
+
+    occupied.close();
+
+    var response = waiting.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    assertThat(response).isNotNull();
+    response.complete(done());
+    assertThat(call.get().getResult().getOperationId()).isEqualTo(7);
+  }
+
+  /** Leaves enough memory to receive {@link #bulkUpsert}, but not to decode it. */
+  private Reservation occupyMostMemory() {
+    var reservation = memory.open(MemoryBudget.Use.REQUEST);
+    reservation.grow(4500 << 10);
+    return reservation;
+  }
+
+  /** Needs about 3 MiB on the fast path, and more than the budget with the generated parser. */
+  private static Points.UpsertPoints bulkUpsert() {
+    var point = upsert(1).getPoints(0).toBuilder();
+    for (int i = 0; i < 10; i++) {
+      point.putPayload("" + i, JsonWithInt.Value.newBuilder().setIntegerValue(i).build());
+    }
+    return upsert(1).toBuilder().addAllPoints(Collections.nCopies(3000, point.build())).build();
   }
 
   @Test

@@ -63,7 +63,7 @@ public sealed interface GrpcMethod {
     /**
      * Returns the request, or {@code null} to leave it to the {@link Decoder}.
      *
-     * @param reserve tries to raise the reservation for the decoded request to a total in bytes
+     * @param reserve tries to reserve the bytes of the whole decoded request; called at most once
      */
     @Nullable Q tryDecode(ByteBuffer message, LongPredicate reserve);
   }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apache.pekko.grpc.GrpcProtocol.GrpcProtocolReader;
 import org.apache.pekko.grpc.GrpcProtocol.GrpcProtocolWriter;
@@ -189,20 +190,41 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
     } catch (IOException e) {
       throw new CompletionException(e);
     }
-    long encoded = frame.length + meter.chargedBytes();
+    return decode(message, frame.length + meter.chargedBytes(), memory);
+  }
+
+  /**
+   * Tries the fast path, and then the generated parser. If the fast path lacks only memory, it
+   * waits for that: the parser may need more than the whole budget, which would be a permanent
+   * error.
+   */
+  private CompletionStage<Q> decode(ByteBuffer message, long encodedBytes, Reservation memory) {
+    var fastBytes = new AtomicLong();
     var fastPath = method.fastPath();
     if (fastPath != null) {
-      Q decoded = fastPath.tryDecode(message, bytes -> tryReserve(memory, encoded + bytes));
+      Q decoded =
+          fastPath.tryDecode(
+              message,
+              bytes -> {
+                fastBytes.set(bytes);
+                return tryReserve(memory, encodedBytes + bytes);
+              });
       if (decoded != null) {
         return CompletableFuture.completedFuture(decoded);
       }
     }
-    long parsed =
+    long parserBytes =
         method.prototype() instanceof Message known
             ? RequestHeapEstimator.of(
                 ProtobufFieldTable.of(known.getDescriptorForType()), GrpcFrameCodec.reader(message))
             : 0;
-    long missing = encoded + parsed - memory.bytes();
+    long spareBytes = memory.bytes() - encodedBytes;
+    if (spareBytes < fastBytes.get() && fastBytes.get() < parserBytes) {
+      return then(
+          memory.growAsync(fastBytes.get() - spareBytes),
+          _ -> decode(message, encodedBytes, memory));
+    }
+    long missing = parserBytes - spareBytes;
     return missing > 0 ? then(memory.growAsync(missing), _ -> parse(message)) : parse(message);
   }
 

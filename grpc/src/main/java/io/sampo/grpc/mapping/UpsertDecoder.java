@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The fast path for bulk uploads: decodes points that have one unnamed dense vector in a single
  * pass, without protobuf objects. Vectors are copied in bulk and payloads are transcoded to CBOR,
- * so the heap use is linear in the message size and needs no estimation pass. Any other request,
- * and any invalid one, is left to the generated parser.
+ * so the heap use is linear in the message size and the number of points. Any other request, and
+ * any invalid one, is left to the generated parser.
  */
 public final class UpsertDecoder {
   private static final int DELIMITED = WIRETYPE_LENGTH_DELIMITED;
@@ -59,7 +59,6 @@ public final class UpsertDecoder {
   private static final long COST_PER_BYTE = 3;
 
   private static final long COST_PER_POINT = 512;
-  private static final int POINTS_PER_RESERVATION = 32;
 
   /** Worst-case heap per byte of the other request fields, which the generated parser reads. */
   private static final long COST_PER_OTHER_BYTE = 256;
@@ -90,37 +89,52 @@ public final class UpsertDecoder {
   /**
    * Decodes an upsert on the fast path, or returns {@code null} if it needs the generated parser.
    *
-   * @param reserve tries to raise the request's memory reservation to a total in bytes
+   * @param reserve tries to reserve the bytes of the whole decoded request; called at most once
    */
   public static @Nullable UpsertMessage tryDecode(ByteBuffer message, LongPredicate reserve) {
     try {
-      return new UpsertDecoder(message).request(reserve);
+      return reserve.test(new UpsertDecoder(message).heapCost())
+          ? new UpsertDecoder(message).request()
+          : null;
     } catch (IOException _) {
       return null;
     }
   }
 
-  private UpsertMessage request(LongPredicate reserve) throws IOException {
+  /** Skips over the top-level fields, without reading the points. */
+  private long heapCost() throws IOException {
+    long points = 0;
+    int otherBytes = 0;
+    while (!in.isAtEnd()) {
+      int start = in.getTotalBytesRead();
+      int tag = in.readTag();
+      require(in.skipField(tag));
+      if (tag == POINT) {
+        points++;
+      } else {
+        otherBytes += in.getTotalBytesRead() - start;
+        require(otherBytes <= MAX_OTHER_BYTES);
+      }
+    }
+    return COST_PER_BYTE * message.limit()
+        + COST_PER_POINT * points
+        + COST_PER_OTHER_BYTE * otherBytes;
+  }
+
+  private UpsertMessage request() throws IOException {
     var points = new ArrayList<Point>();
     var other = new ByteArrayOutputStream();
-    long cost = COST_PER_BYTE * message.limit();
     while (!in.isAtEnd()) {
       int start = in.getTotalBytesRead();
       int tag = in.readTag();
       if (tag == POINT) {
-        if (points.size() % POINTS_PER_RESERVATION == 0) {
-          cost += POINTS_PER_RESERVATION * COST_PER_POINT;
-          require(reserve.test(cost));
-        }
         points.add(point());
       } else {
         require(in.skipField(tag));
         int length = in.getTotalBytesRead() - start;
-        require(length <= MAX_OTHER_BYTES - other.size());
         other.write(message.array(), message.arrayOffset() + start, length);
       }
     }
-    require(reserve.test(cost + COST_PER_OTHER_BYTE * other.size()));
     return new UpsertMessage(Points.UpsertPoints.parseFrom(other.toByteArray()), points);
   }
 
