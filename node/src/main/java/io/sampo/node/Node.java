@@ -6,6 +6,7 @@ import io.sampo.cluster.node.ClusterJoinException;
 import io.sampo.cluster.node.DistributedModeSettings;
 import io.sampo.cluster.node.LocalNode;
 import io.sampo.cluster.node.NodeMetrics;
+import io.sampo.cluster.operations.upkeep.Issue;
 import io.sampo.cluster.wire.PeerBindException;
 import io.sampo.grpc.GrpcServer;
 import io.sampo.http.RestBackendApis;
@@ -205,19 +206,31 @@ final class Node {
     }
     serving = true;
     if (cluster.isPresent()) {
-      opened.loaded().whenComplete((_, failure) -> loadedAsPeer(failure));
+      opened.loaded().whenComplete((_, failure) -> loadedAsPeer(opened, failure));
     } else {
       awaitLoaded(opened, settings.storage());
-      LOG.info("All shards are ready");
+      logLoaded(opened);
     }
   }
 
   /** Logs the result of opening shards. A peer survives a failure, as others may have the shard. */
-  private static void loadedAsPeer(@Nullable Throwable failure) {
+  private static void loadedAsPeer(LocalNode opened, @Nullable Throwable failure) {
     if (failure == null) {
-      LOG.info("All shards are ready");
+      logLoaded(opened);
     } else {
       LOG.error("Not all shards of this peer can be opened: {}", failure.getMessage());
+    }
+  }
+
+  private static void logLoaded(LocalNode opened) {
+    long setAside =
+        opened.upkeep().issues().list().stream()
+            .filter(Issue.UnopenableShard.class::isInstance)
+            .count();
+    if (setAside == 0) {
+      LOG.info("All shards are ready");
+    } else {
+      LOG.warn("Started with {} of this node's shards set aside; see GET /issues", setAside);
     }
   }
 

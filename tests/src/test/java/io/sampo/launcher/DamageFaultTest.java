@@ -70,6 +70,7 @@ class DamageFaultTest {
       var manifest = storage.resolve("collections/no_manifest/0/manifest.json");
       var savedManifest = Files.readAllBytes(manifest);
       Files.delete(manifest);
+      int earlierOutput = server.output().length();
 
       server.start();
       assertThat(count(server, "healthy")).contains("\"count\":" + POINTS);
@@ -88,6 +89,9 @@ class DamageFaultTest {
             "{\"location\": \"" + file.toUri() + "\"}");
       }
       server.kill();
+      assertThat(server.output().substring(earlierOutput))
+          .contains("Started with 3 of this node's shards set aside")
+          .doesNotContain("All shards are ready");
       server.start();
       assertThat(count(server, "kept")).contains("\"count\":" + POINTS);
       assertThat(count(server, "no_manifest")).contains("\"count\":" + POINTS);
