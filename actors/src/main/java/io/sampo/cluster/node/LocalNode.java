@@ -200,6 +200,10 @@ public final class LocalNode {
     return context.catalog().state();
   }
 
+  MetadataPlane metadataPlane() {
+    return context.plane();
+  }
+
   NodeExecutors executors() {
     return context.executors();
   }

@@ -6,6 +6,7 @@ import static io.sampo.shard.model.ReplicaState.RESHARDING;
 import static io.sampo.shard.model.ReplicaState.RESHARDING_SCALE_DOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.data.collection.api.ReshardingChange;
 import io.sampo.shard.model.ReplicaState;
@@ -173,17 +174,14 @@ class ReshardingTest {
   void clientsSeeTheStatesOfReceivingReplicas() throws Exception {
     TestNode.startAll(folder, 3, peers);
     create(3, 1, null);
-    for (var peer : peers) { // the other two must be a majority
-      while (!peer.node().cluster().status().orElseThrow().raft().isVoter()) {
-        Thread.sleep(10);
-      }
-    }
+    peers.forEach(ReshardingTest::awaitVoter); // the other two must be a majority
     var down = holder(2);
     peers.remove(down);
     down.close();
     var asked = peers.getFirst();
 
-    ask(asked, new ReshardingChange.Start(true, null, null, null));
+    // The stopped peer may still count as alive, and must not get the new shard.
+    ask(asked, new ReshardingChange.Start(true, null, asked.id(), null));
     awaitStates(ACTIVE, ACTIVE, ACTIVE, RESHARDING);
     ask(asked, new ReshardingChange.Abort());
     awaitStates(ACTIVE, ACTIVE, ACTIVE);
@@ -194,18 +192,39 @@ class ReshardingTest {
     awaitStates(ACTIVE, ACTIVE, ACTIVE);
   }
 
-  /** Waits until every peer reports these states, one per shard. */
-  private void awaitStates(ReplicaState... expected) throws InterruptedException {
-    for (var peer : peers) {
-      var states = new TreeMap<Integer, ReplicaState>();
-      while (!List.copyOf(states.values()).equals(List.of(expected))) {
-        Thread.sleep(10);
-        var report = get(peer.node().cluster().collection("c"));
-        states.clear();
-        report.local().forEach(replica -> states.put(replica.shard(), replica.state()));
-        report.remote().forEach(replica -> states.put(replica.shard(), replica.state()));
-      }
+  private static void awaitVoter(TestNode peer) {
+    var group = peer.node().metadataPlane().group();
+    var promoted = new CompletableFuture<Void>();
+    group.listen(
+        status -> {
+          if (status.votes()) {
+            promoted.complete(null);
+          }
+        });
+    if (!group.view().votes()) {
+      get(promoted);
     }
+  }
+
+  /** Waits until every peer's catalog has these states, one per shard, and checks its report. */
+  private void awaitStates(ReplicaState... expected) {
+    for (var peer : peers) {
+      var catalog = peer.node().metadataPlane().metadata().catalog();
+      var reached =
+          catalog.await(state -> states(state).equals(List.of(expected)), Duration.ofSeconds(30));
+      get(reached.exceptionally(_ -> null)); // after a timeout, the assertion shows the states
+      var report = get(peer.node().cluster().collection("c"));
+      var reported = new TreeMap<Integer, ReplicaState>();
+      report.local().forEach(replica -> reported.put(replica.shard(), replica.state()));
+      report.remote().forEach(replica -> reported.put(replica.shard(), replica.state()));
+      assertThat(reported.values()).as("%s", report).containsExactly(expected);
+    }
+  }
+
+  private static List<ReplicaState> states(CatalogState catalog) {
+    return catalog.resolve("c").orElseThrow().shards().values().stream()
+        .flatMap(replicas -> replicas.values().stream())
+        .toList();
   }
 
   @Test
