@@ -6,7 +6,7 @@ public final class AdminException extends Exception {
 
   /** The cause of a failure. */
   public enum Kind {
-    /** No connection was made, so the request had no effect. */
+    /** No working peer was reached, so the request had no effect. */
     UNREACHABLE,
     /** The TLS handshake failed. */
     TLS,

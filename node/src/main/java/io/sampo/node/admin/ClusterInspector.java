@@ -43,9 +43,8 @@ public final class ClusterInspector {
     var cluster = Membership.read(client);
     if (cluster.stopped()) {
       throw new AdminException(
-          Kind.REJECTED,
-          "Peer %s has left the cluster or is stopping. Connect to another peer"
-              .formatted(cluster.self()));
+          Kind.UNREACHABLE,
+          "Peer %s has left the cluster or is stopping".formatted(cluster.self()));
     }
     return new ClusterInspector(client, cluster).report(collections);
   }
