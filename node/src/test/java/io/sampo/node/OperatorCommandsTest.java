@@ -66,6 +66,7 @@ class OperatorCommandsTest {
       run("status", "--url", "https://127.0.0.1:" + node.restPort()).assertExit(3, "TLS failed");
       run("drain", "1", "--yes").assertExit(1, "standalone");
       backUpAndRestore(http);
+      run("reshard", NAME, "--shards", "2").assertExit(1, "cluster.enabled");
     }
   }
 

@@ -65,8 +65,13 @@ final class ReshardCommand extends ClientCommand {
       throw CommandFailure.usage(
           "--shards is out of range", "Use a number from 1 to " + MAX_SHARDS + ".");
     }
-    var before =
-        ClusterInspector.inspect(session.client(), List.of(collection)).collections().getFirst();
+    var cluster = ClusterInspector.inspect(session.client(), List.of(collection));
+    if (cluster.peers().isEmpty()) {
+      throw CommandFailure.failed(
+          "A standalone node cannot reshard",
+          "Restart it with cluster.enabled and --uri. One peer is enough.");
+    }
+    var before = cluster.collections().getFirst();
     var key = findKey(before.layout().shardKeys());
     if (before.health() != Health.HEALTHY) {
       session
