@@ -62,12 +62,13 @@ class DiagnosticsClusterTest {
         COLLECTION,
         "{'vectors':{'size':2,'distance':'Dot','on_disk':true},'sparse_vectors':{'s':{}},'shard_number':2}");
     ok("PUT", COLLECTION + "/index?wait=true", "{'field_name':'k','field_schema':'keyword'}");
-    ok(
-        "PUT",
-        COLLECTION + "/points?wait=true",
-        IntStream.range(0, POINTS)
-            .mapToObj("{'id':%d,'vector':[1,2],'payload':{'k':'private'}}"::formatted)
-            .collect(Collectors.joining(",", "{'points':[", "]}")));
+    ok("PUT", COLLECTION + "/points?wait=true", points());
+  }
+
+  private static String points() {
+    return IntStream.range(0, POINTS)
+        .mapToObj("{'id':%1$d,'vector':[1,%1$d],'payload':{'k':'private'}}"::formatted)
+        .collect(Collectors.joining(",", "{'points':[", "]}"));
   }
 
   @AfterAll
@@ -110,6 +111,35 @@ class DiagnosticsClusterTest {
     assertThat(report.findValuesAsText("name")).containsExactly("", "s", "k");
     assertThat(report.at("/payload_index/0/usage/ram_bytes").asInt()).isPositive();
     assertThat(send(peer, "GET", "/collections/none/memory", "").status()).isEqualTo(404);
+  }
+
+  @Test
+  void memoryOfAnIndexedCollectionAddsUpToItsFiles() {
+    var path = "/collections/indexed";
+    ok(
+        "PUT",
+        path,
+        """
+        {'vectors': {'size': 2, 'distance': 'Dot'}, 'shard_number': 1,
+         'optimizers_config': {'indexing_threshold': 1},
+         'quantization_config': {'scalar': {'type': 'int8'}}}
+        """);
+    ok("PUT", path + "/index?wait=true", "{'field_name':'k','field_schema':'keyword'}");
+    ok("PUT", path + "/points?wait=true", points());
+    cluster.awaitTrue(
+        "an index",
+        TIMEOUT,
+        () -> ok("GET", path, "").path("indexed_vectors_count").asInt() == POINTS);
+
+    var report = ok("GET", path + "/memory", "");
+
+    assertThat(List.of("/vectors/0/index", "/vectors/0/quantized", "/payload_index/0/usage"))
+        .allMatch(part -> report.at(part + "/disk_bytes").asInt() > 0);
+    assertThat(
+            cluster.peers().stream()
+                .flatMap(each -> send(each, "GET", "/metrics", "").text().lines()))
+        .contains(
+            "sampo_collection_disk_bytes{id=\"indexed\"} " + report.at("/total/disk_bytes") + ".0");
   }
 
   @Test

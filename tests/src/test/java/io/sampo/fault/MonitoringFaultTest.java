@@ -62,7 +62,8 @@ class MonitoringFaultTest {
       peer.set("cluster.p2p.max_transfer_mb_per_sec", "1");
       peer.set("audit.enabled", "true");
     }
-    cluster.start();
+    cluster.peers().forEach(peer -> peer.start(TIMEOUT));
+    cluster.awaitAgreement(TIMEOUT);
     var replicated = ReplicatedCollection.create(cluster, 1, 3, 1);
     var unreplicated = ReplicatedCollection.create(cluster, 3, 1, 1);
     send("PUT", "/quotas", "{'enabled':true,'max_disk_usage_percent':100}");
