@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -40,6 +41,9 @@ class DiagnosticsClusterTest {
   private static final String COLLECTION = "/collections/c";
   private static final int POINTS = 1200;
   private static final int DIMENSION = 2;
+
+  /** Very short vectors are not quantized, because that would save no space. */
+  private static final int QUANTIZED_DIMENSION = 64;
 
   private static LocalCluster cluster;
   private static Peer peer;
@@ -62,12 +66,16 @@ class DiagnosticsClusterTest {
         COLLECTION,
         "{'vectors':{'size':2,'distance':'Dot','on_disk':true},'sparse_vectors':{'s':{}},'shard_number':2}");
     ok("PUT", COLLECTION + "/index?wait=true", "{'field_name':'k','field_schema':'keyword'}");
-    ok("PUT", COLLECTION + "/points?wait=true", points());
+    ok("PUT", COLLECTION + "/points?wait=true", points(DIMENSION));
   }
 
-  private static String points() {
+  private static String points(int dimension) {
+    var random = new Random(1);
     return IntStream.range(0, POINTS)
-        .mapToObj("{'id':%1$d,'vector':[1,%1$d],'payload':{'k':'private'}}"::formatted)
+        .mapToObj(
+            id ->
+                "{'id':%d,'vector':%s,'payload':{'k':'private'}}"
+                    .formatted(id, random.ints(dimension, 0, 10).boxed().toList()))
         .collect(Collectors.joining(",", "{'points':[", "]}"));
   }
 
@@ -120,12 +128,13 @@ class DiagnosticsClusterTest {
         "PUT",
         path,
         """
-        {'vectors': {'size': 2, 'distance': 'Dot'}, 'shard_number': 1,
+        {'vectors': {'size': %d, 'distance': 'Dot', 'on_disk': true}, 'shard_number': 1,
          'optimizers_config': {'indexing_threshold': 1},
          'quantization_config': {'scalar': {'type': 'int8'}}}
-        """);
+        """
+            .formatted(QUANTIZED_DIMENSION));
     ok("PUT", path + "/index?wait=true", "{'field_name':'k','field_schema':'keyword'}");
-    ok("PUT", path + "/points?wait=true", points());
+    ok("PUT", path + "/points?wait=true", points(QUANTIZED_DIMENSION));
     cluster.awaitTrue(
         "an index",
         TIMEOUT,
