@@ -8,8 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
@@ -64,19 +62,6 @@ record KubernetesManifest(String name, List<Map<?, ?>> objects) {
 
   Object container() {
     return at(all("StatefulSet").getFirst(), "spec", "template", "spec", "containers", 0);
-  }
-
-  /**
-   * Returns the container's environment variables. Values that Kubernetes supplies at run time are
-   * empty.
-   */
-  Map<String, Optional<String>> environment() {
-    var variables = new TreeMap<String, Optional<String>>();
-    for (var variable : (List<?>) at(container(), "env")) {
-      var value = ((Map<?, ?>) variable).get("value");
-      variables.put((String) at(variable, "name"), Optional.ofNullable((String) value));
-    }
-    return variables;
   }
 
   /** Translates a container command to use this source tree's distribution. */

@@ -12,6 +12,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the Kubernetes manifests are consistent and that the commands they run exist. */
 class KubernetesManifestTest {
+  private static final String NAME_LABEL = "app.kubernetes.io/name";
+
   @ParameterizedTest
   @ValueSource(strings = {"sampo.yaml", "cluster.yaml"})
   void objectsBelongTogether(String file) {
@@ -23,8 +25,9 @@ class KubernetesManifestTest {
               assertThat(at(object, "metadata", "name")).asString().startsWith("sampo");
             });
     var set = manifest.all("StatefulSet").getFirst();
-    var labels = at(set, "spec", "template", "metadata", "labels");
-    assertThat(at(set, "spec", "selector", "matchLabels")).isEqualTo(labels);
+    var labels = at(set, "spec", "selector", "matchLabels");
+    assertThat(labels).as("immutable, so as released").isEqualTo(Map.of(NAME_LABEL, "sampo"));
+    assertThat(at(set, "spec", "template", "metadata", "labels", NAME_LABEL)).isEqualTo("sampo");
     assertThat(manifest.all("Service"))
         .allSatisfy(service -> assertThat(at(service, "spec", "selector")).isEqualTo(labels))
         .filteredOn(service -> "None".equals(((Map<?, ?>) at(service, "spec")).get("clusterIP")))
@@ -47,5 +50,13 @@ class KubernetesManifestTest {
     for (var probe : List.of("startupProbe", "readinessProbe", "livenessProbe")) {
       assertThat(ports).contains(at(container, probe, "httpGet", "port"));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sampo.yaml", "cluster.yaml"})
+  void probesNeverRestartAPodThatIsOnlyUnready(String file) {
+    var container = KubernetesManifest.read(file).container();
+    assertThat(at(container, "startupProbe", "httpGet", "path")).isEqualTo("/livez");
+    assertThat(at(container, "livenessProbe", "httpGet", "path")).isEqualTo("/livez");
   }
 }
