@@ -1,0 +1,47 @@
+"""Runs the scenarios inside the sandbox."""
+
+import argparse
+import contextlib
+import os
+import socket
+import subprocess
+import threading
+import time
+from pathlib import Path
+
+from k8s import scenarios
+
+LOGS = Path("/var/log")
+
+
+def keep_pod_logs() -> None:
+    """Links each container's log, because the kubelet deletes it with the pod."""
+    while True:
+        with contextlib.suppress(FileNotFoundError):
+            for log in LOGS.glob("pods/*/*/*.log"):
+                with contextlib.suppress(FileExistsError):
+                    os.link(log, LOGS / f"{log.parents[1].name}_{log.name}")
+        time.sleep(1)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("released_manifest", type=Path)
+    parser.add_argument("scenario", nargs="?", choices=["lifecycle", "upgrade"])
+    arguments = parser.parse_args()
+    if socket.gethostname() != "sandbox":
+        parser.error("this test deletes pods and volumes; start it with ./dev k8s")
+    threading.Thread(target=keep_pod_logs, daemon=True).start()
+    try:
+        if arguments.scenario != "upgrade":
+            scenarios.lifecycle()
+        if arguments.scenario != "lifecycle":
+            scenarios.upgrade(arguments.released_manifest)
+    finally:
+        with (LOGS / "events.log").open("w") as events:
+            subprocess.run(["kubectl", "events", "--all-namespaces"], stdout=events, check=False)
+    scenarios.announce("Passed: no request failed and no write was lost")
+
+
+if __name__ == "__main__":
+    main()

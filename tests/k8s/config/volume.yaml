@@ -1,0 +1,14 @@
+---
+apiVersion: v1
+kind: PersistentVolume
+metadata:
+  name: volume-NUMBER
+spec:
+  accessModes: [ReadWriteOnce]
+  capacity: {storage: 20Gi}
+  local: {path: /var/lib/volumes/NUMBER}
+  nodeAffinity:
+    required:
+      nodeSelectorTerms:
+        - matchExpressions:
+            - {key: kubernetes.io/hostname, operator: Exists}
