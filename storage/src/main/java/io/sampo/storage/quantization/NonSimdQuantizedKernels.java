@@ -6,14 +6,14 @@ import java.lang.foreign.ValueLayout;
 /** Non-SIMD quantization kernels: the fallback without the Vector API, and the test baseline. */
 final class NonSimdQuantizedKernels implements QuantizedKernels {
   @Override
-  public int fields(int bits, short[] numbers, MemorySegment levels, long offset) {
-    int mask = (1 << bits) - 1;
+  public int twoBits(short[] numbers, MemorySegment levels, long offset) {
+
     int sum = 0;
     long at = offset;
     for (int from = 0; from < numbers.length; at += GROUP) {
-      for (int shift = 0; shift < Byte.SIZE; shift += bits, from += GROUP) {
+      for (int shift = 0; shift < Byte.SIZE; shift += 2, from += GROUP) {
         for (int i = 0; i < GROUP; i++) {
-          sum += ((levels.get(ValueLayout.JAVA_BYTE, at + i) >> shift) & mask) * numbers[from + i];
+          sum += ((levels.get(ValueLayout.JAVA_BYTE, at + i) >> shift) & 3) * numbers[from + i];
         }
       }
     }

@@ -21,8 +21,8 @@ interface QuantizedKernels {
 
   ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-  /** Returns the dot product of a query ({@code numbers}, ±127) and a 2-bit or 4-bit vector. */
-  int fields(int bits, short[] numbers, MemorySegment levels, long offset);
+  /** Returns the dot product of a query ({@code numbers}, ±127) and a 2-bit vector. */
+  int twoBits(short[] numbers, MemorySegment levels, long offset);
 
   /** Returns the dot product of a query ({@code numbers}) and a signed 8-bit vector. */
   int bytes(short[] numbers, MemorySegment levels, long offset);

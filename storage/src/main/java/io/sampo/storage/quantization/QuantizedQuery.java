@@ -24,6 +24,9 @@ public final class QuantizedQuery {
   /** Minimum score spread of the top hits, in quantization standard errors, for 0.95 recall. */
   private static final float MIN_SPREAD = 8;
 
+  /** The same for rows with error bounds, of which several times the limit can be rescored. */
+  private static final float MIN_RESCORED_SPREAD = 1.5f;
+
   /**
    * Quantized ranking is unreliable for hits closer to the query than this many standard errors.
    */
@@ -42,6 +45,10 @@ public final class QuantizedQuery {
   private final QuantizedRows rows;
   private final short[] numbers;
   private final long[] planes;
+
+  /** The query in the layout of {@link FourBitKernels}; empty for other widths. */
+  private final short[] arranged;
+
   private float middle;
   private float weight;
   private float middleDistance;
@@ -55,6 +62,7 @@ public final class QuantizedQuery {
   public QuantizedQuery(QuantizedRows rows) {
     this.rows = rows;
     numbers = new short[rows.space().size()];
+    arranged = new short[rows.bits() == 4 ? FourBitKernels.arrangedLength(numbers.length) : 0];
     planes = new long[rows.bits() == 1 ? numbers.length / Long.SIZE * QuantizedKernels.PLANES : 0];
   }
 
@@ -87,6 +95,8 @@ public final class QuantizedQuery {
     excess = rows.bits() == Byte.SIZE ? -sum : ((1 << rows.bits()) - 1) * sum;
     if (rows.bits() == 1) {
       cut();
+    } else if (rows.bits() == 4) {
+      FourBitKernels.arrange(numbers, arranged);
     }
   }
 
@@ -122,6 +132,9 @@ public final class QuantizedQuery {
    * @param row the row at rank {@code n}
    */
   public boolean canRank(float high, float low, int row) {
+    if (rows.areLimited()) {
+      return !(high - low < MIN_RESCORED_SPREAD * standardError(row));
+    }
     var space = rows.space();
     double perScore = space.isEuclid() ? 1 : 2.0 * weight;
     double best = space.isEuclid() ? 0 : (double) weight * space.maxLength() * space.maxLength();
@@ -147,6 +160,20 @@ public final class QuantizedQuery {
     return !(high - low < MIN_SPREAD * Math.sqrt(ofQuery * ofQuery + ofLevels * ofLevels));
   }
 
+  /** Returns the standard error of a row's score, or infinity if rows have no error bounds. */
+  public float standardError(int row) {
+    if (!rows.areLimited()) {
+      return Float.POSITIVE_INFINITY;
+    }
+    long at = rows.gaps(row);
+    float residual = rows.memory().get(QuantizedVectorEncoder.FLOAT, at);
+    float rowError = rows.memory().get(QuantizedVectorEncoder.FLOAT, at + Float.BYTES);
+    float error =
+        middleDistance * rowError / (float) Math.sqrt(numbers.length)
+            + ROUNDING_ERROR * step * residual;
+    return rows.space().isEuclid() ? 2 * error : error;
+  }
+
   private void cut() {
     Arrays.fill(planes, 0);
     for (int i = 0; i < numbers.length; i++) {
@@ -166,7 +193,8 @@ public final class QuantizedQuery {
         switch (rows.bits()) {
           case 1 -> QuantizedKernels.signs(planes, memory, levels);
           case 8 -> kernels.bytes(numbers, memory, levels);
-          default -> kernels.fields(rows.bits(), numbers, memory, levels);
+          case 4 -> FourBitKernels.best().dot(arranged, memory, levels, numbers.length);
+          default -> kernels.twoBits(numbers, memory, levels);
         };
     return memory.get(QuantizedVectorEncoder.FLOAT, at + QuantizedVectorEncoder.TIMES)
             * (step * (2 * sum - excess))

@@ -74,18 +74,6 @@ public record QuantizedRows(
             rotated);
   }
 
-  /**
-   * Returns this row's correction for centering. The original dot product of two rows is that of
-   * their dequantized (centroid-subtracted) vectors plus both corrections.
-   */
-  public float centringTerm(int row) {
-    return space.isCentred() && !space.isEuclid()
-        ? (float)
-            (memory.get(QuantizedVectorEncoder.FLOAT, offset(row) + QuantizedVectorEncoder.ADD)
-                + space.middleSquared() / 2)
-        : 0;
-  }
-
   /** Encodes vectors into rows. Not thread-safe. */
   public static final class Writer {
     private final QuantizedRows rows;

@@ -27,39 +27,13 @@ final class VectorApiQuantizedKernels implements QuantizedKernels {
   private static final int FLOAT_LANES = FLOATS.length();
 
   @Override
-  public int fields(int bits, short[] numbers, MemorySegment levels, long offset) {
+  public int twoBits(short[] numbers, MemorySegment levels, long offset) {
     int sum = 0;
     // A 128-bit register holds half of a group, so there is one pass for each half.
     for (int lane = 0; lane != GROUP; lane += SHORT_LANES) {
-      sum +=
-          bits == 4 ? nibbles(numbers, lane, levels, offset) : twos(numbers, lane, levels, offset);
+      sum += twos(numbers, lane, levels, offset);
     }
     return sum;
-  }
-
-  /** Returns the dot product with 4-bit values. Sixteen products fit in a 16-bit lane. */
-  private static int nibbles(short[] numbers, int lane, MemorySegment levels, long offset) {
-    var sum = IntVector.zero(INTS);
-    int i = 0;
-    long at = offset;
-    while (i != numbers.length) {
-      int end = Math.min(numbers.length, i + 8 * 2 * GROUP);
-      var low = ShortVector.zero(SHORTS);
-      var high = ShortVector.zero(SHORTS);
-      while (i != end) {
-        var all = shorts(levels, at + lane);
-        low = low.add(all.and((short) 15).mul(ShortVector.fromArray(SHORTS, numbers, i + lane)));
-        high =
-            high.add(
-                all.lanewise(VectorOperators.LSHR, 4)
-                    .and((short) 15)
-                    .mul(ShortVector.fromArray(SHORTS, numbers, i + lane + GROUP)));
-        i += 2 * GROUP;
-        at += GROUP;
-      }
-      sum = sum.add(pairs(low.add(high)));
-    }
-    return sum.reduceLanes(VectorOperators.ADD);
   }
 
   private static int twos(short[] numbers, int lane, MemorySegment levels, long offset) {

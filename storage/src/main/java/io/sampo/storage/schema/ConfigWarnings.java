@@ -37,7 +37,9 @@ public final class ConfigWarnings {
     if (vector.multivector()) {
       return Optional.of("is not compatible with multivectors");
     }
-    if (vector.quantizationConfig() == null && config.quantization() == null) {
+    if (vector.quantizationConfig() == null
+        && config.quantization() == null
+        && vector.size() < HnswConfig.MIN_INLINE_DIMENSION) {
       return Optional.of("requires quantization to be enabled");
     }
     return vector.distance() == Distance.MANHATTAN

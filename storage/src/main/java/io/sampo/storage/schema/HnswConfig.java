@@ -28,6 +28,9 @@ public record HnswConfig(
   public static final HnswConfig DEFAULTS =
       new HnswConfig(16L, 100L, 10_000L, 0L, false, null, null, null);
 
+  /** Minimum dimension at which {@code inline_storage} takes effect without quantization. */
+  public static final int MIN_INLINE_DIMENSION = 64;
+
   /** Returns this configuration with unset fields taken from {@code base}. */
   public HnswConfig over(HnswConfig base) {
     return new HnswConfig(

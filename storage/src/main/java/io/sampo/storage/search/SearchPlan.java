@@ -224,7 +224,7 @@ public final class SearchPlan {
             few,
             dense.averageBytes(),
             () -> dense.blockScorer(query.dense()));
-    return new QuantizedScanWithFallback(estimating, exact, codes, widened(), segment);
+    return new QuantizedScanWithFallback(estimating, exact, codes, widened(own), segment);
   }
 
   /** Returns a graph search, or {@code scan} if that is cheaper. */
@@ -293,6 +293,11 @@ public final class SearchPlan {
     return limit + Math.max(2, limit / 8);
   }
 
+  /** Returns how many candidates to rescore after ranking by the graph's own vectors. */
+  private int widened(QuantizedRows own) {
+    return own.bits() == Byte.SIZE ? widened() : (int) Math.min(2L * widened() + 6, view.bound());
+  }
+
   /** Returns the cheapest scan, exact or quantized, of a dense vector field. */
   private SegmentSearchStrategy scan(
       ExactDenseScan rows, DenseFieldStorage dense, Cardinality matching) {
@@ -311,7 +316,7 @@ public final class SearchPlan {
     if (own != null && few != null) {
       var estimates = scan(dense, few, own);
       if (estimates.costNanos() < least) {
-        return new Rescoring(estimates, widened(), dense, query.vector(), segment);
+        return new Rescoring(estimates, widened(own), dense, query.vector(), segment);
       }
     }
     if (rows.costNanos() == least) {

@@ -128,9 +128,9 @@ public final class VectorFieldGraphs {
     }
     var wanted = indexing.graph(field, bytes);
     var beside = groups;
-    return !all().stream().allMatch(GraphIndex::isReliable)
-        || !built.settings().equals(wanted)
+    return !built.settings().equals(wanted)
         || !Objects.equals(
-            beside == null ? null : beside.settings(), indexing.groupsBeside(field, bytes));
+            beside == null ? null : beside.settings(), indexing.groupsBeside(field, bytes))
+        || !all().stream().allMatch(GraphIndex::isReliable);
   }
 }

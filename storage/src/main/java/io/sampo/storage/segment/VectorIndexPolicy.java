@@ -5,7 +5,6 @@ import io.sampo.storage.index.graph.GraphSettings;
 import io.sampo.storage.quantization.BinaryQuantizedBlock;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.HnswConfig;
-import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.QuantizationConfig;
@@ -21,9 +20,6 @@ import org.jspecify.annotations.Nullable;
 public record VectorIndexPolicy(
     CollectionConfig config, long maxCodedBytes, FieldIndexes payloads) {
   private static final long KILO = 1024;
-
-  /** Minimum dimension for storing 1-bit vectors with graph links; fewer are too imprecise. */
-  private static final int CODED_SIZE = 64;
 
   public VectorIndexPolicy(CollectionConfig config, long maxCodedBytes) {
     this(config, maxCodedBytes, FieldIndexes.empty());
@@ -72,7 +68,7 @@ public record VectorIndexPolicy(
       return null;
     }
     var hnsw = hnsw(field);
-    var isCoded = isCoded(field, hnsw) && GraphSettings.codedBytes(vectorBytes, m) <= maxCodedBytes;
+    var isCoded = isCoded(field, hnsw);
     return new GraphSettings(
         (int) Math.min(m, Integer.MAX_VALUE / 2),
         Math.clamp(orZero(hnsw.efConstruct()), 1, 1 << 20),
@@ -91,21 +87,15 @@ public record VectorIndexPolicy(
   }
 
   /**
-   * Returns true if the graph stores 1-bit codes inline with its links. That makes it as large as
-   * the vectors, and several times faster while in memory. It is the default unless the graph is on
-   * disk or the vectors are quantized. As in Qdrant, {@code inline_storage: true} is ignored
-   * without quantization.
+   * Returns true if the graph stores 1-bit codes inline with its links. That makes it larger than
+   * the vectors, so it needs {@code inline_storage: true}.
    */
   private boolean isCoded(VectorField field, HnswConfig hnsw) {
     if (!field.isPlain() || !BinaryQuantizedBlock.supports(field.distance())) {
       return false;
     }
-    if (hnsw.inlineStorage() != null && (!hnsw.inlineStorage() || quantization(field) != null)) {
-      return hnsw.inlineStorage();
-    }
-    var isCold =
-        hnsw.memory() == null ? Boolean.TRUE.equals(hnsw.onDisk()) : hnsw.memory() == Memory.COLD;
-    return !isCold && quantization(field) == null && field.size() >= CODED_SIZE;
+    return Boolean.TRUE.equals(hnsw.inlineStorage())
+        && (quantization(field) != null || field.size() >= HnswConfig.MIN_INLINE_DIMENSION);
   }
 
   private static long orZero(@Nullable Long value) {

@@ -114,12 +114,9 @@ final class KernelProbe {
       numbers[i] = (short) RANDOM.nextInt(-127, 128);
     }
     probe("bytes", scalar.bytes(numbers, levels, 0), () -> best.bytes(numbers, levels, 0));
-    for (int bits : new int[] {2, 4}) {
-      probe(
-          "fields " + bits,
-          scalar.fields(bits, numbers, levels, 0),
-          () -> best.fields(bits, numbers, levels, 0));
-    }
+    probe("two bits", scalar.twoBits(numbers, levels, 0), () -> best.twoBits(numbers, levels, 0));
+    // An odd multiple of 64 dimensions leaves half of a 512-bit register.
+    probeFourBits(levels, 192);
     var middle = vector(SIZE);
     var decoded = new float[SIZE];
     var row = levels.asSlice(0, SIZE);
@@ -164,5 +161,18 @@ final class KernelProbe {
       vector[i] = (float) RANDOM.nextGaussian();
     }
     return vector;
+  }
+
+  private static void probeFourBits(MemorySegment levels, int size) {
+    var scalar = new NonSimdFourBitKernels();
+    var arranged = new short[FourBitKernels.arrangedLength(size)];
+    scalar.unpack(levels, 1, size, arranged);
+    probe(
+        "four bits",
+        scalar.dot(arranged, levels, 0, size),
+        () -> {
+          FourBitKernels.best().unpack(levels, 1, size, arranged);
+          return FourBitKernels.best().dot(arranged, levels, 0, size);
+        });
   }
 }

@@ -7,9 +7,11 @@ import io.sampo.storage.schema.Distance;
 import java.lang.foreign.Arena;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class QuantizedRowsTest {
   private static final int ROWS = 400;
@@ -137,7 +139,7 @@ class QuantizedRowsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"64, 8", "384, 8", "1536, 8", "64, 4", "384, 4", "128, 2", "4096, 2"})
+  @CsvSource({"64, 8", "384, 8", "1536, 8", "128, 2", "4096, 2"})
   void plainJavaComesToTheSameSums(int size, int bits) {
     var scalar = new NonSimdQuantizedKernels();
     try (var arena = Arena.ofConfined()) {
@@ -153,9 +155,7 @@ class QuantizedRowsTest {
       QuantizedKernels.pack(bits, levels, memory, 3);
       for (var kernels : new QuantizedKernels[] {scalar, QuantizedKernels.best()}) {
         assertThat(
-                bits == 8
-                    ? kernels.bytes(numbers, memory, 3)
-                    : kernels.fields(bits, numbers, memory, 3))
+                bits == 8 ? kernels.bytes(numbers, memory, 3) : kernels.twoBits(numbers, memory, 3))
             .isEqualTo(expected);
       }
     }
@@ -206,6 +206,30 @@ class QuantizedRowsTest {
       var asked = vector(64, 0);
       assertThat(new QuantizedQuery(rows, asked).score(3))
           .isCloseTo((float) similarity(distance, asked, middle), within(1e-2f));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {64, 192, 384, 65_536})
+  void fourBitKernelsAreExact(int size) {
+    var levels = new int[size];
+    var query = new short[size];
+    int expected = 0;
+    int withItself = 0;
+    for (int i = 0; i < size; i++) {
+      levels[i] = i < 40 ? 15 : random.nextInt(16);
+      query[i] = (short) (i < 40 ? -127 : random.nextInt(-127, 128));
+      expected += levels[i] * query[i];
+      withItself += levels[i] * (2 * levels[i] - 15);
+    }
+    var memory = Arena.ofAuto().allocate(size / 2 + 3);
+    QuantizedKernels.pack(4, levels, memory, 3);
+    var arranged = new short[FourBitKernels.arrangedLength(size)];
+    for (var kernels : List.of(new NonSimdFourBitKernels(), FourBitKernels.best())) {
+      FourBitKernels.arrange(query, arranged);
+      assertThat(kernels.dot(arranged, memory, 3, size)).isEqualTo(expected);
+      kernels.unpack(memory, 3, size, arranged);
+      assertThat(kernels.dot(arranged, memory, 3, size)).isEqualTo(withItself);
     }
   }
 }

@@ -152,8 +152,8 @@ class GraphSearchTest {
         look.review();
         after += look.recalled();
       }
-      assertThat(before).isLessThan(450);
-      assertThat(after).isGreaterThan(485);
+      assertThat(before).isLessThan(480);
+      assertThat(after).isGreaterThan(492);
     }
   }
 

@@ -123,6 +123,28 @@ class RecallGateTest {
     }
   }
 
+  /**
+   * The second batch of points is large enough to be inserted in bulk, on top of inherited links.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "SHIFTED, EUCLID, 64",
+    "CLUSTERED, COSINE, 64",
+    "SKEWED, EUCLID, 70",
+    "OUTLIERS, EUCLID, 64",
+    "SHIFTED, EUCLID, 2"
+  })
+  void bulkInsertedVectorsAreFound(VectorDistribution data, Distance metric, int dimension) {
+    int points = 9_000;
+    try (var rig = new RecallHarness(folder, data, VectorParams.of(dimension, metric), points)) {
+      rig.fill(0, 600);
+      rig.index(null);
+      rig.fill(600, points);
+      rig.index(null);
+      require("graph", rig.graphRecall(3 * EF, 1), MIN_RECALL);
+    }
+  }
+
   private void checkWithoutQuantization(RecallHarness rig) {
     checkWithoutQuantization(rig, EF, MIN_RECALL);
   }

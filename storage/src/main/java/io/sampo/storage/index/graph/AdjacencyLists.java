@@ -79,11 +79,24 @@ record AdjacencyLists(MemorySegment memory, int places, int size, long ownBytes)
     return at(block(row, place), place % BinaryQuantizedBlock.BLOCK);
   }
 
+  /** Copies all {@link #capacity} slots of a row, including the unused ones. */
+  void read(int row, int[] slots) {
+    long block = offset(row);
+    for (int place = 0;
+        place < places;
+        place += BinaryQuantizedBlock.BLOCK, block += blockBytes()) {
+      MemorySegment.copy(memory, INT, block, slots, place, BinaryQuantizedBlock.BLOCK);
+    }
+  }
+
   /** Returns true if {@code from} links to {@code to}. */
   boolean hasLink(int from, int to) {
-    for (int place = 0; place < capacity(); place++) {
-      if (get(from, place) == to) {
-        return true;
+    long end = offset(from) + linkBytes();
+    for (long block = offset(from); block != end; block += blockBytes()) {
+      for (int place = 0; place < BinaryQuantizedBlock.BLOCK; place++) {
+        if (at(block, place) == to) {
+          return true;
+        }
       }
     }
     return false;
@@ -97,6 +110,11 @@ record AdjacencyLists(MemorySegment memory, int places, int size, long ownBytes)
       }
     }
     return false;
+  }
+
+  /** Replaces all slots of a row. The lists must have no inline codes. */
+  void write(int row, int[] slots) {
+    MemorySegment.copy(slots, 0, memory, INT, offset(row), slots.length);
   }
 
   void set(int row, int place, int linked) {

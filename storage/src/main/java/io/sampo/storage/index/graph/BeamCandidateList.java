@@ -56,6 +56,16 @@ final class BeamCandidateList {
     return size;
   }
 
+  int capacity() {
+    return capacity;
+  }
+
+  /** Replaces the entries by the best ones of another list. */
+  void copyBest(BeamCandidateList other) {
+    size = Math.min(capacity, other.size);
+    System.arraycopy(other.entries, 0, entries, 0, size);
+  }
+
   long get(int index) {
     return entries[index];
   }
@@ -63,6 +73,13 @@ final class BeamCandidateList {
   /** Returns the score that a new entry must beat: the worst one if the beam is full. */
   float floor() {
     return size < capacity ? Float.NEGATIVE_INFINITY : score(entries[size - 1]);
+  }
+
+  /**
+   * Returns the score at a rank, counted from 1, or negative infinity if there are fewer entries.
+   */
+  float scoreAt(int rank) {
+    return size < rank ? Float.NEGATIVE_INFINITY : score(entries[rank - 1]);
   }
 
   /** Inserts an entry if it is among the best so far. */

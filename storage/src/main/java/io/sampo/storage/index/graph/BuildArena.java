@@ -37,6 +37,11 @@ final class BuildArena implements AutoCloseable {
         Runtime.getRuntime().maxMemory() / 4);
   }
 
+  /** Creates a workspace with the same settings that is closed separately. */
+  BuildArena sibling() {
+    return new BuildArena(disk, scratch, maxInMemoryBytes);
+  }
+
   MemorySegment allocate(long bytes) {
     return bytes > maxInMemoryBytes
         ? disk.scratch(scratch, bytes, arena)

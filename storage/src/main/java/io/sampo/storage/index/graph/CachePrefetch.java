@@ -14,8 +14,10 @@ final class CachePrefetch {
 
   /** Touches a memory range. The caller must use the returned sum, or the JIT removes the reads. */
   static int touch(MemorySegment memory, long offset, long bytes) {
-    int sum = 0;
-    for (long at = offset; at < offset + bytes; at += LINE) {
+    // An unaligned range can end in one more line.
+    int sum = memory.get(ValueLayout.JAVA_BYTE, offset + bytes - 1);
+    long end = offset + ((bytes + LINE - 2) & -LINE);
+    for (long at = offset; at != end; at += LINE) {
       sum += memory.get(ValueLayout.JAVA_BYTE, at);
     }
     return sum;

@@ -1,7 +1,9 @@
 package io.sampo.storage.index.graph;
 
 import io.sampo.storage.quantization.QuantizationTransform;
+import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.vector.VectorRows;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A single-layer proximity graph. Instead of HNSW's upper layers, a search starts at the best of a
@@ -10,18 +12,25 @@ import io.sampo.storage.vector.VectorRows;
  * @param entries the entry points in blocks of 32, with their binary-quantized vectors
  * @param space the rotation and centroid used for quantization
  * @param copies rows without links because a linked row has the same vector
+ * @param codes 4-bit vectors with error bounds, or {@code null}
  */
 record Graph(
     VectorRows rows,
     AdjacencyLists links,
     AdjacencyLists entries,
     QuantizationTransform space,
-    DuplicateVectors copies) {
+    DuplicateVectors copies,
+    @Nullable QuantizedRows codes) {
 
-  /** Creates a single-thread search that scores by 8-bit quantized vectors, if there are any. */
+  /** Creates a single-thread search that scores by quantized vectors, if there are any. */
   GraphTraversal newWalk() {
     var own = InlineQuantizedVectors.of(this);
-    return newWalk(own == null ? new ExactQueryScorer(rows) : new QuantizedQueryScorer(own));
+    if (own != null) {
+      return newWalk(new QuantizedQueryScorer(own));
+    }
+    return codes == null
+        ? newWalk(new ExactQueryScorer(rows))
+        : new PlainBeamSearch(space, new QuantizedQueryScorer(codes), null);
   }
 
   GraphTraversal newWalk(GraphQueryScorer comparison) {

@@ -1,24 +1,26 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.QuantizedQuery;
-import io.sampo.storage.quantization.QuantizedRows;
-import org.jspecify.annotations.Nullable;
+import io.sampo.storage.quantization.FourBitPairScorer;
+import java.util.Arrays;
 
 /** One thread's worker in a graph build: finds neighbors and writes links. */
 final class GraphBuildLinker {
   /** Relaxed factor for HNSW neighbor pruning, used when adding links to poorly connected rows. */
   private static final float NEARER = 0.85f;
 
+  /** Number of candidates from which the precision of quantized scores is judged. */
+  private static final int RANKED = 60;
+
+  /** Bounds the cost of pruning a row that very many rows link to. */
+  private static final int MAX_CANDIDATES = 2048;
+
   private final Graph graph;
   private final GraphSettings settings;
   private final InsertionBatch batch;
 
-  /** The 8-bit vectors used to binary-quantize neighbors; null if links are plain row numbers. */
-  private final @Nullable QuantizedRows codes;
-
   private final GraphTraversal walk;
   private final GraphTraversal exactWalk;
-  private final LinkWriter writer;
+
   private final NeighborSelector codedChoice;
   private final NeighborSelector exactChoice;
 
@@ -26,11 +28,15 @@ final class GraphBuildLinker {
   private final boolean[] isCrowded;
 
   private final BeamCandidateList candidates = new BeamCandidateList();
+  private final VisitedRows seen = new VisitedRows();
+  private final int[] slots;
   private final float[] vector;
-  private final float[] own;
-  private final float[] other;
+
   private int[] near = new int[0];
   private float[] scores = new float[0];
+
+  /** Sink that stops the JIT from removing prefetch reads. */
+  private int fetched;
 
   GraphBuildLinker(
       Graph graph,
@@ -38,42 +44,48 @@ final class GraphBuildLinker {
       InsertionBatch batch,
       float[] lengths,
       boolean[] isCrowded,
-      BuildArena workspace) {
+      float[] rowTerms) {
     this.isCrowded = isCrowded;
     this.graph = graph;
     this.settings = settings;
     this.batch = batch;
-    var size = graph.space().size();
+
     walk = graph.newWalk();
     exactWalk = graph.newExactWalk();
-    writer = new LinkWriter(graph.links(), graph.space());
-    codes = InlineQuantizedVectors.of(graph);
-    codedChoice =
-        new NeighborSelector(
-            graph, NeighborPairScorer.of(graph, workspace, settings.places()), lengths);
     exactChoice = NeighborSelector.exact(graph, lengths);
+    var codes = graph.codes();
+    codedChoice =
+        codes == null
+            ? exactChoice
+            : new NeighborSelector(
+                graph,
+                new NeighborPairScorer.Quantized(
+                    new FourBitPairScorer(codes, rowTerms, settings.places())),
+                lengths);
+    slots = new int[graph.links().capacity()];
     vector = new float[graph.rows().dimension()];
-    own = new float[size];
-    other = new float[size];
+  }
+
+  int fetched() {
+    return fetched;
   }
 
   /** Selects neighbors for the batch rows {@code [from, to)}. */
   void find(int from, int to) {
     for (int index = from; index < to; index++) {
-      var choice =
-          search(batch.row(index), settings.ef(), settings.buildWidth(), GraphSearchFilter.ALL);
+      var choice = search(batch.row(index), settings.ef(), GraphSearchFilter.ALL);
       choice.make(batch.row(index), candidates, settings.m());
       batch.put(index, choice);
     }
   }
 
   /** Searches a row's link candidates; returns the selector (quantized or exact) to prune them. */
-  private NeighborSelector search(int row, int count, int width, GraphSearchFilter scope) {
+  private NeighborSelector search(int row, int count, GraphSearchFilter scope) {
     graph.rows().read(row, vector);
     if (!isCrowded[row]) {
-      candidates.reset(count);
-      walk.search(graph, vector, StopCriteria.of(width), scope, candidates);
-      if (walk.canRank(candidates, QuantizedQuery.MIN_RANKED)) {
+      candidates.reset(Math.max(count, RANKED));
+      walk.search(graph, vector, StopCriteria.of(count), scope, candidates);
+      if (walk.scorer().canRank(candidates, RANKED)) {
         return codedChoice;
       }
       isCrowded[row] = true;
@@ -83,49 +95,36 @@ final class GraphBuildLinker {
     return exactChoice;
   }
 
-  /** Returns the selector to prune a row's links: exact if quantization is too coarse for it. */
-  private NeighborSelector choiceFor(int old) {
-    boolean isExact = isCrowded[batch.old(old)];
-    for (int i = 0; i < batch.added(old) && !isExact; i++) {
-      isExact = isCrowded[batch.row(batch.newIndex(old, i))];
-    }
-    return isExact ? exactChoice : codedChoice;
-  }
-
-  private void load(int row, float[] rotated) {
-    if (codes != null) {
-      codes.read(row, rotated);
-    }
-  }
-
   /** Writes the batch's links in both directions, for the target rows {@code [from, to)}. */
   void link(int from, int to) {
     for (int old = from; old < to; old++) {
-      int row = batch.old(old);
-      load(row, own);
-      int added = batch.added(old);
-      int free = 0;
-      for (int place = 0; place < settings.places(); place++) {
-        free += graph.links().get(row, place) == AdjacencyLists.FREE ? 1 : 0;
+      var sources = new int[batch.added(old)];
+      for (int i = 0; i < sources.length; i++) {
+        sources[i] = batch.row(batch.newIndex(old, i));
+        graph.links().set(sources[i], batch.place(old, i), batch.old(old));
       }
-      boolean isFull = added > free;
-      var choice = isFull ? choiceFor(old) : codedChoice;
-      if (isFull) {
-        prune(row, old, added, choice);
-      }
-      int place = 0;
-      for (int i = 0; i < added; i++) {
-        int index = batch.newIndex(old, i);
-        load(batch.row(index), other);
-        writer.put(batch.row(index), batch.place(old, i), row, other, own);
-        if (!isFull || choice.contains(batch.row(index))) {
-          while (graph.links().get(row, place) != AdjacencyLists.FREE) {
-            place++;
-          }
-          writer.put(row, place, batch.row(index), own, other);
-        }
-      }
+      addLinks(batch.old(old), sources, settings.places(), 1);
     }
+  }
+
+  /**
+   * Adds links to a row, and reselects its neighbors if it would have more than {@code most}.
+   *
+   * @param targets may contain repeated rows and -1
+   * @param share the pruning factor of {@link NeighborSelector}
+   */
+  void addLinks(int row, int[] targets, int most, float share) {
+    room(slots.length + targets.length);
+    graph.links().read(row, slots);
+    seen.reset(graph.rows().count());
+    seen.add(row);
+    int count = seen.addAll(targets, row, near, seen.addAll(slots, row, near, 0));
+    if (count > most) {
+      count = prune(row, count, most, share);
+    }
+    System.arraycopy(near, 0, slots, 0, count);
+    Arrays.fill(slots, count, slots.length, AdjacencyLists.FREE);
+    graph.links().write(row, slots);
   }
 
   /** Finds, for each batch row, the neighbors that do not link back to it. */
@@ -134,9 +133,15 @@ final class GraphBuildLinker {
     room(settings.places());
     for (int index = from; index < to; index++) {
       int row = batch.row(index);
+      links.read(row, slots);
+      for (int linked : slots) {
+        fetched +=
+            CachePrefetch.touch(
+                links.memory(), links.offset(Math.max(0, linked)), links.linkBytes());
+      }
       int count = 0;
-      for (int place = 0; place < links.capacity() && count < settings.m(); place++) {
-        int linked = links.get(row, place);
+      for (int place = 0; place < slots.length && count < settings.m(); place++) {
+        int linked = slots[place];
         if (linked != AdjacencyLists.FREE && !links.hasLink(linked, row)) {
           near[count++] = linked;
         }
@@ -152,8 +157,7 @@ final class GraphBuildLinker {
     int wide = Math.max(1, settings.ef() / 4);
     for (int index = from; index < to; index++) {
       int row = batch.row(index);
-      var choice =
-          search(row, wide, settings.width(wide), GraphSearchFilter.of(other -> other != row));
+      var choice = search(row, wide, GraphSearchFilter.of(other -> other != row));
       choice.make(row, candidates, settings.places(), NEARER);
       int count = 0;
       for (int i = 0; i < choice.count() && count < settings.m(); i++) {
@@ -171,7 +175,7 @@ final class GraphBuildLinker {
     var links = graph.links();
     for (int old = from; old < to; old++) {
       int row = batch.old(old);
-      load(row, own);
+
       int place = 0;
       for (int i = 0; i < batch.added(old); i++) {
         while (place < settings.places() && links.get(row, place) != AdjacencyLists.FREE) {
@@ -181,37 +185,35 @@ final class GraphBuildLinker {
           break;
         }
         int index = batch.newIndex(old, i);
-        load(batch.row(index), other);
-        writer.put(row, place, batch.row(index), own, other);
+
+        graph.links().set(row, place, batch.row(index));
       }
     }
   }
 
-  /** Reselects a row's neighbors when the {@code added} incoming links exceed its capacity. */
-  private void prune(int row, int old, int added, NeighborSelector choice) {
-    var links = graph.links();
-    int count = 0;
-    room(settings.places());
-    for (int place = 0; place < settings.places(); place++) {
-      if (links.get(row, place) != AdjacencyLists.FREE) {
-        near[count++] = links.get(row, place);
-      }
+  /** Reduces {@code near[0..count)} to the row's selected neighbors. Returns their count. */
+  private int prune(int row, int count, int most, float share) {
+    var choice = isCrowded[row] ? exactChoice : codedChoice;
+    for (int i = 0; i < count; i++) {
+      fetched += walk.scorer().touch(near[i]);
     }
+    rank(row, count, choice);
+    if (!choice.canRank(row, candidates)) {
+      choice = exactChoice;
+      rank(row, count, choice);
+    }
+    choice.make(row, candidates, most, share);
+    for (int i = 0; i < choice.count(); i++) {
+      near[i] = BeamCandidateList.row(choice.get(i));
+    }
+    return choice.count();
+  }
+
+  private void rank(int row, int count, NeighborSelector choice) {
     choice.compare(row, near, count, scores);
-    candidates.reset(count + added);
+    candidates.reset(Math.min(count, MAX_CANDIDATES));
     for (int i = 0; i < count; i++) {
       candidates.offer(BeamCandidateList.entry(scores[i], near[i]));
-    }
-    for (int i = 0; i < added; i++) {
-      candidates.offer(
-          BeamCandidateList.entry(batch.score(old, i), batch.row(batch.newIndex(old, i))));
-    }
-    choice.make(row, candidates, settings.places());
-    for (int place = 0; place < settings.places(); place++) {
-      int linked = links.get(row, place);
-      if (linked != AdjacencyLists.FREE && !choice.contains(linked)) {
-        links.free(row, place);
-      }
     }
   }
 
@@ -229,11 +231,11 @@ final class GraphBuildLinker {
         }
       }
       choice.make(rows[i], candidates, settings.places());
-      load(rows[i], own);
+
       for (int place = 0; place < choice.count(); place++) {
         int linked = BeamCandidateList.row(choice.get(place));
-        load(linked, other);
-        writer.put(rows[i], place, linked, own, other);
+
+        graph.links().set(rows[i], place, linked);
       }
     }
   }

@@ -1,5 +1,7 @@
 package io.sampo.storage.index.graph;
 
+import io.sampo.storage.quantization.BinaryQuantizedBlock;
+import io.sampo.storage.vector.VectorRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -11,6 +13,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A cancellable parallel for-loop. The calling thread takes part, so the loop completes even if the
@@ -53,6 +57,29 @@ public record GraphBuildParallelLoop(Executor executor, int threads, BooleanSupp
     }
     helping.forEach(Helper::check);
     check();
+  }
+
+  /** Receives vectors on one thread. The array is reused. */
+  interface VectorConsumer {
+    void accept(int index, float[] vector);
+  }
+
+  /**
+   * Passes {@code count} rows to one consumer per thread, with their index relative to row {@code
+   * first}. Each block of 32 goes to a single consumer.
+   */
+  void forEachVector(VectorRows rows, int first, int count, Supplier<VectorConsumer> newConsumer) {
+    int block = BinaryQuantizedBlock.BLOCK;
+    run(
+        Math.ceilDiv(count, block),
+        Stream.generate(newConsumer).limit(threads).toList(),
+        (consumer, from, to) -> {
+          var vector = new float[rows.dimension()];
+          for (int index = from * block; index < Math.min(count, to * block); index++) {
+            rows.read(first + index, vector);
+            consumer.accept(index, vector);
+          }
+        });
   }
 
   /** Throws a {@link CancellationException} if the build was cancelled. */

@@ -1,7 +1,7 @@
 package io.sampo.storage.index.graph;
 
 import io.sampo.storage.quantization.BinaryQuantizedBlock;
-import io.sampo.storage.quantization.BinaryQuantizedTable;
+import io.sampo.storage.quantization.FourBitPairScorer;
 import io.sampo.storage.quantization.QuantizationTransform;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.vector.VectorRows;
@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a graph in off-heap memory. The result is deterministic for any number of threads. */
@@ -18,6 +17,9 @@ final class GraphBuilder {
   private static final int BATCH_SHARE = 50;
 
   private static final int MIN_BATCH = 32;
+
+  /** Minimum dimension for 4-bit vectors, which are padded to a multiple of 64 dimensions. */
+  private static final int MIN_QUANTIZED_DIMENSION = 64;
 
   /** Minimum number of rows with reused links. Fewer are too small a seed for later insertions. */
   private static final int MIN_REUSED_ROWS = 512;
@@ -50,6 +52,7 @@ final class GraphBuilder {
       Optional<MergeSourceGraph> inheritance,
       GraphBuildParallelLoop workers,
       BuildArena workspace) {
+
     this.workspace = workspace;
     this.settings = settings;
     this.workers = workers;
@@ -64,23 +67,22 @@ final class GraphBuilder {
     lengths = lengths(rows);
     var space =
         QuantizationTransform.fitting(rows.distance(), EntryPoints.sample(rows, all), max(lengths));
-    int size = settings.coded() ? space.size() : 0;
-    long ownBytes = InlineQuantizedVectors.bytes(rows, space.size(), settings.coded());
-    long stride = AdjacencyLists.linkBytes(settings.places(), size) + ownBytes;
+    long stride = AdjacencyLists.linkBytes(settings.places(), 0);
     var links =
-        new AdjacencyLists(
-            workspace.allocate(rows.count() * stride), settings.places(), size, ownBytes);
+        new AdjacencyLists(workspace.allocate(rows.count() * stride), settings.places(), 0, 0);
     long entriesBytes =
         EntryPoints.blocks(all.length)
             * AdjacencyLists.linkBytes(BinaryQuantizedBlock.BLOCK, space.size());
     var entries =
         new AdjacencyLists(
             workspace.allocate(entriesBytes), BinaryQuantizedBlock.BLOCK, space.size(), 0);
-    graph = new Graph(rows, links, entries, space, copies);
+    var codes = quantize(rows, space, workers, workspace);
+    graph = new Graph(rows, links, entries, space, copies, codes);
+    var rowTerms = codes == null ? new float[0] : FourBitPairScorer.rowTerms(rows, space);
     var isCrowded = new boolean[rows.count()];
     batch = new InsertionBatch(settings.m());
     for (int i = 0; i < workers.threads(); i++) {
-      linkers.add(new GraphBuildLinker(graph, settings, batch, lengths, isCrowded, workspace));
+      linkers.add(new GraphBuildLinker(graph, settings, batch, lengths, isCrowded, rowTerms));
     }
   }
 
@@ -125,15 +127,8 @@ final class GraphBuilder {
    * @throws java.util.concurrent.CancellationException if the build is cancelled
    */
   Graph build() {
-    workers.run(
-        graph.rows().count(),
-        linkers,
-        (_, from, to) -> {
-          for (int row = from; row < to; row++) {
-            graph.links().clear(row);
-          }
-        });
-    putOwn();
+    graph.links().memory().fill((byte) AdjacencyLists.FREE);
+
     for (var group : groups) {
       link(group);
     }
@@ -150,10 +145,25 @@ final class GraphBuilder {
     if (done == 0) {
       done = seed(order);
     }
-    var tour = InsertionOrder.of(graph, order, done, workers);
-    while (done < order.length) {
-      int size = Math.max(MIN_BATCH, Math.min(done / 8, order.length / BATCH_SHARE));
-      int end = Math.min(order.length, done + Math.min(size, InsertionBatch.MAX_ROWS));
+    var bulk = new BulkInsertion(graph, settings, workers, linkers);
+    int bulkStart = bulk.start(order, done, lengths);
+    if (done < bulkStart) {
+      insertBySearch(order, done, bulkStart);
+    }
+    if (bulkStart < order.length) {
+      bulk.insert(order, bulkStart, workspace);
+    }
+    linkBack(order);
+    linkTo(rare(order));
+  }
+
+  /** Inserts {@code order[from..to)} in batches, searching the graph for each row's neighbors. */
+  private void insertBySearch(int[] order, int from, int to) {
+    var tour = InsertionOrder.of(graph, order, from, to, workers);
+    int done = from;
+    while (done < to) {
+      int size = Math.max(MIN_BATCH, Math.min(done / 8, to / BATCH_SHARE));
+      int end = Math.min(to, done + Math.min(size, InsertionBatch.MAX_ROWS));
       tour.sort(order, done, end);
       batch.begin(order, done, end);
       workers.run(end - done, linkers, GraphBuildLinker::find);
@@ -161,8 +171,6 @@ final class GraphBuilder {
       workers.run(batch.olds(), linkers, GraphBuildLinker::link);
       done = end;
     }
-    linkBack(order);
-    linkTo(rare(order));
   }
 
   /** Links the first rows by brute force and makes them the entry points. Returns their count. */
@@ -213,7 +221,7 @@ final class GraphBuilder {
     }
   }
 
-  /** Returns the rows with an in-degree below {@code m}. */
+  /** Returns the rows with an in-degree of at most {@code m / 2}. */
   private int[] rare(int[] order) {
     var links = graph.links();
     var leading = new int[graph.rows().count()];
@@ -225,7 +233,8 @@ final class GraphBuilder {
         }
       }
     }
-    return Arrays.stream(order).filter(row -> leading[row] < settings.m()).toArray();
+
+    return Arrays.stream(order).filter(row -> leading[row] <= settings.m() / 2).toArray();
   }
 
   /**
@@ -236,70 +245,22 @@ final class GraphBuilder {
     inBatches(order, GraphBuildLinker::findAround);
   }
 
-  /** Binary-quantizes the vectors of all rows, including those outside the graph. */
-  BinaryQuantizedTable table() {
-    var rows = graph.rows();
-    var memory = workspace.allocate(BinaryQuantizedTable.bytes(rows.count(), graph.space().size()));
-    var table = new BinaryQuantizedTable(memory, graph.space());
-    read(() -> new BinaryQuantizedTable.Writer(table)::put);
-    return table;
-  }
-
-  /** Writes each row's quantized vector after its neighbor list, if the layout reserves space. */
-  private void putOwn() {
-    var own = InlineQuantizedVectors.all(graph);
-    if (own != null) {
-      read(() -> new QuantizedRows.Writer(own)::put);
-    }
-  }
-
-  /** Quantizes all rows, or returns {@code null} if quantization is off. */
-  @Nullable QuantizedRows compact() {
-    if (settings.bits() == 0) {
+  /** Returns the 4-bit vectors of all rows, or {@code null} if the build must use the originals. */
+  private static @Nullable QuantizedRows quantize(
+      VectorRows rows,
+      QuantizationTransform space,
+      GraphBuildParallelLoop workers,
+      BuildArena workspace) {
+    if (!QuantizedRows.supports(rows.distance()) || rows.dimension() < MIN_QUANTIZED_DIMENSION) {
       return null;
     }
-    long stride = QuantizedRows.strideBytes(graph.space().size(), settings.bits());
-    return filled(
-        new QuantizedRows(
-            workspace.allocate(graph.rows().count() * stride), graph.space(), settings.bits()));
-  }
-
-  /** Quantizes rows with error bounds to prune exact scans; null if that would save little. */
-  @Nullable QuantizedRows outlines() {
-    var rows = graph.rows();
-    if (!ExactScanPruningVectors.areWorth(rows, graph.space().size())) {
-      return null;
-    }
-    long stride = QuantizedRows.limitedBytes(graph.space().size(), ExactScanPruningVectors.BITS);
-    return filled(
+    int bits = ExactScanPruningVectors.BITS;
+    var codes =
         QuantizedRows.withErrorBounds(
-            workspace.allocate(rows.count() * stride),
-            graph.space(),
-            ExactScanPruningVectors.BITS));
-  }
-
-  private QuantizedRows filled(QuantizedRows compact) {
-    read(() -> new QuantizedRows.Writer(compact)::put);
-    return compact;
-  }
-
-  private interface Reader {
-    void take(int row, float[] vector);
-  }
-
-  /** Passes every row's vector to per-thread consumers, in whole 32-row blocks. */
-  private void read(Supplier<Reader> newReader) {
-    var rows = graph.rows();
-    workers.run(
-        (rows.count() + BinaryQuantizedBlock.BLOCK - 1) / BinaryQuantizedBlock.BLOCK,
-        linkers.stream().map(_ -> newReader.get()).toList(),
-        (reader, from, to) -> {
-          var vector = new float[rows.dimension()];
-          int end = Math.min(rows.count(), to * BinaryQuantizedBlock.BLOCK);
-          for (int row = from * BinaryQuantizedBlock.BLOCK; row < end; row++) {
-            rows.read(row, vector);
-            reader.take(row, vector);
-          }
-        });
+            workspace.allocate(rows.count() * QuantizedRows.limitedBytes(space.size(), bits)),
+            space,
+            bits);
+    workers.forEachVector(rows, 0, rows.count(), () -> new QuantizedRows.Writer(codes)::put);
+    return codes;
   }
 }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// | links | {@link AdjacencyLists} of all rows |
 /// | 1-bit codes | {@link BinaryQuantizedTable} of all rows, relative to the centroid |
 /// | quantized rows | {@link QuantizedRows} of all rows, if quantization is on |
-/// | pruning codes | {@link ExactScanPruningVectors} of all rows, if they speed up exact search |
+/// | 4-bit codes | {@link QuantizedRows} with error bounds, if they guide the search or prune exact scans |
 /// | duplicates | {@link DuplicateVectors}, if there are any |
 final class GraphFile {
   private static final long CHUNK = 64L << 20;
@@ -89,7 +89,6 @@ final class GraphFile {
    * @param linked number of rows in the graph
    * @param table the binary-quantized vectors
    * @param compact the vectors quantized as configured, or {@code null}
-   * @param outlines quantized vectors with error bounds that prune exact scans, or {@code null}
    * @param isLegacy true if an older release built it
    */
   record Content(
@@ -99,7 +98,6 @@ final class GraphFile {
       Graph graph,
       BinaryQuantizedTable table,
       @Nullable QuantizedRows compact,
-      @Nullable QuantizedRows outlines,
       boolean isLegacy) {}
 
   private static long aligned(long bytes) {
@@ -119,9 +117,7 @@ final class GraphFile {
       Disk disk,
       Path path,
       Graph graph,
-      BinaryQuantizedTable table,
-      @Nullable QuantizedRows compact,
-      @Nullable QuantizedRows outlines,
+      GraphSectionEncoder sections,
       GraphSettings settings,
       int linked) {
     var file =
@@ -130,6 +126,7 @@ final class GraphFile {
             format(graph) == FIRST_FORMAT ? path : path.resolveSibling(path.getFileName() + SUFFIX),
             CHUNK);
     try (var arena = Arena.ofConfined()) {
+      var outlines = sections.codes();
       var header = arena.allocate(ALIGNMENT);
       header.set(INT, FORMAT_AT, format(graph));
       header.set(INT, DIMENSION_AT, graph.rows().dimension());
@@ -140,7 +137,7 @@ final class GraphFile {
       header.set(INT, CODED_AT, settings.coded() ? 1 : 0);
       header.set(INT, ENTRIES_AT, graph.entryBlocks());
       header.set(INT, BITS_AT, settings.bits());
-      header.set(INT, OWN_AT, (int) graph.links().ownBytes());
+      header.set(INT, OWN_AT, (int) sections.ownBytes());
       header.set(INT, GROUP_AT, settings.group());
       header.set(INT, OUTLINE_BITS_AT, outlines == null ? 0 : outlines.bits());
       header.set(INT, FITTED_AT, 1);
@@ -150,16 +147,20 @@ final class GraphFile {
       append(file, header);
       append(file, arena.allocateFrom(FLOAT, graph.space().centroid()));
       append(file, graph.entries().memory());
-      append(file, graph.links().memory());
-      append(file, table.memory());
-      if (compact != null) {
-        file.appendHole(aligned(file.lengthBytes(), PAGES) - file.lengthBytes());
-        append(file, compact.memory());
+      sections.writeLinks(part -> appendUnpadded(file, part));
+      sections.writeTable(part -> appendUnpadded(file, part));
+      if (settings.bits() != 0) {
+        pad(file, PAGES);
+        sections.writeQuantized(part -> appendUnpadded(file, part));
+        pad(file, ALIGNMENT);
       }
       if (outlines != null) {
         append(file, outlines.memory());
       }
       append(file, graph.copies().memory());
+    } catch (RuntimeException e) {
+      file.close();
+      throw e;
     }
     file.seal();
     return file;
@@ -174,10 +175,18 @@ final class GraphFile {
   }
 
   private static void append(AppendFile file, MemorySegment part) {
+    appendUnpadded(file, part);
+    pad(file, ALIGNMENT);
+  }
+
+  private static void pad(AppendFile file, int alignment) {
+    file.appendHole(aligned(file.lengthBytes(), alignment) - file.lengthBytes());
+  }
+
+  private static void appendUnpadded(AppendFile file, MemorySegment part) {
     for (long at = 0; at < part.byteSize(); at += CHUNK) {
       file.append(part.asSlice(at, Math.min(CHUNK, part.byteSize() - at)).asByteBuffer());
     }
-    file.appendHole(aligned(part.byteSize()) - part.byteSize());
   }
 
   static AppendFile open(Disk disk, Path path, FileLengthAndChecksums extent) {
@@ -249,7 +258,11 @@ final class GraphFile {
                 memory.asSlice(linksAt, linksBytes), settings.places(), coded, ownBytes),
             entries,
             space,
-            new DuplicateVectors(memory.asSlice(aligned(outlinesAt + outlinesBytes), copiesBytes)));
+            new DuplicateVectors(memory.asSlice(aligned(outlinesAt + outlinesBytes), copiesBytes)),
+            outlineBits == 0
+                ? null
+                : QuantizedRows.withErrorBounds(
+                    memory.asSlice(outlinesAt, outlinesBytes), space, outlineBits));
     return new Content(
         file,
         settings,
@@ -259,10 +272,6 @@ final class GraphFile {
         settings.bits() == 0
             ? null
             : new QuantizedRows(memory.asSlice(compactAt, compactBytes), space, settings.bits()),
-        outlineBits == 0
-            ? null
-            : QuantizedRows.withErrorBounds(
-                memory.asSlice(outlinesAt, outlinesBytes), space, outlineBits),
         isLegacy);
   }
 }

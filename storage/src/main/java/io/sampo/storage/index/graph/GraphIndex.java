@@ -20,6 +20,9 @@ public final class GraphIndex {
   /** Multiplier for ef in ACORN searches, which miss some paths. */
   private static final int ACORN_EF_FACTOR = 2;
 
+  /** The cost of preparing the query and scanning the entry points. */
+  private static final long START_NANOS = 5_000;
+
   private final GraphFile.Content content;
 
   private final GraphSearchPool exact;
@@ -30,16 +33,17 @@ public final class GraphIndex {
   /** Searches on original vectors, used if quantized scores are too coarse to rank the hits. */
   private final GraphSearchPool withoutCodes;
 
-  private final boolean isReliable;
+  /** Computed on first use, because the check of an old graph reads a sample of its vectors. */
+  private volatile @Nullable Boolean isReliable;
 
   private GraphIndex(GraphFile.Content content) {
     this.content = content;
     var graph = content.graph();
     var compact = content.compact();
-    isReliable = !content.isLegacy() || LegacyGraphRecallCheck.isReliable(graph);
+
     withoutCodes = GraphSearchPool.asFound(graph, graph::newExactWalk);
     exact =
-        InlineQuantizedVectors.of(graph) == null
+        InlineQuantizedVectors.of(graph) == null && graph.codes() == null
             ? GraphSearchPool.asFound(graph, graph::newWalk)
             : GraphSearchPool.rescored(graph, graph::newWalk);
     estimating =
@@ -86,11 +90,9 @@ public final class GraphIndex {
       var builder =
           new GraphBuilder(rows, members, groups, settings, inheritance, workers, workspace);
       var graph = builder.build();
-      var table = builder.table();
-      var compact = builder.compact();
+      var sections = new GraphSectionEncoder(graph, settings, workers, workspace);
       int linked = groups.stream().mapToInt(group -> group.length).sum();
-      var file =
-          GraphFile.write(disk, path, graph, table, compact, builder.outlines(), settings, linked);
+      var file = GraphFile.write(disk, path, graph, sections, settings, linked);
       return new GraphIndex(GraphFile.read(file, rows));
     }
   }
@@ -120,11 +122,12 @@ public final class GraphIndex {
 
   /** Returns false for an old-format graph with poor recall, which searches must not traverse. */
   public boolean isReliable() {
-    return isReliable;
-  }
-
-  boolean isLegacy() {
-    return content.isLegacy();
+    var known = isReliable;
+    if (known == null) {
+      known = !content.isLegacy() || LegacyGraphRecallCheck.isReliable(graph());
+      isReliable = known;
+    }
+    return known;
   }
 
   /** Returns the number of rows in the graph. */
@@ -134,12 +137,15 @@ public final class GraphIndex {
 
   /** Estimates the single-thread cost of a search with this ef, which is mostly memory latency. */
   public long costNanos(int ef) {
-    return costNanos(ef, content.graph().rows().effortBytes());
+    if (isGuidedByFourBits()) {
+      return START_NANOS + (long) (Math.min(ef, linked()) * (500 + 3.6 * graph().space().size()));
+    }
+    return costNanos(ef, graph().rows().effortBytes());
   }
 
   private long costNanos(int ef, long bytes) {
     long expanded = Math.min(settings().width(ef), linked());
-    return 5_000 + (long) (expanded * (250 + bytes * (settings().coded() ? 0.45 : 1.4)));
+    return START_NANOS + (long) (expanded * (250 + bytes * (settings().coded() ? 0.45 : 1.4)));
   }
 
   /** Returns the binary-quantized vectors of all rows, for scans. */
@@ -147,15 +153,17 @@ public final class GraphIndex {
     return content.table();
   }
 
-  /** Returns the 8-bit quantized vectors stored with each row's links, or {@code null}. */
+  /** Returns the 8-bit or 4-bit vectors by which {@link #search} ranks rows, or {@code null}. */
   public @Nullable QuantizedRows ownCodes() {
-    return InlineQuantizedVectors.of(content.graph());
+    return settings().coded() ? InlineQuantizedVectors.of(graph()) : graph().codes();
   }
 
   /** Returns the quantized vectors whose score bounds prune exact scans, or {@code null}. */
   public @Nullable ExactScanPruningVectors outlines() {
-    var rows = content.outlines();
-    return rows == null ? null : new ExactScanPruningVectors(rows);
+    var rows = graph().codes();
+    return rows == null || !ExactScanPruningVectors.areWorth(graph().rows(), rows.space().size())
+        ? null
+        : new ExactScanPruningVectors(rows);
   }
 
   /** Estimates the single-thread cost of a graph search on quantized vectors. */
@@ -176,7 +184,12 @@ public final class GraphIndex {
    * @param limit maximum number of results
    */
   public void search(float[] query, int ef, GraphSearchFilter scope, int limit, Hits hits) {
-    search(exact, query, ef, scope, limit, hits);
+    search(exact, query, isGuidedByFourBits() ? ef + ef / 3 : ef, scope, limit, hits);
+  }
+
+  /** Returns true if searches score 4-bit vectors, whose error a wider search makes up for. */
+  private boolean isGuidedByFourBits() {
+    return graph().codes() != null && !settings().coded();
   }
 
   /**

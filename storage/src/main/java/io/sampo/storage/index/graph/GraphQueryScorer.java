@@ -20,4 +20,9 @@ interface GraphQueryScorer {
   default boolean canRank(BeamCandidateList found, int count) {
     return true;
   }
+
+  /** Returns the standard error of a row's score, or infinity if it is unknown. */
+  default float standardError(int row) {
+    return Float.POSITIVE_INFINITY;
+  }
 }

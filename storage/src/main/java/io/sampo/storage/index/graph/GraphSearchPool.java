@@ -7,6 +7,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs one kind of search on one graph, and pools the per-search buffers. Thread-safe. */
 final class GraphSearchPool {
+  /** A candidate is rescored if it is within this many standard errors of the worst hit. */
+  private static final float ERROR_MARGIN = 3;
+
+  private static final int EXTRA_CANDIDATES = 40;
+
   private final Graph graph;
   private final Supplier<GraphTraversal> newWalk;
   private final boolean isRescored;
@@ -81,7 +86,7 @@ final class GraphSearchPool {
       found.reset(count);
       walk.search(
           graph, query, reach, hasCopies ? copies.ofOriginals(scope, graph.links()) : scope, found);
-      if (!walk.canRank(found, count)) {
+      if (!walk.scorer().canRank(found, count)) {
         return null;
       }
       if (isRescored) {
@@ -96,19 +101,24 @@ final class GraphSearchPool {
       return withCopies;
     }
 
-    /** Returns the limit plus a small margin for rescoring, which covers the quantization error. */
-    private static int widened(int most) {
-      return most + Math.max(2, most / 8);
+    /** Returns the number of candidates that covers the error of 8-bit or 4-bit vectors. */
+    private int widened(int most) {
+      return graph.links().areCoded() ? most + Math.max(2, most / 8) : 2 * most + EXTRA_CANDIDATES;
     }
 
     private void rescore(float[] query, int most) {
-      int count = found.size();
-      if (rows.length < count) {
-        rows = new int[count];
-        scores = new float[count];
+      if (rows.length < found.size()) {
+        rows = new int[found.size()];
+        scores = new float[found.size()];
       }
-      for (int i = 0; i < count; i++) {
-        rows[i] = BeamCandidateList.row(found.get(i));
+      float worst = found.scoreAt(Math.max(1, most));
+      int count = 0;
+      for (int i = 0; i < found.size(); i++) {
+        int row = BeamCandidateList.row(found.get(i));
+        float margin = ERROR_MARGIN * walk.scorer().standardError(row);
+        if (!(BeamCandidateList.score(found.get(i)) + margin < worst)) {
+          rows[count++] = row;
+        }
       }
       graph.rows().scores(query, rows, count, scores);
       found.reset(most);

@@ -5,9 +5,9 @@ package io.sampo.storage.index.graph;
  *
  * @param m links per inserted row; a row can accumulate twice as many
  * @param ef candidate list size during insertion ({@code ef_construct})
- * @param coded true to store neighbors' binary-quantized vectors with the links. Searches then read
- *     a quarter of the bytes, but the file grows from an eighth to about 1.6 times the size of the
- *     vectors
+ * @param coded true to store neighbors' binary-quantized vectors with the links. A search then
+ *     makes fewer random reads, but the file grows from a quarter to about 1.6 times the size of
+ *     the vectors
  * @param bits quantization bits per dimension, or 0 without quantization
  * @param group hash of a payload field if links join only rows with equal values of it, otherwise 0
  */
@@ -37,19 +37,11 @@ public record GraphSettings(int m, int ef, boolean coded, int bits, int group) {
     return coded ? (int) Math.min(2L * ef, Integer.MAX_VALUE) : ef;
   }
 
-  /** Returns the build's beam width: ef, times 1.7 if quantized estimates guide the search. */
-  int buildWidth() {
-    return coded ? Math.max(ef, (int) (1.7 * ef)) : ef;
-  }
-
-  /** Returns true if both settings produce the same links, regardless of quantization. */
+  /**
+   * Returns true if both settings produce the same links, regardless of layout and quantization.
+   */
   boolean linksAsIn(GraphSettings other) {
-    return m == other.m && ef == other.ef && coded == other.coded && group == other.group;
-  }
-
-  /** Estimates the file size of a graph that stores quantized neighbor vectors with its links. */
-  public static long codedBytes(long vectorBytes, long m) {
-    return (long) (vectorBytes * 1.6 * Math.max(1, m / 16.0));
+    return m == other.m && ef == other.ef && group == other.group;
   }
 
   int places() {

@@ -15,6 +15,6 @@ interface GraphTraversal {
       GraphSearchFilter scope,
       BeamCandidateList found);
 
-  /** Returns true if the last search was precise enough to rank its top {@code count} rows. */
-  boolean canRank(BeamCandidateList found, int count);
+  /** Returns the scorer, which is set to the query of the last search. */
+  GraphQueryScorer scorer();
 }

@@ -68,8 +68,8 @@ final class InlineQuantizedBeamSearch implements GraphTraversal {
   }
 
   @Override
-  public boolean canRank(BeamCandidateList found, int count) {
-    return comparison.canRank(found, count);
+  public GraphQueryScorer scorer() {
+    return comparison;
   }
 
   private float compare(AdjacencyLists links, int row) {

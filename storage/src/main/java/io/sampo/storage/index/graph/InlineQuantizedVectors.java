@@ -16,7 +16,7 @@ final class InlineQuantizedVectors {
 
   private InlineQuantizedVectors() {}
 
-  private static int bits(boolean areLinksCoded) {
+  static int bits(boolean areLinksCoded) {
     return areLinksCoded ? Byte.SIZE : 1;
   }
 

@@ -99,15 +99,9 @@ final class InsertionBatch {
 
   /**
    * Returns the slot, in a new row's neighbor list, of the {@code index}-th link to existing row
-   * {@code old}. Uses only slots 0-15, 32-47 and so on: slots 16 apart share bytes, so writes would
-   * race.
+   * {@code old}.
    */
   int place(int old, int index) {
-    int number = link(old, index) % m;
-    return number / 16 * 32 + number % 16;
-  }
-
-  float score(int old, int index) {
-    return BeamCandidateList.score(links[link(old, index)]);
+    return link(old, index) % m;
   }
 }

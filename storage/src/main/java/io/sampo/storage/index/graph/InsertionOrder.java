@@ -20,15 +20,14 @@ final class InsertionOrder {
     stops = new int[graph.rows().count()];
   }
 
-  /**
-   * Ranks the rows of {@code order} from index {@code done} on, so that close rows sort together.
-   */
-  static InsertionOrder of(Graph graph, int[] order, int done, GraphBuildParallelLoop workers) {
+  /** Ranks the rows {@code order[done..end)}, so that close rows sort together. */
+  static InsertionOrder of(
+      Graph graph, int[] order, int done, int end, GraphBuildParallelLoop workers) {
     var tour = new InsertionOrder(graph);
     tour.enter();
     var visitors = IntStream.range(0, workers.threads()).mapToObj(_ -> tour.new Visitor()).toList();
     workers.run(
-        order.length - done,
+        end - done,
         visitors,
         (visitor, from, to) -> {
           for (int i = from; i < to; i++) {

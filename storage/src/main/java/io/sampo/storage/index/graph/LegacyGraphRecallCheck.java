@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * embeddings; a sample of the entry points reveals other data.
  */
 final class LegacyGraphRecallCheck {
-  /** Number of rows sampled when a graph is opened. */
+  /** Number of rows sampled. */
   private static final int SAMPLE = 128;
 
   /** Number of rows, and of neighbors per row, sampled to detect clusters too tight to quantize. */
@@ -32,9 +32,11 @@ final class LegacyGraphRecallCheck {
 
   /** Estimates the length of the longest vector, which these files do not record. */
   static float maxLength(VectorRows rows, AdjacencyLists entries) {
-    return rows.distance().largerIsBetter()
-        ? EntryPoints.sample(rows, sampled(entries)).maxLength()
-        : 0;
+    return switch (rows.distance()) {
+      case COSINE -> 1;
+      case DOT -> EntryPoints.sample(rows, sampled(entries)).maxLength();
+      case EUCLID, MANHATTAN -> 0;
+    };
   }
 
   /** Returns true if an older release's graph has good recall on its data and needs no rebuild. */

@@ -1,8 +1,5 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.QuantizedRows;
-import java.lang.foreign.MemorySegment;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Copies links from an older graph and repairs those that point to deleted rows: the row reselects
@@ -13,33 +10,21 @@ final class LinkRepair {
   private final Graph graph;
   private final MergeSourceGraph inheritance;
 
-  /** Vectors for requantizing copied links' neighbors; null unless either graph is centered. */
-  private final @Nullable QuantizedRows recodeFrom;
-
-  private final LinkWriter writer;
   private final NeighborSelector choice;
   private final VisitedRows met = new VisitedRows();
   private final BeamCandidateList candidates = new BeamCandidateList();
   private final float[] vector;
-  private final float[] own;
-  private final float[] other;
-  private final float[] spare;
+
   private final int[] near;
   private final float[] scores;
 
   LinkRepair(Graph graph, MergeSourceGraph inheritance, float[] lengths) {
     this.graph = graph;
     this.inheritance = inheritance;
-    recodeFrom =
-        graph.space().isCentred() || inheritance.space().isCentred()
-            ? InlineQuantizedVectors.of(graph)
-            : null;
-    writer = new LinkWriter(graph.links(), graph.space());
+
     choice = NeighborSelector.exact(graph, lengths);
     vector = new float[graph.rows().dimension()];
-    own = new float[graph.space().size()];
-    other = new float[own.length];
-    spare = new float[own.length];
+
     int places = graph.links().capacity();
     near = new int[places * (places + 1)];
     scores = new float[near.length];
@@ -50,37 +35,22 @@ final class LinkRepair {
     var links = graph.links();
     var old = inheritance.links();
     int origin = inheritance.origin(row);
-    MemorySegment.copy(
-        old.memory(), old.offset(origin), links.memory(), links.offset(row), links.linkBytes());
+
     boolean isWhole = true;
+    int count = 0;
     for (int place = 0; place < links.capacity(); place++) {
       int linked = old.get(origin, place);
       if (linked != AdjacencyLists.FREE) {
         int now = inheritance.moved(linked);
         isWhole &= now >= 0;
-        if (now >= 0) {
-          links.set(row, place, now);
-        } else {
-          links.free(row, place);
+        if (now >= 0 && count < links.places()) {
+          links.set(row, count++, now);
         }
       }
     }
-    if (recodeFrom != null) {
-      recode(row, recodeFrom);
-    }
+
     if (!isWhole) {
       repair(row, origin);
-    }
-  }
-
-  private void recode(int row, QuantizedRows codes) {
-    codes.read(row, own);
-    for (int place = 0; place < graph.links().capacity(); place++) {
-      int linked = graph.links().get(row, place);
-      if (linked != AdjacencyLists.FREE) {
-        codes.read(linked, other);
-        writer.put(row, place, linked, own, other);
-      }
     }
   }
 
@@ -131,9 +101,7 @@ final class LinkRepair {
   /** Links the row to each selected neighbor that it does not link to yet. */
   private void add(int row) {
     var links = graph.links();
-    if (links.areCoded()) {
-      graph.space().apply(vector, own, spare);
-    }
+
     int place = 0;
     for (int i = 0; i < choice.count(); i++) {
       int linked = BeamCandidateList.row(choice.get(i));
@@ -143,11 +111,8 @@ final class LinkRepair {
       while (links.get(row, place) != AdjacencyLists.FREE) {
         place++;
       }
-      if (links.areCoded()) {
-        graph.rows().read(linked, vector);
-        graph.space().apply(vector, other, spare);
-      }
-      writer.put(row, place, linked, own, other);
+
+      links.set(row, place, linked);
     }
   }
 }

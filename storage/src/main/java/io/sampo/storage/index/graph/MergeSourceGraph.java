@@ -1,6 +1,5 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.QuantizationTransform;
 import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
 
@@ -67,17 +66,13 @@ public final class MergeSourceGraph {
 
   /** Returns true if reusing the links speeds up a build with these settings. */
   public boolean isWorth(GraphSettings settings) {
-    return !graph.isLegacy()
+    return graph.isReliable()
         && settings.linksAsIn(graph.settings())
         && count >= MIN_SURVIVING_FRACTION * graph.linked();
   }
 
   AdjacencyLists links() {
     return graph.graph().links();
-  }
-
-  QuantizationTransform space() {
-    return graph.graph().space();
   }
 
   boolean has(int row) {

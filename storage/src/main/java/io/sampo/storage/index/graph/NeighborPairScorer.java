@@ -1,9 +1,7 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.QuantizedRows;
+import io.sampo.storage.quantization.FourBitPairScorer;
 import io.sampo.storage.vector.VectorRows;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 
 /** Scores a candidate against the neighbors selected so far. Not thread-safe. */
 interface NeighborPairScorer {
@@ -15,12 +13,9 @@ interface NeighborPairScorer {
   /** Returns the similarity of the current candidate to a stored neighbor. */
   float similarity(int number);
 
-  /**
-   * Creates a scorer for up to {@code most} neighbors, using 8-bit vectors if the graph has them.
-   */
-  static NeighborPairScorer of(Graph graph, BuildArena workspace, int most) {
-    var own = InlineQuantizedVectors.of(graph);
-    return own == null ? new Exact(graph.rows(), most) : new Decoded(own, workspace, most);
+  /** Returns the standard error of the similarities between a row and its neighbors. */
+  default float standardError(int row) {
+    return 0;
   }
 
   /** Creates a scorer for up to {@code most} neighbors that always uses the original vectors. */
@@ -55,49 +50,33 @@ interface NeighborPairScorer {
     }
   }
 
-  /**
-   * Scores pairs by their decoded 8-bit quantized vectors. The search has just loaded these into
-   * the cache, whereas fetching the originals would cost several times more than scoring them.
-   */
-  final class Decoded implements NeighborPairScorer {
-    private final QuantizedRows rows;
-    private final VectorRows kept;
-    private final float[] vector;
-    private final float[] keptTerms;
-    private float term;
+  /** Scores pairs by their 4-bit vectors, which the search has just loaded into the CPU cache. */
+  final class Quantized implements NeighborPairScorer {
+    private final FourBitPairScorer pairs;
+    private int row;
 
-    private Decoded(QuantizedRows rows, BuildArena workspace, int most) {
-      this.rows = rows;
-      vector = new float[rows.space().size()];
-      keptTerms = new float[most];
-      kept =
-          new VectorRows(
-              workspace.allocate(most * VectorRows.plainBytes(vector.length)),
-              vector.length,
-              rows.space().distance());
+    Quantized(FourBitPairScorer pairs) {
+      this.pairs = pairs;
     }
 
     @Override
     public void set(int row) {
-      rows.read(row, vector);
-      term = rows.centringTerm(row);
+      this.row = row;
     }
 
     @Override
     public void keep(int number) {
-      keptTerms[number] = term;
-      MemorySegment.copy(
-          vector,
-          0,
-          kept.memory(),
-          ValueLayout.JAVA_FLOAT_UNALIGNED,
-          kept.offset(number),
-          vector.length);
+      pairs.load(number, row);
     }
 
     @Override
     public float similarity(int number) {
-      return kept.score(vector, number) + term + keptTerms[number];
+      return pairs.similarity(number, row);
+    }
+
+    @Override
+    public float standardError(int row) {
+      return pairs.standardError(row);
     }
   }
 }

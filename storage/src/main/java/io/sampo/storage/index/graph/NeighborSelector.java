@@ -82,6 +82,14 @@ final class NeighborSelector {
     }
   }
 
+  /** Returns true if the scores of a row's better candidates differ by more than their error. */
+  boolean canRank(int row, BeamCandidateList candidates) {
+    float spread =
+        candidates.scoreAt(1 + candidates.size() / 8)
+            - candidates.scoreAt(1 + candidates.size() / 2);
+    return !(spread < 2 * pairs.standardError(row));
+  }
+
   /** Selects at most {@code most} neighbors for a row from its candidates. */
   void make(int row, BeamCandidateList candidates, int most) {
     make(row, candidates, most, 1);

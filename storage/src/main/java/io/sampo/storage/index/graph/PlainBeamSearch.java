@@ -9,13 +9,21 @@ import org.jspecify.annotations.Nullable;
  * its binary-quantized vector shows that it is too distant.
  */
 final class PlainBeamSearch implements GraphTraversal {
+  /** Rows expanded together, so that their cache misses overlap. */
+  private static final int BATCH = 2;
+
   private final BinaryQuantizedQuery query;
   private final GraphQueryScorer comparison;
   private final @Nullable BinaryQuantizedPrefilter outlook;
   private final VisitedRows met = new VisitedRows();
   private final BeamCandidateList beam = new BeamCandidateList();
+  private final int[] expanding = new int[BATCH];
+  private int[] slots = new int[0];
   private int[] near = new int[64];
   private float[] scores = new float[64];
+
+  /** Sink that stops the JIT from removing prefetch reads. */
+  private int fetched;
 
   /** Creates a search; {@code outlook} is the 1-bit prefilter, or null if rows have no codes. */
   PlainBeamSearch(
@@ -27,6 +35,10 @@ final class PlainBeamSearch implements GraphTraversal {
     query = new BinaryQuantizedQuery(space);
   }
 
+  int fetched() {
+    return fetched;
+  }
+
   @Override
   public void search(
       Graph graph,
@@ -35,7 +47,10 @@ final class PlainBeamSearch implements GraphTraversal {
       GraphSearchFilter scope,
       BeamCandidateList found) {
     var links = graph.links();
-    int most = scope.skips() ? links.capacity() * (links.capacity() + 1) : links.capacity();
+    if (slots.length != links.capacity()) {
+      slots = new int[links.capacity()];
+    }
+    int most = BATCH * slots.length * (scope.skips() ? slots.length + 1 : 1);
     if (near.length < most) {
       near = new int[most];
       scores = new float[most];
@@ -53,32 +68,64 @@ final class PlainBeamSearch implements GraphTraversal {
       met.add(near[i]);
     }
     beam.reset(reach.rows());
-    meet(entered, scope, found);
-    for (int row = beam.expand(); row >= 0; row = beam.expand()) {
-      if (beam.lastScore() < reach.floor(graph.rows().distance(), found.floor())) {
-        break;
-      }
+    // Without a filter the results are the head of the beam, so one sorted list serves for both.
+    var results = scope.accepted() == null && found.capacity() <= reach.rows() ? beam : found;
+    meet(entered, scope, results);
+    for (int rows = next(graph, reach, results); rows > 0; rows = next(graph, reach, results)) {
       int count = 0;
-      for (int place = 0; place < links.places(); place++) {
-        int other = links.get(row, place);
-        if (other != AdjacencyLists.FREE && met.add(other)) {
-          if (scope.skips() && !scope.has(other)) {
-            count = skip(links, other, scope, count);
-          } else {
-            near[count++] = other;
-          }
-        }
+      for (int i = 0; i < rows; i++) {
+        links.read(expanding[i], slots);
+        count =
+            scope.skips()
+                ? addAccepted(links, scope, count)
+                : met.addAll(slots, expanding[i], near, count);
       }
       if (outlook != null) {
-        count = outlook.keep(near, count, Math.min(beam.floor(), found.floor()));
+        count = outlook.keep(near, count, Math.min(beam.floor(), results.floor()));
       }
-      meet(count, scope, found);
+      meet(count, scope, results);
+    }
+    if (results == beam) {
+      found.copyBest(beam);
     }
   }
 
   @Override
-  public boolean canRank(BeamCandidateList found, int count) {
-    return comparison.canRank(found, count);
+  public GraphQueryScorer scorer() {
+    return comparison;
+  }
+
+  /** Picks the next rows to expand and prefetches their links. Returns their count. */
+  private int next(Graph graph, StopCriteria reach, BeamCandidateList found) {
+    var links = graph.links();
+    float floor = reach.floor(graph.rows().distance(), found.scoreAt(reach.rank()));
+    int count = 0;
+    while (count < BATCH) {
+      int row = beam.expand();
+      if (row < 0 || beam.lastScore() < floor) {
+        break;
+      }
+      fetched += CachePrefetch.touch(links.memory(), links.offset(row), links.linkBytes());
+      expanding[count++] = row;
+    }
+    return count;
+  }
+
+  /**
+   * Queues the matching rows within two hops of the current row (ACORN); returns the queue size.
+   */
+  private int addAccepted(AdjacencyLists links, GraphSearchFilter scope, int count) {
+    int all = count;
+    for (int other : slots) {
+      if (other != AdjacencyLists.FREE && met.add(other)) {
+        if (scope.has(other)) {
+          near[all++] = other;
+        } else {
+          all = skip(links, other, scope, all);
+        }
+      }
+    }
+    return all;
   }
 
   /** Queues a filtered-out row's unvisited matching neighbors (ACORN); returns the queue size. */
@@ -100,7 +147,7 @@ final class PlainBeamSearch implements GraphTraversal {
       if (scores[i] > beam.floor()) {
         beam.offer(BeamCandidateList.entry(scores[i], near[i]));
       }
-      if (scores[i] > found.floor() && scope.has(near[i])) {
+      if (found != beam && scores[i] > found.floor() && scope.has(near[i])) {
         found.offer(BeamCandidateList.entry(scores[i], near[i]));
       }
     }

@@ -8,6 +8,7 @@ import io.sampo.storage.quantization.QuantizedRows;
 public final class QuantizedQueryScorer implements GraphQueryScorer {
   private final QuantizedRows rows;
   private final QuantizedQuery query;
+  private final long rowBytes;
 
   /** Sink that stops the JIT from removing prefetch reads. */
   private int touched;
@@ -20,6 +21,7 @@ public final class QuantizedQueryScorer implements GraphQueryScorer {
   public QuantizedQueryScorer(QuantizedRows rows, QuantizedQuery query) {
     this.rows = rows;
     this.query = query;
+    rowBytes = rows.rowBytes();
   }
 
   int touched() {
@@ -60,6 +62,11 @@ public final class QuantizedQueryScorer implements GraphQueryScorer {
 
   @Override
   public int touch(int row) {
-    return CachePrefetch.touch(rows.memory(), rows.offset(row), rows.rowBytes());
+    return CachePrefetch.touch(rows.memory(), rows.offset(row), rowBytes);
+  }
+
+  @Override
+  public float standardError(int row) {
+    return query.standardError(row);
   }
 }

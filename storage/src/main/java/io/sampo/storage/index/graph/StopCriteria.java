@@ -8,13 +8,14 @@ import io.sampo.storage.schema.Distance;
  * @param rows the beam width
  * @param beyond early termination margin: the search stops once the next candidate is farther than
  *     the worst result by this fraction of its distance; infinity disables it
+ * @param rank the rank of that worst result, counted from 1
  */
-record StopCriteria(int rows, float beyond) {
+record StopCriteria(int rows, float beyond, int rank) {
   /** Minimum number of results to track, as fewer make early termination unreliable. */
   static final int MIN_RESULTS = 10;
 
   static StopCriteria of(int rows) {
-    return new StopCriteria(rows, Float.POSITIVE_INFINITY);
+    return new StopCriteria(rows, Float.POSITIVE_INFINITY, MIN_RESULTS);
   }
 
   /**
@@ -27,12 +28,13 @@ record StopCriteria(int rows, float beyond) {
     if (distance == Distance.DOT) {
       return of(width); // the dot product is not a distance, so no early termination
     }
+    int rank = Math.max(most, MIN_RESULTS);
     float growth = (float) Math.log(ef);
     if (!settings.coded()) {
-      return new StopCriteria(width, Math.max(0.05f, 0.083f * growth - 0.216f));
+      return new StopCriteria(width, Math.max(0.05f, 0.083f * growth - 0.216f), rank);
     }
     int more = (int) (1.5 * Math.max(0, width - settings.width(most)));
-    return new StopCriteria(width + more, Math.max(0.04f, 0.061f * growth - 0.145f));
+    return new StopCriteria(width + more, Math.max(0.04f, 0.061f * growth - 0.145f), rank);
   }
 
   /**

@@ -37,4 +37,29 @@ final class VisitedRows {
     marked[count++] = row;
     return true;
   }
+
+  /**
+   * Marks the rows of an adjacency list, and appends the newly marked ones to {@code
+   * fresh[0..size)}, which needs room for all slots. Has no branch on whether a row is marked, as
+   * that is unpredictable.
+   *
+   * @param owner a marked row, which stands in for unused slots
+   * @return the new size
+   */
+  int addAll(int[] slots, int owner, int[] fresh, int size) {
+    int end = size;
+    for (int slot : slots) {
+      int row = slot + ((slot >> 31) & (owner - AdjacencyLists.FREE));
+      long word = words[row >>> 6];
+      words[row >>> 6] = word | (1L << row);
+      fresh[end] = row;
+      end += (int) (~word >>> row) & 1;
+    }
+    if (count + slots.length > marked.length) {
+      marked = Arrays.copyOf(marked, 2 * (count + slots.length));
+    }
+    System.arraycopy(fresh, size, marked, count, end - size);
+    count += end - size;
+    return end;
+  }
 }

@@ -154,7 +154,7 @@ class GraphIndexTest {
   void oneBitCodesRuleOutRowsBeforeScoring(Distance distance, int dimension) {
     try (var arena = Arena.ofConfined()) {
       var rows = rows(arena, ROWS, dimension, distance);
-      var graph = build(rows, new GraphSettings(8, 40, false), ALONE).graph();
+      var graph = build(rows, new GraphSettings(8, 40, false, 8), ALONE).graph();
       var outlook = Objects.requireNonNull(BinaryQuantizedPrefilter.of(graph));
       var rotated = new BinaryQuantizedQuery(graph.space());
       int near = 0;
@@ -203,6 +203,63 @@ class GraphIndexTest {
                   .file()
                   .extent())
           .isEqualTo(alone);
+    }
+  }
+
+  /** Each row's nearest rows are its near duplicates, so linking only those would leave islands. */
+  @Test
+  void bulkInsertionConnectsSmallTightClustersAndIsDeterministic() {
+    try (var arena = Arena.ofShared();
+        var threads = Executors.newFixedThreadPool(3)) {
+      int clusters = 1_000;
+      var rows =
+          select(
+              arena,
+              rows(arena, clusters, 64, Distance.EUCLID),
+              IntStream.range(0, BulkInsertion.MIN_ROWS + 2_000)
+                  .map(row -> row % clusters)
+                  .toArray());
+      var random = new Random(2);
+      for (long at = 0; at < rows.memory().byteSize(); at += Float.BYTES) {
+        rows.memory()
+            .set(
+                ValueLayout.JAVA_FLOAT,
+                at,
+                rows.memory().get(ValueLayout.JAVA_FLOAT, at) + random.nextFloat(0.01f));
+      }
+      var settings = new GraphSettings(16, 100, false);
+      var index = build(rows, settings, ALONE);
+      assertThat(recall(index, rows, 100, _ -> true)).isGreaterThan(0.97);
+      var extent = index.file().extent();
+      assertThat(
+              build(rows, settings, new GraphBuildParallelLoop(threads, 4, () -> false))
+                  .file()
+                  .extent())
+          .isEqualTo(extent);
+    }
+  }
+
+  @Test
+  void convertingAnInlineGraphKeepsItsLinksInAFractionOfTheSpace() {
+    try (var arena = Arena.ofConfined()) {
+      int count = 1_500;
+      var rows = rows(arena, count, 256, Distance.COSINE);
+      var inline = build(rows, new GraphSettings(16, 100, true), ALONE);
+      var reversed =
+          select(arena, rows, IntStream.range(0, count).map(row -> count - 1 - row).toArray());
+      var source = new MergeSourceGraph(inline, count, row -> count - 1 - row);
+
+      var compact = build(reversed, new GraphSettings(16, 100, false), Optional.of(source), ALONE);
+
+      assertThat(compact.file().lengthBytes()).isLessThan(rows.memory().byteSize() / 3);
+      assertThat(recall(compact, reversed, 100, _ -> true)).isGreaterThan(0.97);
+      var slots = new int[inline.graph().links().capacity()];
+      for (int row = 0; row < count; row++) {
+        inline.graph().links().read(row, slots);
+        int moved = source.moved(row);
+        assertThat(Arrays.stream(slots).filter(slot -> slot != AdjacencyLists.FREE))
+            .allMatch(slot -> compact.graph().links().hasLink(moved, source.moved(slot)));
+      }
     }
   }
 

@@ -1,0 +1,150 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.vector.DistanceMatrix;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Inserts many rows into a graph at once, at a fraction of the cost of searching for each. Rows
+ * select their links among {@link PartitionCandidates}; then each row receives all its reverse
+ * links and is pruned at most once.
+ */
+final class BulkInsertion {
+  /** Below this many rows the graph fits in the CPU cache, and searching it is cheap. */
+  static final int MIN_ROWS = 8192;
+
+  /** One new row in this many is inserted by search beforehand, which creates the long links. */
+  private static final int SEARCHED_SHARE = 64;
+
+  /** Partitioning handles linked rows too, so it pays off only if one row in this many is new. */
+  private static final int MIN_NEW_SHARE = 5;
+
+  /** A larger {@code ef_construct} asks for better candidates than partitioning finds. */
+  private static final int MAX_EF = 256;
+
+  /** Limits a thread's {@link DistanceMatrix} to 16 MiB. */
+  private static final int MAX_DIMENSION = 4096;
+
+  /** Maximum ratio of the longest to the mean vector for Euclid to stand in for the dot product. */
+  private static final double MAX_LENGTH_RATIO = 1.1;
+
+  /** Keeps more links, as no later insertion refills a pruned list. */
+  private static final float RELAXED_PRUNING = 0.9f;
+
+  private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT;
+
+  private final Graph graph;
+  private final GraphSettings settings;
+  private final GraphBuildParallelLoop workers;
+  private final List<GraphBuildLinker> linkers;
+
+  BulkInsertion(
+      Graph graph,
+      GraphSettings settings,
+      GraphBuildParallelLoop workers,
+      List<GraphBuildLinker> linkers) {
+    this.graph = graph;
+    this.settings = settings;
+    this.workers = workers;
+    this.linkers = linkers;
+  }
+
+  /**
+   * Returns the position in {@code order} from which to insert in bulk, or its length for never.
+   *
+   * @param linked number of leading rows that are linked already
+   * @param lengths vector length per row, for the dot product
+   */
+  int start(int[] order, int linked, float[] lengths) {
+    int size = order.length;
+    boolean applies =
+        size - linked >= Math.max(MIN_ROWS, size / MIN_NEW_SHARE)
+            && size < Integer.MAX_VALUE / Math.max(PartitionCandidates.LEAVES, settings.m())
+            && Math.max(settings.ef(), settings.places()) <= MAX_EF
+            && graph.rows().dimension() <= MAX_DIMENSION
+            && DistanceMatrix.isSupported()
+            && ranksLikeEuclid(order, lengths);
+    return applies ? linked + (size - linked) / SEARCHED_SHARE : size;
+  }
+
+  private boolean ranksLikeEuclid(int[] order, float[] lengths) {
+    return switch (graph.rows().distance()) {
+      case COSINE, EUCLID -> true;
+      case MANHATTAN -> false;
+      case DOT -> {
+        var all = Arrays.stream(order).mapToDouble(row -> lengths[row]).summaryStatistics();
+        yield !graph.space().isCentred() && all.getMax() <= MAX_LENGTH_RATIO * all.getAverage();
+      }
+    };
+  }
+
+  /** Links the rows {@code order[first..]} to the earlier ones and to each other. */
+  void insert(int[] order, int first, BuildArena workspace) {
+    try (var scratch = workspace.sibling()) {
+      linkForward(order, first, scratch);
+    }
+    try (var scratch = workspace.sibling()) {
+      linkBackward(order, first, scratch);
+    }
+  }
+
+  private void linkForward(int[] order, int first, BuildArena scratch) {
+    int perLeaf =
+        Math.max(2, Math.max(settings.ef(), 2 * settings.places()) / PartitionCandidates.LEAVES);
+    var candidates = new PartitionCandidates(graph.rows(), order, first, perLeaf, workers, scratch);
+    candidates.find();
+    workers.run(
+        order.length - first,
+        linkers,
+        (linker, from, to) -> {
+          var slots = new int[PartitionCandidates.LEAVES * perLeaf];
+          for (int position = first + from; position < first + to; position++) {
+            candidates.read(position, slots);
+            linker.addLinks(order[position], slots, settings.m(), 1);
+          }
+        });
+  }
+
+  /** Groups the new links by target with a counting sort, and offers each target its sources. */
+  private void linkBackward(int[] order, int first, BuildArena scratch) {
+    var starts = new int[graph.rows().count() + 1];
+    forEachLink(order, first, (_, target) -> starts[target]++);
+    for (int row = 1; row < starts.length; row++) {
+      starts[row] += starts[row - 1];
+    }
+    var sources = scratch.allocate((long) starts[starts.length - 1] * Integer.BYTES);
+    forEachLink(
+        order, first, (source, target) -> sources.setAtIndex(INT, --starts[target], source));
+    workers.run(
+        graph.rows().count(),
+        linkers,
+        (linker, from, to) -> {
+          for (int row = from; row < to; row++) {
+            var incoming = new int[starts[row + 1] - starts[row]];
+            if (incoming.length > 0) {
+              MemorySegment.copy(
+                  sources, INT, (long) starts[row] * Integer.BYTES, incoming, 0, incoming.length);
+              linker.addLinks(row, incoming, settings.places(), RELAXED_PRUNING);
+            }
+          }
+        });
+  }
+
+  private interface LinkConsumer {
+    void accept(int source, int target);
+  }
+
+  private void forEachLink(int[] order, int first, LinkConsumer consumer) {
+    var slots = new int[graph.links().capacity()];
+    for (int position = first; position < order.length; position++) {
+      graph.links().read(order[position], slots);
+      for (int target : slots) {
+        if (target != AdjacencyLists.FREE) {
+          consumer.accept(order[position], target);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package io.sampo.storage.quantization;
+
+import io.sampo.storage.vector.VectorApiAvailability;
+import java.lang.foreign.MemorySegment;
+
+/**
+ * Integer dot products with 4-bit quantized vectors, the hot loop of graph searches and builds. A
+ * vector is read as 16-bit words of four levels each, and the query is rearranged to match, so no
+ * lanes are widened. Stateless and thread-safe; all implementations return identical sums.
+ */
+interface FourBitKernels {
+  int LEVELS_PER_WORD = 4;
+  short MAX_LEVEL = 15;
+
+  /** Words in the widest SIMD register. */
+  int MAX_LANES = 32;
+
+  /** Returns the dot product of an {@linkplain #arrange arranged} query and {@code size} levels. */
+  int dot(short[] query, MemorySegment levels, long offset, int size);
+
+  /**
+   * {@linkplain #arrange Arranges} a stored vector as a query, with its levels as the odd numbers
+   * -15 to 15. Padding lanes get arbitrary values.
+   */
+  void unpack(MemorySegment levels, long offset, int size, short[] arranged);
+
+  /** Returns the length of an arranged query of {@code size} dimensions. */
+  static int arrangedLength(int size) {
+    return Math.ceilDiv(size, LEVELS_PER_WORD * MAX_LANES) * LEVELS_PER_WORD * MAX_LANES;
+  }
+
+  /**
+   * Splits a query (within ±127) into four padded planes. Plane {@code k} is multiplied with {@code
+   * word >>> 4k}. Each plane cancels the higher levels that the previous one has multiplied too,
+   * which saves masking them out.
+   */
+  static void arrange(short[] query, short[] arranged) {
+    int plane = arranged.length / LEVELS_PER_WORD;
+    int group = QuantizedKernels.GROUP;
+    for (int word = 0; word < query.length / LEVELS_PER_WORD; word++) {
+      int low = 2 * word + 2 * word / group * group;
+      int high = low + group;
+      arranged[word] = query[low];
+      arranged[plane + word] = (short) (query[high] - (query[low] << 4));
+      arranged[2 * plane + word] = (short) (query[low + 1] - (query[high] << 4));
+      arranged[3 * plane + word] = (short) (query[high + 1] - (query[low + 1] << 4));
+    }
+  }
+
+  /** Returns the fastest implementation for this machine. */
+  static FourBitKernels best() {
+    return Holder.BEST;
+  }
+
+  final class Holder {
+    private static final FourBitKernels BEST =
+        VectorApiAvailability.isUsable()
+            ? new VectorApiFourBitKernels()
+            : new NonSimdFourBitKernels();
+
+    private Holder() {}
+  }
+}

@@ -1,0 +1,85 @@
+package io.sampo.storage.quantization;
+
+import io.sampo.storage.vector.VectorRows;
+import java.util.Arrays;
+
+/**
+ * Estimates the similarity of two rows from their 4-bit vectors alone. One row of each pair is
+ * first loaded into a slot. Not thread-safe.
+ *
+ * <p>With residuals {@code a} and {@code b} from the centroid, the similarity is {@code a · b}
+ * (twice that for Euclid) plus one {@linkplain #rowTerms term} for each row.
+ */
+public final class FourBitPairScorer {
+  private final QuantizedRows rows;
+  private final float[] rowTerms;
+  private final int size;
+
+  /** A query of ones, whose dot product with a row is the sum of its levels. */
+  private final short[] ones;
+
+  private final short[][] queries;
+  private final int[] excess;
+  private final float[] scales;
+  private final float[] terms;
+
+  public FourBitPairScorer(QuantizedRows rows, float[] rowTerms, int slots) {
+    this.rows = rows;
+    this.rowTerms = rowTerms;
+    size = rows.space().size();
+    var plain = new short[size];
+    Arrays.fill(plain, (short) 1);
+    ones = new short[FourBitKernels.arrangedLength(size)];
+    FourBitKernels.arrange(plain, ones);
+    queries = new short[slots][ones.length];
+    excess = new int[slots];
+    scales = new float[slots];
+    terms = new float[slots];
+  }
+
+  /** Returns, for each row, the part of a pair's similarity that depends on that row alone. */
+  public static float[] rowTerms(VectorRows vectors, QuantizationTransform space) {
+    double shared = space.isEuclid() ? 0 : space.middleSquared() / 2;
+    var terms = new float[vectors.count()];
+    for (int row = 0; row < terms.length; row++) {
+      terms[row] = (float) (vectors.score(space.centroid(), row) - shared);
+    }
+    return terms;
+  }
+
+  /** Loads a row into a slot, replacing the previous one. */
+  public void load(int slot, int row) {
+    FourBitKernels.best().unpack(rows.memory(), levels(row), size, queries[slot]);
+    excess[slot] =
+        FourBitKernels.MAX_LEVEL * (2 * dot(ones, row) - FourBitKernels.MAX_LEVEL * size);
+    // For Euclid, the stored scales of both rows include the factor 2.
+    scales[slot] = rows.space().isEuclid() ? scale(row) / 2 : scale(row);
+    terms[slot] = rowTerms[row];
+  }
+
+  /** Returns the estimated similarity of a row to the one in a slot. */
+  public float similarity(int slot, int row) {
+    int product = 2 * dot(queries[slot], row) - excess[slot];
+    return scales[slot] * product * scale(row) + (terms[slot] + rowTerms[row]);
+  }
+
+  /** Returns the standard error of the estimates between a row and its neighbors. */
+  public float standardError(int row) {
+    float residual = rows.memory().get(QuantizedVectorEncoder.FLOAT, rows.gaps(row));
+    float error = rows.memory().get(QuantizedVectorEncoder.FLOAT, rows.gaps(row) + Float.BYTES);
+    return (rows.space().isEuclid() ? 2 : 1) * residual * error * (float) Math.sqrt(2.0 / size);
+  }
+
+  private int dot(short[] query, int row) {
+    return FourBitKernels.best().dot(query, rows.memory(), levels(row), size);
+  }
+
+  private long levels(int row) {
+    return rows.offset(row) + QuantizedVectorEncoder.LEVELS;
+  }
+
+  private float scale(int row) {
+    return rows.memory()
+        .get(QuantizedVectorEncoder.FLOAT, rows.offset(row) + QuantizedVectorEncoder.TIMES);
+  }
+}

@@ -1,0 +1,71 @@
+package io.sampo.storage.quantization;
+
+import static jdk.incubator.vector.VectorOperators.ASHR;
+import static jdk.incubator.vector.VectorOperators.LSHL;
+import static jdk.incubator.vector.VectorOperators.LSHR;
+
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteOrder;
+import jdk.incubator.vector.IntVector;
+import jdk.incubator.vector.ShortVector;
+import jdk.incubator.vector.VectorMask;
+import jdk.incubator.vector.VectorOperators;
+import jdk.incubator.vector.VectorSpecies;
+
+/**
+ * SIMD 4-bit kernels. Vectors have a multiple of 64 dimensions, so only a 512-bit register can be
+ * left half empty, and processors that have one also have masked loads. No helper method takes or
+ * returns a vector, because the JIT boxes it unless it inlines the call.
+ */
+final class VectorApiFourBitKernels implements FourBitKernels {
+  private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
+  private static final VectorSpecies<Short> WORDS =
+      ShortVector.SPECIES_PREFERRED.length() > MAX_LANES
+          ? ShortVector.SPECIES_512
+          : ShortVector.SPECIES_PREFERRED;
+  private static final VectorSpecies<Integer> INTS = WORDS.withLanes(int.class);
+  private static final int LANES = WORDS.length();
+  private static final VectorMask<Short> HALF = WORDS.indexInRange(0, LANES / 2);
+
+  @Override
+  public int dot(short[] query, MemorySegment levels, long offset, int size) {
+    int plane = query.length / LEVELS_PER_WORD;
+    int words = size / LEVELS_PER_WORD;
+    int end = (words + LANES - 1) & -LANES;
+    var sum = IntVector.zero(INTS);
+    for (int i = 0; i != end; i += LANES) {
+      var word =
+          i + LANES <= words
+              ? ShortVector.fromMemorySegment(WORDS, levels, offset + 2L * i, ORDER)
+              : ShortVector.fromMemorySegment(WORDS, levels, offset + 2L * i, ORDER, HALF);
+      // The products overflow, but their sum fits in 16 bits.
+      var pairs =
+          word.mul(ShortVector.fromArray(WORDS, query, i))
+              .add(word.lanewise(LSHR, 4).mul(ShortVector.fromArray(WORDS, query, plane + i)))
+              .add(word.lanewise(LSHR, 8).mul(ShortVector.fromArray(WORDS, query, 2 * plane + i)))
+              .add(word.lanewise(LSHR, 12).mul(ShortVector.fromArray(WORDS, query, 3 * plane + i)))
+              .reinterpretAsInts();
+      sum = sum.add(pairs.add(pairs.lanewise(LSHL, Short.SIZE)).lanewise(ASHR, Short.SIZE));
+    }
+    return sum.reduceLanes(VectorOperators.ADD);
+  }
+
+  @Override
+  public void unpack(MemorySegment levels, long offset, int size, short[] arranged) {
+    int plane = arranged.length / LEVELS_PER_WORD;
+    int words = size / LEVELS_PER_WORD;
+    for (int i = 0; i < words; i += LANES) {
+      var word =
+          i + LANES <= words
+              ? ShortVector.fromMemorySegment(WORDS, levels, offset + 2L * i, ORDER)
+              : ShortVector.fromMemorySegment(WORDS, levels, offset + 2L * i, ORDER, HALF);
+      var previous = ShortVector.zero(WORDS);
+      for (int k = 0; k < LEVELS_PER_WORD; k++) {
+        var level = word.lanewise(LSHR, 4L * k).and(MAX_LEVEL);
+        var odd = level.add(level).sub(MAX_LEVEL);
+        odd.sub(previous.lanewise(LSHL, 4)).intoArray(arranged, k * plane + i);
+        previous = odd;
+      }
+    }
+  }
+}

@@ -1,0 +1,113 @@
+package io.sampo.storage.vector;
+
+import java.util.stream.IntStream;
+import jdk.incubator.vector.FloatVector;
+import jdk.incubator.vector.IntVector;
+import jdk.incubator.vector.VectorOperators;
+import jdk.incubator.vector.VectorSpecies;
+
+/** The SIMD loops of {@link DistanceMatrix}. All arrays are padded to whole registers. */
+final class VectorApiMatrixKernels {
+  private static final VectorSpecies<Float> FLOATS =
+      FloatVector.SPECIES_PREFERRED.length() > 16
+          ? FloatVector.SPECIES_512
+          : FloatVector.SPECIES_PREFERRED;
+  private static final VectorSpecies<Integer> INTS = FLOATS.withLanes(int.class);
+  static final int LANES = FLOATS.length();
+
+  // A tile takes eight accumulators, which fit in the registers of every supported processor.
+  static final int TILE_ROWS = 4;
+  static final int TILE_COLUMNS = 2 * LANES;
+
+  /** The bits of a sort key that hold the column. */
+  static final int COLUMN_MASK = DistanceMatrix.MAX_COLUMNS - 1;
+
+  private static final int[] COLUMNS = IntStream.range(0, DistanceMatrix.MAX_COLUMNS).toArray();
+
+  private VectorApiMatrixKernels() {}
+
+  /** Subtracts {@code origin} in place, and stores the sums of squares per lane. */
+  static void subtract(float[] vector, float[] origin, float[] squares) {
+    var sum = FloatVector.zero(FLOATS);
+    for (int i = 0; i != vector.length; i += LANES) {
+      var gap =
+          FloatVector.fromArray(FLOATS, vector, i).sub(FloatVector.fromArray(FLOATS, origin, i));
+      gap.intoArray(vector, i);
+      sum = gap.fma(gap, sum);
+    }
+    sum.intoArray(squares, 0);
+  }
+
+  /**
+   * Computes one tile of dot products, from {@code products[row][column]} on.
+   *
+   * @param panel the tile's columns, interleaved by dimension
+   */
+  static void multiply(float[][] rows, int row, float[] panel, int column, float[][] products) {
+    var a = rows[row];
+    var b = rows[row + 1];
+    var c = rows[row + 2];
+    var d = rows[row + 3];
+    var a0 = FloatVector.zero(FLOATS);
+    var a1 = a0;
+    var b0 = a0;
+    var b1 = a0;
+    var c0 = a0;
+    var c1 = a0;
+    var d0 = a0;
+    var d1 = a0;
+    for (int i = 0; i < a.length; i++) {
+      var left = FloatVector.fromArray(FLOATS, panel, i * TILE_COLUMNS);
+      var right = FloatVector.fromArray(FLOATS, panel, i * TILE_COLUMNS + LANES);
+      var value = FloatVector.broadcast(FLOATS, a[i]);
+      a0 = left.fma(value, a0);
+      a1 = right.fma(value, a1);
+      value = FloatVector.broadcast(FLOATS, b[i]);
+      b0 = left.fma(value, b0);
+      b1 = right.fma(value, b1);
+      value = FloatVector.broadcast(FLOATS, c[i]);
+      c0 = left.fma(value, c0);
+      c1 = right.fma(value, c1);
+      value = FloatVector.broadcast(FLOATS, d[i]);
+      d0 = left.fma(value, d0);
+      d1 = right.fma(value, d1);
+    }
+    a0.intoArray(products[row], column);
+    a1.intoArray(products[row], column + LANES);
+    b0.intoArray(products[row + 1], column);
+    b1.intoArray(products[row + 1], column + LANES);
+    c0.intoArray(products[row + 2], column);
+    c1.intoArray(products[row + 2], column + LANES);
+    d0.intoArray(products[row + 3], column);
+    d1.intoArray(products[row + 3], column + LANES);
+  }
+
+  /**
+   * Converts dot products to distinct non-negative keys that sort by distance.
+   *
+   * @param rowNorm half the row's squared length, as {@code columnNorms} has for the columns
+   */
+  static void toKeys(float[] products, float rowNorm, float[] columnNorms, int end, int[] keys) {
+    for (int i = 0; i != end; i += LANES) {
+      FloatVector.fromArray(FLOATS, columnNorms, i)
+          .add(rowNorm)
+          .sub(FloatVector.fromArray(FLOATS, products, i))
+          .reinterpretAsInts()
+          .and(Integer.MAX_VALUE & ~COLUMN_MASK)
+          .or(IntVector.fromArray(INTS, COLUMNS, i))
+          .intoArray(keys, i);
+    }
+  }
+
+  /**
+   * Returns the smallest of {@code keys[0..end)} that is at least {@code least}. One must exist.
+   */
+  static int ceiling(int[] keys, int end, int least) {
+    var min = IntVector.broadcast(INTS, Integer.MAX_VALUE);
+    for (int i = 0; i != end; i += LANES) {
+      // Smaller keys wrap around and become the largest.
+      min = min.min(IntVector.fromArray(INTS, keys, i).sub(least).and(Integer.MAX_VALUE));
+    }
+    return least + min.reduceLanes(VectorOperators.MIN);
+  }
+}
