@@ -1,5 +1,6 @@
 package io.sampo.storage.engine;
 
+import io.sampo.storage.memory.MappedPages;
 import io.sampo.storage.memory.PageCacheControl;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.QuantizationConfig;
@@ -111,6 +112,13 @@ final class SegmentPageCachePolicy {
         place(file.whole(), ofIndex(indexing, field), isNew, cancelled);
       }
       var graph = vectors.graph();
+      if (graph != null && indexing.scansWhileCold(field, graph.settings())) {
+        place(
+            MappedPages.aligned(graph.file().whole(), graph.table().memory()),
+            Memory.CACHED,
+            false,
+            cancelled);
+      }
       if (graph != null && graph.compact() != null) {
         place(graph.compact().memory(), ofCompact(indexing, field), isNew, cancelled);
       }

@@ -88,11 +88,6 @@ public final class SegmentedShard implements ShardEngine {
     return MergeThresholds.of(config.optimizers(), Runtime.getRuntime().availableProcessors());
   }
 
-  /** Creates the vector index policy; a graph with inline vectors may be as big as the heap. */
-  private static VectorIndexPolicy indexing(CollectionConfig config) {
-    return new VectorIndexPolicy(config, Runtime.getRuntime().maxMemory());
-  }
-
   /** Callbacks from the background optimizer, which run under the shard's lock. */
   private final class OptimizerOwner implements ShardOptimizer.Owner {
     @Override
@@ -173,7 +168,10 @@ public final class SegmentedShard implements ShardEngine {
     ShardFlush.deleteOrphans(disk, folder, null);
     var writer =
         ShardWriter.create(
-            folder, settings, VectorSchema.of(VectorField.of(config.params())), indexing(config));
+            folder,
+            settings,
+            VectorSchema.of(VectorField.of(config.params())),
+            new VectorIndexPolicy(config));
     var manifest = writer.manifest(0, new byte[0]);
     var flush = new ShardFlush(folder, settings, manifest);
     flush.writeNow(manifest, writer.segments());
@@ -185,7 +183,7 @@ public final class SegmentedShard implements ShardEngine {
     var integrity = new ShardIntegrity(settings.disk(), folder);
     integrity.verifyMarked(manifest);
     try {
-      return ShardWriter.open(folder, settings, manifest, indexing(config));
+      return ShardWriter.open(folder, settings, manifest, new VectorIndexPolicy(config));
     } catch (StorageException | RejectedException e) {
       throw e;
     } catch (RuntimeException e) {
@@ -457,7 +455,7 @@ public final class SegmentedShard implements ShardEngine {
     try {
       var fields = writer.schema().fields();
       var memory = SegmentPageCachePolicy.of(writer.indexing(), fields);
-      writer.indexing(indexing(config));
+      writer.indexing(new VectorIndexPolicy(config));
       current = writer.snapshot(current.operation());
       optimizer.configure(thresholds(config));
       if (!memory.equals(SegmentPageCachePolicy.of(writer.indexing(), fields))) {

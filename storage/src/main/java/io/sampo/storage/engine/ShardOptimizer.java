@@ -12,6 +12,7 @@ import io.sampo.storage.model.Reservation;
 import io.sampo.storage.optimizer.MergePolicy;
 import io.sampo.storage.optimizer.MergeTask;
 import io.sampo.storage.optimizer.MergeThresholds;
+import io.sampo.storage.optimizer.UploadTracker;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.EngineSettings;
@@ -29,7 +30,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
@@ -47,9 +50,10 @@ final class ShardOptimizer {
   private static final int MAX_CATCH_UP_ROUNDS = 8;
 
   /** Heap bytes per row of a graph build. Links and quantized vectors are off heap. */
-  private static final int GRAPH_HEAP_BYTES_PER_ROW = 32;
+  private static final int GRAPH_HEAP_BYTES_PER_ROW = 64;
 
   private static final Duration PAUSE_POLL = Duration.ofMillis(50);
+  private static final Duration UPLOAD_POLL = UploadTracker.WINDOW.dividedBy(4);
 
   private final ReentrantLock writing;
   private final Condition idle;
@@ -67,6 +71,8 @@ final class ShardOptimizer {
   private volatile @Nullable RunningMerge running;
   private boolean scheduled;
   private boolean paused;
+  private final UploadTracker uploads = new UploadTracker();
+  private boolean isTimerSet;
 
   /** Totals of completed merges. Written only by the running merge task. */
   private volatile Optimizations ended = Optimizations.NONE;
@@ -170,7 +176,7 @@ final class ShardOptimizer {
   private List<@Nullable GraphSettings> graphs(SegmentMerge merge) {
     var graphs = new ArrayList<@Nullable GraphSettings>();
     for (var field : merge.merged().layout().slots()) {
-      graphs.add(writer.indexing().graph(field, 1));
+      graphs.add(writer.indexing().graph(field));
     }
     return graphs;
   }
@@ -183,20 +189,61 @@ final class ShardOptimizer {
 
   /** Schedules a merge if one is due. Requires the lock. */
   void wake() {
+    observeWrites();
     if (scheduled || closed) {
       return;
     }
-    due = next().isPresent();
+    uploads.tick(settings.clock().instant());
+    var next = next();
+    due = next.isPresent();
     if (!due || paused || !thresholds.enabled() || owner.hasFailed()) {
       return;
     }
-    scheduled = true;
     triggered = true;
+    if (waitsForUpload(next.orElseThrow())) {
+      wakeLater();
+      return;
+    }
+    scheduled = true;
     try {
       settings.background().execute(this::run);
     } catch (RejectedExecutionException _) {
       // The node is shutting down.
       scheduled = false;
+    }
+  }
+
+  private void observeWrites() {
+    for (var view : owner.view().segments()) {
+      var segment = view.segment();
+      if (!segment.isSealed()) {
+        uploads.written(segment.number(), segment.bytes());
+      }
+    }
+  }
+
+  private boolean waitsForUpload(DueMerge next) {
+    return writer.indexing().mayDelayIndexing(writer.schema().fields())
+        && uploads.delays(next.merge(), MergeHistory.facts(owner.view().segments()), thresholds);
+  }
+
+  /** Checks again shortly, because no event marks the end of an upload. */
+  private void wakeLater() {
+    if (!isTimerSet) {
+      isTimerSet = true;
+      CompletableFuture.delayedExecutor(
+              UPLOAD_POLL.toMillis(), TimeUnit.MILLISECONDS, settings.background())
+          .execute(this::onTimer);
+    }
+  }
+
+  private void onTimer() {
+    writing.lock();
+    try {
+      isTimerSet = false;
+      wake();
+    } finally {
+      writing.unlock();
     }
   }
 
@@ -355,6 +402,7 @@ final class ShardOptimizer {
         return null;
       }
       var rewrite = next.get().merge();
+      uploads.started(rewrite);
       var isOfPoints = next.get().group() == writer.points();
       var sizes =
           MergeHistory.sizes(

@@ -16,6 +16,7 @@ final class MemorySyscalls {
   static final int NORMAL = 0;
 
   static final int RANDOM = 1;
+  static final int WILL_NEED = 3;
 
   /** Linux-only {@code madvise} codes. */
   static final int HUGE_PAGES = 14;

@@ -76,7 +76,7 @@ public final class GraphSearch implements SegmentSearchStrategy {
   }
 
   @Override
-  public void widenIfNeeded(TopHits best, UsageCounter tally) {
+  public void finish(TopHits best, UsageCounter tally) {
     if (isTooNarrow(best)) {
       best.drop(segment);
       widest().search(0, 1, best, tally);

@@ -127,7 +127,7 @@ final class ParallelTopKSearch {
 
           if (unfinished.decrementAndGet() == 0) {
             found.stream().filter(other -> other != hits).forEach(hits::addAll);
-            searchers.forEach(searcher -> searcher.widenIfNeeded(hits, tally));
+            searchers.forEach(searcher -> searcher.finish(hits, tally));
             tally.publish();
             response.complete(respond(hits));
           }

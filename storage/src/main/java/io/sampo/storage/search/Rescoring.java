@@ -49,7 +49,7 @@ final class Rescoring implements SegmentSearchStrategy {
   }
 
   @Override
-  public void widenIfNeeded(TopHits best, UsageCounter tally) {
+  public void finish(TopHits best, UsageCounter tally) {
     if (estimating instanceof GraphSearch walk && walk.isTooNarrow(best)) {
       best.drop(segment);
       new Rescoring(walk.widest(), wanted, vectors, query, segment).search(0, 1, best, tally);

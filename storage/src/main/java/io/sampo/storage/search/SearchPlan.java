@@ -17,6 +17,7 @@ import io.sampo.storage.segment.SparseFieldStorage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -32,6 +33,9 @@ public final class SearchPlan {
 
   /** Minimum number of rows for which binary quantization pays off. */
   private static final int MIN_ROWS_FOR_CODES = 500;
+
+  /** Minimum candidates per hit that a search of cold segments reads from disk. */
+  private static final long MIN_COLD_OVERSAMPLING = 4;
 
   /** Default of ACORN's {@code max_selectivity}. */
   private static final double DEFAULT_ACORN_SELECTIVITY = 0.4;
@@ -77,13 +81,18 @@ public final class SearchPlan {
     boolean isApproximate =
         plans.stream().anyMatch(plan -> plan.view.segment().vectors(plan.slot).graph() != null);
     var searchers = new ArrayList<SegmentSearchStrategy>();
+    var cold = new ArrayList<ColdSegmentsScan.Target>();
     for (var plan : plans) {
       plan.share = plan.expected() / all;
       plan.isApproximate = isApproximate;
       var searcher = plan.choose();
       if (searcher != null) {
-        searchers.add(searcher);
+        plan.coldTarget(searcher, query.search().limit())
+            .ifPresentOrElse(cold::add, () -> searchers.add(searcher));
       }
+    }
+    if (!cold.isEmpty()) {
+      searchers.addFirst(new ColdSegmentsScan(query, views, cold));
     }
     return searchers;
   }
@@ -162,6 +171,35 @@ public final class SearchPlan {
     return isRescored
         ? new Rescoring(estimating, wanted, dense, query.vector(), segment)
         : estimating;
+  }
+
+  /**
+   * Returns the segment's part in a {@link ColdSegmentsScan}, if its graph would be read from disk.
+   * A filter that needs payloads rules that out, as the scan tests thousands of rows.
+   */
+  private Optional<ColdSegmentsScan.Target> coldTarget(SegmentSearchStrategy fallback, int limit) {
+    var params = query.search().params();
+    if (params.exact()
+        || !(filter.matchesAll() || filter.exact())
+        || !(view.segment().vectors(slot) instanceof DenseFieldStorage dense)) {
+      return Optional.empty();
+    }
+    var graph = dense.graph();
+    if (graph == null
+        || !view.indexing().scansWhileCold(query.field(), graph.settings())
+        || graph.isCached()
+        || !graph.isReliable()) {
+      return Optional.empty();
+    }
+    long width =
+        Math.max(
+            params.hnswEf() == null ? graph.settings().ef() : params.hnswEf(),
+            Math.max(MIN_COLD_OVERSAMPLING * limit, QuantizationPolicy.oversampled(limit, params)));
+    return width > SearchEf.MAX_EF
+        ? Optional.empty()
+        : Optional.of(
+            new ColdSegmentsScan.Target(
+                segment, slot, dense, graph.table(), filter, (int) width, fallback));
   }
 
   private boolean isLeftOut() {

@@ -19,6 +19,8 @@ public interface SegmentSearchStrategy {
   /** Processes work units {@code [from, to)}. May run concurrently, with separate {@code hits}. */
   void search(int from, int to, TopHits hits, UsageCounter tally);
 
-  /** Searches again with a larger ef if the merged hits show that this segment's was too small. */
-  default void widenIfNeeded(TopHits best, UsageCounter tally) {}
+  /**
+   * Runs once after all tasks, for work that depends on their merged hits, such as a wider search.
+   */
+  default void finish(TopHits best, UsageCounter tally) {}
 }

@@ -75,6 +75,10 @@ final class TopHits {
     return views.get(segments[index]);
   }
 
+  int segment(int index) {
+    return segments[index];
+  }
+
   int row(int index) {
     return rows[index];
   }

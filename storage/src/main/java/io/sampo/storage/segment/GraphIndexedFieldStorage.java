@@ -31,11 +31,11 @@ public abstract sealed class GraphIndexedFieldStorage extends VectorFieldStorage
 
   @Override
   public final long unindexedBytes(VectorIndexPolicy indexing) {
-    return graph() == null && indexing.graph(field(), bytes()) != null ? bytes() : 0;
+    return graph() == null && indexing.graph(field()) != null ? bytes() : 0;
   }
 
   @Override
   public final boolean isOutdated(VectorIndexPolicy indexing) {
-    return graphs.areOutdated(indexing, bytes());
+    return graphs.areOutdated(indexing);
   }
 }

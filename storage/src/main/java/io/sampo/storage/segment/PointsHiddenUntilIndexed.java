@@ -33,9 +33,7 @@ public final class PointsHiddenUntilIndexed {
     return layout.slots().stream()
         .mapToLong(
             field ->
-                isOn && indexing.graph(field, 1) != null
-                    ? indexing.indexingBytes()
-                    : Long.MAX_VALUE)
+                isOn && indexing.graph(field) != null ? indexing.indexingBytes() : Long.MAX_VALUE)
         .toArray();
   }
 

@@ -84,7 +84,7 @@ public final class VectorFieldGraphs {
     var allowed = allowed(workers, indexing.hnsw(field).maxIndexingThreads());
     var builder = new Builder(place, indexing, rows, members, known, allowed);
     main = builder.build(SegmentFiles.graph(field), wanted);
-    var beside = indexing.groupsBeside(field, bytes);
+    var beside = indexing.groupsBeside(field);
     groups = beside == null ? null : builder.build(SegmentFiles.groups(field), beside);
   }
 
@@ -121,16 +121,15 @@ public final class VectorFieldGraphs {
   }
 
   /** Returns true if the graphs need a rebuild: their recall is poor or the settings changed. */
-  boolean areOutdated(VectorIndexPolicy indexing, long bytes) {
+  boolean areOutdated(VectorIndexPolicy indexing) {
     var built = main;
     if (built == null) {
       return false;
     }
-    var wanted = indexing.graph(field, bytes);
+    var wanted = indexing.graph(field);
     var beside = groups;
     return !built.settings().equals(wanted)
-        || !Objects.equals(
-            beside == null ? null : beside.settings(), indexing.groupsBeside(field, bytes))
+        || !Objects.equals(beside == null ? null : beside.settings(), indexing.groupsBeside(field))
         || !all().stream().allMatch(GraphIndex::isReliable);
   }
 }

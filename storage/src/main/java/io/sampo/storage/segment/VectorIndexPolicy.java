@@ -5,29 +5,31 @@ import io.sampo.storage.index.graph.GraphSettings;
 import io.sampo.storage.quantization.BinaryQuantizedBlock;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.QuantizationConfig;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Derives vector index settings from a collection's configuration.
  *
- * @param maxCodedBytes size limit of a graph with inline quantized vectors, as it is built in
- *     memory
  * @param payloads the segment's payload indexes, if any
  */
-public record VectorIndexPolicy(
-    CollectionConfig config, long maxCodedBytes, FieldIndexes payloads) {
+public record VectorIndexPolicy(CollectionConfig config, FieldIndexes payloads) {
   private static final long KILO = 1024;
 
-  public VectorIndexPolicy(CollectionConfig config, long maxCodedBytes) {
-    this(config, maxCodedBytes, FieldIndexes.empty());
+  /** Minimum dimension at which a scan of 1-bit codes can stand in for a graph. */
+  private static final int MIN_SCAN_DIMENSION = 64;
+
+  public VectorIndexPolicy(CollectionConfig config) {
+    this(config, FieldIndexes.empty());
   }
 
   /** Returns a copy of this policy that uses the segment's payload indexes. */
   public VectorIndexPolicy of(Segment segment) {
-    return new VectorIndexPolicy(config, maxCodedBytes, segment.indexes());
+    return new VectorIndexPolicy(config, segment.indexes());
   }
 
   /** Returns a field's HNSW settings: its own, then the collection's, then the defaults. */
@@ -42,28 +44,26 @@ public record VectorIndexPolicy(
   @Nullable GraphSettings graphFor(VectorField field, long vectorBytes) {
     return vectorBytes == 0 || indexingBytes() == 0 || vectorBytes < indexingBytes()
         ? null
-        : graph(field, vectorBytes);
+        : graph(field);
   }
 
   /** Returns the graph settings regardless of the indexing threshold, or null if disabled. */
-  public @Nullable GraphSettings graph(VectorField field, long vectorBytes) {
+  public @Nullable GraphSettings graph(VectorField field) {
     var hnsw = hnsw(field);
-    return orZero(hnsw.m()) > 0
-        ? graph(field, vectorBytes, orZero(hnsw.m()), 0)
-        : groups(field, vectorBytes);
+    return orZero(hnsw.m()) > 0 ? graph(field, orZero(hnsw.m()), 0) : groups(field);
   }
 
   /** Returns the settings of the additional {@code payload_m} graph, or {@code null} if none. */
-  @Nullable GraphSettings groupsBeside(VectorField field, long vectorBytes) {
-    return orZero(hnsw(field).m()) > 0 ? groups(field, vectorBytes) : null;
+  @Nullable GraphSettings groupsBeside(VectorField field) {
+    return orZero(hnsw(field).m()) > 0 ? groups(field) : null;
   }
 
-  private @Nullable GraphSettings groups(VectorField field, long vectorBytes) {
+  private @Nullable GraphSettings groups(VectorField field) {
     int key = PayloadValueGrouper.key(payloads.schemas());
-    return key == 0 ? null : graph(field, vectorBytes, orZero(hnsw(field).payloadM()), key);
+    return key == 0 ? null : graph(field, orZero(hnsw(field).payloadM()), key);
   }
 
-  private @Nullable GraphSettings graph(VectorField field, long vectorBytes, long m, int group) {
+  private @Nullable GraphSettings graph(VectorField field, long m, int group) {
     if (m == 0 || !(field.definition() instanceof NewVector.Dense)) {
       return null;
     }
@@ -96,6 +96,26 @@ public record VectorIndexPolicy(
     }
     return Boolean.TRUE.equals(hnsw.inlineStorage())
         && (quantization(field) != null || field.size() >= HnswConfig.MIN_INLINE_DIMENSION);
+  }
+
+  /** Returns true if a graph is on disk, and its 1-bit codes are kept in memory to be scanned. */
+  public boolean scansWhileCold(VectorField field, GraphSettings graph) {
+    var hnsw = hnsw(field);
+    boolean isCold =
+        hnsw.memory() == null ? Boolean.TRUE.equals(hnsw.onDisk()) : hnsw.memory() == Memory.COLD;
+    return isCold && !graph.coded() && isScannable(field);
+  }
+
+  private static boolean isScannable(VectorField field) {
+    return field.isPlain()
+        && BinaryQuantizedBlock.supports(field.distance())
+        && field.size() >= MIN_SCAN_DIMENSION;
+  }
+
+  /** Returns true if unindexed points are visible, and can be searched quickly by 1-bit codes. */
+  public boolean mayDelayIndexing(List<VectorField> fields) {
+    return !Boolean.TRUE.equals(config.optimizers().preventUnoptimized())
+        && fields.stream().allMatch(VectorIndexPolicy::isScannable);
   }
 
   private static long orZero(@Nullable Long value) {

@@ -197,7 +197,7 @@ class GraphSearchTest {
 
     void review() {
       try (var tally = view.usage().tally()) {
-        searcher.widenIfNeeded(best, tally);
+        searcher.finish(best, tally);
       }
     }
 

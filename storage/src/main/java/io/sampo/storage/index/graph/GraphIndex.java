@@ -3,6 +3,7 @@ package io.sampo.storage.index.graph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
+import io.sampo.storage.memory.MappedPages;
 import io.sampo.storage.quantization.BinaryQuantizedTable;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.vector.VectorRows;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** The memory-mapped approximate nearest-neighbor index of a segment's vectors. Thread-safe. */
@@ -23,6 +25,11 @@ public final class GraphIndex {
   /** The cost of preparing the query and scanning the entry points. */
   private static final long START_NANOS = 5_000;
 
+  /**
+   * Searches between two checks of the page cache, each of which takes a few dozen system calls.
+   */
+  private static final int CACHE_CHECK_INTERVAL = 32;
+
   private final GraphFile.Content content;
 
   private final GraphSearchPool exact;
@@ -35,6 +42,9 @@ public final class GraphIndex {
 
   /** Computed on first use, because the check of an old graph reads a sample of its vectors. */
   private volatile @Nullable Boolean isReliable;
+
+  private final AtomicInteger cacheChecks = new AtomicInteger();
+  private volatile boolean isCached;
 
   private GraphIndex(GraphFile.Content content) {
     this.content = content;
@@ -128,6 +138,17 @@ public final class GraphIndex {
       isReliable = known;
     }
     return known;
+  }
+
+  /** Returns true if the links and vectors that a search reads were recently in the page cache. */
+  public boolean isCached() {
+    if (cacheChecks.getAndIncrement() % CACHE_CHECK_INTERVAL == 0) {
+      var codes = compact() == null ? graph().codes() : compact();
+      isCached =
+          MappedPages.areCached(graph().links().memory())
+              && MappedPages.areCached(codes == null ? graph().rows().memory() : codes.memory());
+    }
+    return isCached;
   }
 
   /** Returns the number of rows in the graph. */

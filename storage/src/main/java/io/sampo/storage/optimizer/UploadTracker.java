@@ -1,0 +1,71 @@
+package io.sampo.storage.optimizer;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Detects a bulk upload, during which indexing waits. Graphs built meanwhile would be merged again
+ * and again, and each merge links rows anew. Not thread-safe.
+ */
+public final class UploadTracker {
+  /** The write rate is measured over windows of at least this length. */
+  public static final Duration WINDOW = Duration.ofSeconds(1);
+
+  private static final long MIN_BYTES_PER_SECOND = 1L << 20;
+  private static final Duration MAX_DELAY = Duration.ofMinutes(2);
+
+  /** Searches scan the 1-bit codes of this many unindexed vector bytes in about 2 ms. */
+  private static final long MAX_UNINDEXED_BYTES = 512L << 20;
+
+  private Instant windowStart = Instant.EPOCH;
+  private long windowBytes;
+  private boolean isUploading;
+  private Instant delayStart = Instant.EPOCH;
+  private int lastSegment = -1;
+  private long lastSegmentBytes;
+
+  /** Records the number and size of the appendable segment after a write. */
+  public void written(int segment, long bytes) {
+    windowBytes += segment == lastSegment ? bytes - lastSegmentBytes : bytes;
+    lastSegment = segment;
+    lastSegmentBytes = bytes;
+  }
+
+  /** Updates the write rate if a window has passed. */
+  public void tick(Instant now) {
+    var elapsed = Duration.between(windowStart, now);
+    if (elapsed.isNegative() || elapsed.compareTo(WINDOW) >= 0) {
+      if (!isUploading) {
+        delayStart = now;
+      }
+      isUploading =
+          !elapsed.isNegative() && windowBytes * 1000 / elapsed.toMillis() >= MIN_BYTES_PER_SECOND;
+      windowStart = now;
+      windowBytes = 0;
+    }
+  }
+
+  /** Restarts the maximum delay if the merge indexes the backlog. */
+  public void started(MergeTask task) {
+    if (task.why() == MergeTask.Reason.INDEX) {
+      delayStart = windowStart;
+    }
+  }
+
+  /** Returns true if a due merge should wait for more of the upload. */
+  public boolean delays(
+      MergeTask task, List<SegmentMergeStats> segments, MergeThresholds thresholds) {
+    var backlog = segments.stream().filter(segment -> segment.unindexedBytes() > 0).toList();
+    long backlogBytes = backlog.stream().mapToLong(SegmentMergeStats::liveBytes).sum();
+    // Without any graph, searches are exact and do not use 1-bit codes.
+    boolean hasGraph =
+        segments.stream()
+            .anyMatch(segment -> !segment.appendable() && segment.unindexedBytes() == 0);
+    return isUploading
+        && hasGraph
+        && task.why() == MergeTask.Reason.INDEX
+        && Duration.between(delayStart, windowStart).compareTo(MAX_DELAY) < 0
+        && backlogBytes < Math.min(MAX_UNINDEXED_BYTES, thresholds.maxSegmentBytes());
+  }
+}
