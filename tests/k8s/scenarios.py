@@ -110,4 +110,3 @@ def upgrade(released_manifest: Path) -> None:
     images = sampo.kubectl("get", "pods", "--output=jsonpath={.items[*].spec.containers[0].image}")
     assert images.split() == ["sampo:test"] * 3
     assert sampo.peer_ids() == original
-    uninstall(sampo)

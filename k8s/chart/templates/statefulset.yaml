@@ -92,17 +92,17 @@ spec:
           # The metrics port needs no client certificate. Probes that restart the container use
           # /livez, which succeeds while shards are opened or copied, however long that takes.
           startupProbe:
-            httpGet: {path: /livez, port: metrics}
+            httpGet: {path: /livez, port: metrics, scheme: HTTP}
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 300
           livenessProbe:
-            httpGet: {path: /livez, port: metrics}
+            httpGet: {path: /livez, port: metrics, scheme: HTTP}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /readyz, port: metrics}
+            httpGet: {path: /readyz, port: metrics, scheme: HTTP}
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
