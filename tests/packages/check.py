@@ -147,9 +147,10 @@ class PackageTest(unittest.TestCase):
             sha256sum --quiet --check SHA256SUMS
             ls LICENSE conf/config.yaml lib/*.aot runtime/legal/java.base/LICENSE
             grep -q 'Apache Pekko' THIRD-PARTY-NOTICES.txt
-            grep -q pkg:maven/org.apache.pekko sbom.cdx.json
-            SAMPO_API_KEY={API_KEY} bin/sampo status"""
+            grep -q pkg:maven/org.apache.pekko sbom.cdx.json"""
         )
+        status = server.exec(f"{home}/bin/sampo", "status", "--api-key", API_KEY)
+        self.assertNotIn("WARNING", status)
         self.assertIn("All shards are ready", log)
         self.assertNotRegex(log, "AOT cache| ERROR ")
 
