@@ -142,7 +142,7 @@ public final class Segment {
         opened.vectors(slot).added(count.rows(), count.firstMissing());
       }
     }
-    opened.vectors.forEach(slot -> slot.openIndex(place, files));
+    opened.vectors.forEach(slot -> slot.openIndexWithoutReadAhead(place, files));
     return opened;
   }
 

@@ -5,6 +5,7 @@ import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.MergeSourceGraph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.WriteBuffer;
+import io.sampo.storage.memory.PageCacheControl;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
@@ -143,6 +144,18 @@ public abstract sealed class VectorFieldStorage
 
   /** Returns the index files by name, or none before the index is built. */
   public abstract Map<String, AppendFile> indexFiles();
+
+  /**
+   * Opens the index. Checking a graph of an earlier release samples its vectors, and read-ahead
+   * around each sample would load most of them.
+   */
+  final void openIndexWithoutReadAhead(SegmentIo place, SegmentFiles files) {
+    var vectors = rowFiles().values().stream().map(AppendFile::whole).toList();
+    vectors.forEach(PageCacheControl::cool);
+    openIndex(place, files);
+    graphs().forEach(GraphIndex::isReliable); // caches the result
+    vectors.forEach(PageCacheControl::reset);
+  }
 
   /** Opens the index if it exists on disk. */
   abstract void openIndex(SegmentIo place, SegmentFiles files);
