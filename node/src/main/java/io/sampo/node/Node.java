@@ -48,6 +48,12 @@ final class Node {
   /** Shutdown delay between unbinding the ports and closing idle connections. */
   private static final Duration LAST_REQUESTS = Duration.ofMillis(200);
 
+  /**
+   * The same delay in a pod, whose Service does not retry a request that races with the close. A
+   * client that sends a request within this time is told to reconnect instead.
+   */
+  private static final Duration LAST_REQUESTS_IN_POD = Duration.ofSeconds(3);
+
   /** Timeout of each shutdown step, shorter than the usual grace period before SIGKILL. */
   private static final Duration STOP_STEP_TIMEOUT = Duration.ofSeconds(20);
 
@@ -312,8 +318,8 @@ final class Node {
             });
   }
 
-  /** Makes {@link #stop} drain this peer first if its pod will not return. */
-  void beforeStop(ScaleDownDrain drain) {
+  /** Marks this peer as a pod, which {@link #stop} drains first if it will not return. */
+  void runsInPod(ScaleDownDrain drain) {
     scaleDown = drain;
   }
 
@@ -360,7 +366,7 @@ final class Node {
     endAll(closing, ServerBinding::unbind);
     // only now: clients would reconnect, and connections made during the unbind are lost
     serving = false;
-    awaitLastRequests();
+    awaitLastRequests(scaleDown == null ? LAST_REQUESTS : LAST_REQUESTS_IN_POD);
     endAll(closing, server -> server.terminate(SHUTDOWN_GRACE));
   }
 
@@ -370,9 +376,9 @@ final class Node {
   }
 
   /** Waits briefly for requests still being sent, which closing idle connections would drop. */
-  private static void awaitLastRequests() {
+  private static void awaitLastRequests(Duration delay) {
     try {
-      TimeUnit.NANOSECONDS.sleep(LAST_REQUESTS.toNanos());
+      TimeUnit.NANOSECONDS.sleep(delay.toNanos());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

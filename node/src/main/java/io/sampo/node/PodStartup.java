@@ -41,7 +41,7 @@ record PodStartup(NodeSettings settings, Pod pod, StatefulSet set) {
     var arguments =
         new ClusterArguments(Optional.of(self), bootstrap, given.reinit(), given.warnings());
     var node = Node.start(settings, arguments, snapshots);
-    node.beforeStop(new ScaleDownDrain(pod, set, Ticker.SYSTEM));
+    node.runsInPod(new ScaleDownDrain(pod, set, Ticker.SYSTEM));
     return node;
   }
 
