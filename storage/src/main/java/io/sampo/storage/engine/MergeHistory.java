@@ -95,7 +95,8 @@ final class MergeHistory {
       outdated |=
           view.payloads().count() > 0
               && vectors.graphs().stream()
-                  .anyMatch(graph -> PayloadValueGrouper.isStale(graph, view));
+                  .anyMatch(
+                      graph -> PayloadValueGrouper.isStale(graph, view.indexes(), view.payloads()));
       unindexed = Math.max(unindexed, vectors.unindexedBytes(indexing));
     }
     long bytes = segment.bytes();

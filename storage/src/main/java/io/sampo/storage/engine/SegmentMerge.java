@@ -7,6 +7,7 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.payload.PayloadEdit;
 import io.sampo.storage.segment.IntColumn;
 import io.sampo.storage.segment.PayloadRewrite;
+import io.sampo.storage.segment.PayloadValueGrouper;
 import io.sampo.storage.segment.PayloadVersions;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentAppender;
@@ -56,10 +57,13 @@ final class SegmentMerge {
       movedTo.grow(segment.rowCount());
     }
 
-    Stream<MergeSourceGraph> inheritance(VectorField field, int rows) {
+    Stream<MergeSourceGraph> inheritance(VectorField field, Segment output) {
+      int rows = output.rowCount();
       int slot = segment.layout().slot(field);
       return (slot < 0 ? List.<GraphIndex>of() : segment.vectors(slot).graphs())
-          .stream().map(graph -> new MergeSourceGraph(graph, rows, row -> movedTo.get(row) - 1));
+          .stream()
+              .filter(graph -> !PayloadValueGrouper.isStale(graph, output.indexes(), payloads))
+              .map(graph -> new MergeSourceGraph(graph, rows, row -> movedTo.get(row) - 1));
     }
 
     /** Skips rows that the merge drops. Returns false if the segment has none left. */
@@ -210,7 +214,7 @@ final class SegmentMerge {
 
   /** Returns the source segments' graphs for this field, with old-to-new row mappings. */
   private List<MergeSourceGraph> inheritance(VectorField field) {
-    return inputs.stream().flatMap(input -> input.inheritance(field, merged.rowCount())).toList();
+    return inputs.stream().flatMap(input -> input.inheritance(field, merged)).toList();
   }
 
   /** Replays the sources' new deletions and payload updates, and returns their number. */

@@ -28,7 +28,6 @@ import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.ShardStats;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -306,27 +305,11 @@ public final class SegmentedShard implements ShardEngine {
    * @throws StorageException if a file is damaged or cannot be opened
    */
   void scrub(IntPredicate pace) {
-    // The second round covers segments that appeared meanwhile, which may link unverified files.
-    var visited = new HashSet<Integer>();
-    for (int round = 0; round < 2; round++) {
-      for (int number : segments().map(Segment::number).filter(visited::add).toList()) {
-        segments()
-            .filter(segment -> segment.number() == number)
-            .findFirst()
-            .ifPresent(segment -> scrub(segment, pace));
-      }
-    }
-  }
-
-  private void scrub(Segment segment, IntPredicate pace) {
     try {
-      ShardIntegrity.scrub(
-          segment, bytes -> pace.test(bytes) && segments().anyMatch(segment::equals));
+      ShardIntegrity.scrub(this::segments, pace);
     } catch (StorageException e) {
-      if (segments().anyMatch(segment::equals)) { // otherwise a merge has deleted its files
-        reportIfDamaged(e);
-        throw e;
-      }
+      reportIfDamaged(e);
+      throw e;
     }
   }
 

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,23 +45,35 @@ record ShardIntegrity(Disk disk, Path folder) {
   }
 
   /**
-   * Verifies a segment's sealed files on the device.
+   * Verifies sealed files on the device. Each block is looked up by its file's checksums, so the
+   * pass follows a file that a payload rewrite links into a new segment.
    *
+   * @param segments returns the shard's current segments
    * @param proceed receives the size of each verified block, and returns false to stop
    */
-  static void scrub(Segment segment, IntPredicate proceed) {
-    for (var file : verifiers(segment, _ -> true)) {
-      try {
-        for (int block = 0; block < file.blocks(); block++) {
-          if (!proceed.test(file.verifyUncached(block))) {
+  static void scrub(Supplier<Stream<Segment>> segments, IntPredicate proceed) {
+    Supplier<Stream<SealedFileVerifier>> current =
+        () -> segments.get().flatMap(segment -> verifiers(segment, _ -> true).stream());
+    for (var extent : current.get().map(SealedFileVerifier::extent).distinct().toList()) {
+      for (int block = 0; block < extent.blockCrcs().size(); block++) {
+        for (var file : current.get().filter(one -> one.extent().equals(extent)).toList()) {
+          if (!proceed.test(verifyUnlessRemoved(file, block, current))) {
             return;
           }
         }
-      } catch (StorageException e) {
-        if (verifiers(segment, _ -> true).contains(file)) { // otherwise its index was dropped
-          throw e;
-        }
       }
+    }
+  }
+
+  private static int verifyUnlessRemoved(
+      SealedFileVerifier file, int block, Supplier<Stream<SealedFileVerifier>> current) {
+    try {
+      return file.verifyUncached(block);
+    } catch (StorageException e) {
+      if (current.get().anyMatch(file::equals)) {
+        throw e;
+      }
+      return 0;
     }
   }
 

@@ -24,7 +24,7 @@ public final class SealedFileVerifier {
     verified = new AtomicIntegerArray(extent.blockCrcs().size());
   }
 
-  FileLengthAndChecksums extent() {
+  public FileLengthAndChecksums extent() {
     return extent;
   }
 

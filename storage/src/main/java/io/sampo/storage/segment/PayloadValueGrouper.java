@@ -66,9 +66,9 @@ public final class PayloadValueGrouper {
    * Returns true if payload updates may have moved rows out of their groups in this graph. That
    * happens if they arrive while the settings call for other groups, or for none.
    */
-  public static boolean isStale(GraphIndex graph, SegmentView view) {
-    var field = graph.settings().group() == 0 ? null : field(view.indexes().schemas());
-    return field != null && view.payloads().mayHaveChanged(field.getKey());
+  public static boolean isStale(GraphIndex graph, FieldIndexes indexes, PayloadVersions payloads) {
+    var field = graph.settings().group() == 0 ? null : field(indexes.schemas());
+    return field != null && payloads.mayHaveChanged(field.getKey());
   }
 
   /** Returns a hash of the payload field that {@code payload_m} graphs group by, or 0. */

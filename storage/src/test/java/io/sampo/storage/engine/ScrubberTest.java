@@ -126,6 +126,24 @@ class ScrubberTest {
   }
 
   @Test
+  void aPassFollowsVectorsThroughPayloadRewrites() throws IOException {
+    flipBit("vectors-0");
+    restart();
+    var all = LongStream.range(0, POINTS).mapToObj(PointId::num).toList();
+
+    scrubber.scrubDue(
+        _ -> {
+          rig.apply(new UpdateOperation.ClearPayload(all));
+          rig.runBackground();
+          rig.flush();
+          return true;
+        });
+
+    assertThat(file("vectors-0")).doesNotExist();
+    assertThat(reported).singleElement().asString().contains("vectors-0");
+  }
+
+  @Test
   void aMergeRejectsDamageThatFollowedTheLastScrub() throws IOException {
     restart();
     scrubber.scrubDue(_ -> true);

@@ -122,6 +122,32 @@ class GroupedGraphTest {
     return Condition.Field.match("tenant", new Condition.Match.Keyword(tenant));
   }
 
+  @Test
+  void aRebuiltGraphHasNoLinksToPointsThatLeftTheTenant() {
+    try (var rig = rig()) {
+      index(rig, "tenant", FieldType.KEYWORD, true);
+      fill(rig, 0, POINTS);
+      rig.runBackground();
+      var moved = LongStream.range(0, POINTS / 10).mapToObj(i -> PointId.num(10 * i)).toList();
+      rig.apply(new UpdateOperation.DeleteFieldIndex(JsonPath.of("tenant")));
+      rig.apply(
+          new UpdateOperation.SetPayload(moved, Payloads.encode(Map.of("tenant", "t1")), null));
+      index(rig, "tenant", FieldType.KEYWORD, true);
+
+      rig.runBackground();
+
+      for (int i = 0; i < 20; i++) {
+        var search =
+            new VectorSearch(
+                "", new VectorValue.Dense(vector()), Filter.must(of("t0")), NARROW, null, 10);
+        assertThat(isOnGraph(rig, search)).isTrue();
+        assertThat(rig.searching(search).join())
+            .extracting(ScoredPoint::id)
+            .doesNotContainAnyElementsOf(moved);
+      }
+    }
+  }
+
   private static boolean isOnGraph(EngineHarness rig, VectorSearch search) {
     var snapshot = rig.engine().view();
     var largest =
