@@ -25,6 +25,7 @@ import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
+import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
@@ -115,6 +116,10 @@ class PayloadUpdateModelTest {
   @MethodSource("seeds")
   void updatedPayloadsReadLikeUpsertedOnes(long seed) {
     random.setSeed(seed);
+    applyToBoth(
+        new UpdateOperation.CreateVectorName(
+            "multi", new NewVector.Dense(8, Distance.DOT, true, null)));
+    applyToBoth(new UpdateOperation.CreateVectorName("sparse", new NewVector.Sparse(null, null)));
     INDEXES.keySet().forEach(this::toggleIndex);
     upsert(LongStream.range(0, IDS).mapToObj(PointId::num).toList());
     for (int step = 0; step < STEPS; step++) {
@@ -195,7 +200,7 @@ class PayloadUpdateModelTest {
               new UpdateOperation.DeletePayload(known, paths),
               old -> PayloadEdit.delete(old, paths));
       case 6 -> {
-        var vectors = known.stream().map(id -> new PointVectors(id, Map.of("", vector()))).toList();
+        var vectors = known.stream().map(id -> new PointVectors(id, vectors())).toList();
         vectors.forEach(
             one ->
                 model.computeIfPresent(
@@ -211,7 +216,7 @@ class PayloadUpdateModelTest {
   }
 
   private void upsert(List<PointId> ids) {
-    ids.forEach(id -> model.put(id, new Point(id, Map.of("", vector()), payload())));
+    ids.forEach(id -> model.put(id, new Point(id, vectors(), payload())));
     applyToBoth(upsertOfModel(ids));
   }
 
@@ -296,6 +301,16 @@ class PayloadUpdateModelTest {
         .ints(1 + random.nextInt(4), 0, 8)
         .mapToObj(word -> "w" + word)
         .collect(Collectors.joining(" "));
+  }
+
+  private Map<String, VectorValue> vectors() {
+    return Map.of(
+        "",
+        vector(),
+        "multi",
+        vector(),
+        "sparse",
+        new VectorValue.Sparse(new int[] {random.nextInt(9)}, new float[] {1}));
   }
 
   private VectorValue vector() {
