@@ -54,6 +54,10 @@ public final class EngineHarness implements AutoCloseable {
   private Executor searches = HERE;
   private SegmentedShard engine;
   private long operation;
+
+  /** True while the closed engine, whose unflushed files get truncated, must not be read. */
+  private boolean reopening;
+
   private Instant now = NOW;
   private Runnable duringRewrite = () -> {};
 
@@ -77,7 +81,7 @@ public final class EngineHarness implements AutoCloseable {
             4096,
             sealBytes,
             () -> {
-              if (engine != null && engine.stats().runningOptimizations() > 0) {
+              if (engine != null && !reopening && engine.stats().runningOptimizations() > 0) {
                 duringRewrite.run();
               }
               return now;
@@ -176,8 +180,10 @@ public final class EngineHarness implements AutoCloseable {
   /** Simulates a process crash: drops unflushed state and reopens the files as they are. */
   public void reopen() {
     background.clear();
+    reopening = true;
     engine.close();
     engine = SegmentedShard.open(folder, config, settings);
+    reopening = false;
     operation = engine.flushedOperation();
   }
 
