@@ -30,6 +30,8 @@ final class PayloadIndexFileBuild {
   /** A build takes at most the memory budget divided by this. */
   private static final int BUDGET_DIVISOR = 8;
 
+  private static final int CHECK_EVERY = 256;
+
   private final Segment segment;
   private final IndexFileWriter files;
   private final UsageCounter tally;
@@ -83,7 +85,9 @@ final class PayloadIndexFileBuild {
 
   private void addRows(List<Build> builds) {
     for (int row = 0; row < segment.rowCount(); row++) {
-      files.checkCancelled();
+      if (row % CHECK_EVERY == 0) {
+        files.checkCancelled();
+      }
       var payload = segment.payload(row, tally);
       for (var build : builds) {
         build.add(row, payload);

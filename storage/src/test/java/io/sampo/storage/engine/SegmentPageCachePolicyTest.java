@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.OptimizersConfig;
@@ -18,6 +21,7 @@ import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.Segment;
+import io.sampo.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -199,6 +203,64 @@ class SegmentPageCachePolicyTest {
       rig.engine().configure(withPayloads(false, Memory.COLD));
       rig.runBackground();
       assertThat(payloads(rig).flags()).contains(READ_AT_RANDOM);
+    }
+  }
+
+  @Test
+  void payloadIndexesFollowTheirSettingsWithoutBeingRebuilt() throws IOException {
+    try (var rig = indexed(config(null, null, null))) {
+      var file = payloadIndex(rig, true, null);
+      assertThat(mapping(file).flags()).contains(READ_AT_RANDOM);
+
+      assertThat(payloadIndex(rig, true, Memory.PINNED)).isSameAs(file);
+      assertThat(mapping(file).flags()).contains(LOCKED);
+
+      assertThat(payloadIndex(rig, false, null)).isSameAs(file);
+      assertThat(mapping(file).flags()).doesNotContain(READ_AT_RANDOM, LOCKED);
+    }
+  }
+
+  private static AppendFile payloadIndex(
+      EngineHarness rig, boolean onDisk, @Nullable Memory memory) {
+    var field = JsonPath.of("n");
+    var params =
+        new FieldSchema.Params(onDisk, memory, null, null, null, null, null, null, null, null);
+    rig.apply(
+        new UpdateOperation.CreateFieldIndex(
+            field, new FieldSchema(FieldType.INTEGER, true, params)));
+    rig.engine().retryIndexes();
+    rig.runBackground();
+    return requireNonNull(largest(rig).indexFiles().file(field));
+  }
+
+  @Test
+  void theIdIndexFollowsTheIdTrackerSetting() throws IOException {
+    var all = config(null, null, null);
+    try (var rig = indexed(all)) {
+      var ids = requireNonNull(largest(rig).files().get(SegmentFiles.IDS));
+      assertThat(mapping(ids).flags()).doesNotContain(READ_AT_RANDOM);
+
+      var cold =
+          new CollectionParams(
+              all.params().vectors(),
+              Map.of(),
+              1,
+              null,
+              1,
+              1,
+              null,
+              null,
+              true,
+              null,
+              Memory.COLD,
+              null);
+      rig.engine()
+          .configure(
+              new CollectionConfig(
+                  cold, all.hnsw(), all.optimizers(), all.wal(), null, null, null));
+      rig.engine().retryIndexes();
+      rig.runBackground();
+      assertThat(mapping(ids).flags()).contains(READ_AT_RANDOM);
     }
   }
 

@@ -6,9 +6,9 @@ import io.sampo.storage.index.column.Ints;
 import io.sampo.storage.index.column.Longs;
 import io.sampo.storage.index.column.SectionReader;
 import io.sampo.storage.index.column.SectionWriter;
-import io.sampo.storage.payload.ByteSearch;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -155,21 +155,28 @@ record MappedTerms(MemorySegment bytes, Longs starts, Ints slots) implements Ter
     IntStream.range(from, to).forEach(visitor);
   }
 
+  /** Searches blocks of terms as Latin-1 strings, for which the JVM has a SIMD search. */
   @Override
   public void forEachContaining(byte[] part, IntConsumer visitor) {
-    var block = new byte[0];
+    var wanted = new String(part, StandardCharsets.ISO_8859_1);
+    var block = "";
     long blockStart = 0;
+    int match = block.indexOf(wanted);
     long start = starts.get(0);
     for (int term = 0; term < size(); term++) {
       long end = starts.get(term + 1);
-      if (end > blockStart + block.length) {
-        blockStart = start;
-        block =
+      if (end > blockStart + block.length()) {
+        byte[] next =
             end - start > SCAN_BYTES
                 ? get(term)
                 : read(start, Math.min(SCAN_BYTES, bytes.byteSize() - start));
+        block = new String(next, StandardCharsets.ISO_8859_1);
+        blockStart = start;
+        match = block.indexOf(wanted);
+      } else if (match >= 0 && blockStart + match < start) {
+        match = block.indexOf(wanted, (int) (start - blockStart));
       }
-      if (ByteSearch.contain(block, (int) (start - blockStart), (int) (end - blockStart), part)) {
+      if (match >= 0 && blockStart + match + part.length <= end) {
         visitor.accept(term);
       }
       start = end;

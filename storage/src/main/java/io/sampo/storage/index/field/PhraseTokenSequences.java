@@ -6,6 +6,7 @@ import io.sampo.storage.index.column.Ints;
 import io.sampo.storage.index.column.SectionReader;
 import io.sampo.storage.index.column.SectionWriter;
 import java.util.List;
+import java.util.Objects;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -48,33 +49,57 @@ record PhraseTokenSequences(Ints tokens, Ints starts) {
 
   /** Returns those of the candidate rows that contain these tokens consecutively. */
   RoaringBitmap containing(int[] phrase, RoaringBitmap candidates) {
-    var found = new RoaringBitmap();
+    int rows = starts.size() - 1;
+    var found = new RowSet(rows);
+    var scanner = new Scanner(tokens, phrase);
     candidates.forEach(
         (int row) -> {
-          if (row < starts.size() - 1 && contains(row, phrase)) {
+          if (row < rows && scanner.contains(starts.get(row), starts.get(row + 1))) {
             found.add(row);
           }
         });
-    return found;
-  }
-
-  private boolean contains(int row, int[] phrase) {
-    int last = starts.get(row + 1) - phrase.length;
-    for (int at = starts.get(row); at <= last; at++) {
-      int matched = 0;
-      while (tokens.get(at + matched) == phrase[matched]) {
-        if (++matched == phrase.length) {
-          return true;
-        }
-      }
-    }
-    return false;
+    return found.toBitmap();
   }
 
   void validate() {
     require(
-        starts.isSorted() && starts.isWithin(0, tokens.size() + 1),
+        starts.size() > 0 && starts.isSorted() && starts.isWithin(0, tokens.size() + 1),
         "the offsets of token sequences are invalid");
+  }
+
+  /** Searches ascending ranges of tokens for a phrase, in a window that nearby ranges share. */
+  private static final class Scanner {
+    private static final int WINDOW_TOKENS = 128;
+
+    private final Ints tokens;
+    private final int[] phrase;
+    private final int[] window;
+    private int windowStart;
+    private int windowEnd;
+
+    Scanner(Ints tokens, int[] phrase) {
+      this.tokens = tokens;
+      this.phrase = phrase;
+      window = new int[WINDOW_TOKENS + phrase.length];
+    }
+
+    boolean contains(int from, int to) {
+      Objects.checkFromToIndex(from, to, tokens.size());
+      for (int at = from; at <= to - phrase.length; at++) {
+        if (at + phrase.length > windowEnd) {
+          windowStart = at;
+          windowEnd = at + Math.min(window.length, tokens.size() - at);
+          tokens.copy(at, window, windowEnd - at);
+        }
+        int matched = 0;
+        while (window[at - windowStart + matched] == phrase[matched]) {
+          if (++matched == phrase.length) {
+            return true;
+          }
+        }
+      }
+      return false;
+    }
   }
 
   /** Growing token sequences on the heap. Rows must be added in ascending order. */

@@ -1,7 +1,7 @@
 package io.sampo.storage.index.field;
 
 import io.sampo.storage.index.column.Ints;
-import java.util.Arrays;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,31 +51,54 @@ public final class TermPostings {
 
   /** Visits, in ascending order, the documents below the bound that contain any query term. */
   public void forEach(int bound, Visitor visitor) {
-    var next = new int[pairs.length];
-    var documents = new int[pairs.length];
+    var cursors = Stream.of(pairs).map(Cursor::new).toArray(Cursor[]::new);
     var times = new int[pairs.length];
-    Arrays.setAll(documents, term -> documentAt(term, 0));
-    while (true) {
-      int document = bound;
-      for (int candidate : documents) {
-        document = Math.min(document, candidate);
-      }
-      if (document == bound) {
-        return;
-      }
-      for (int term = 0; term < pairs.length; term++) {
-        times[term] = 0;
-        if (documents[term] == document) {
-          times[term] = pairs[term].get(next[term] + 1);
-          next[term] += 2;
-          documents[term] = documentAt(term, next[term]);
-        }
+    int next = Stream.of(cursors).mapToInt(cursor -> cursor.document).min().orElse(bound);
+    while (next < bound) {
+      int document = next;
+      next = bound;
+      for (int term = 0; term < cursors.length; term++) {
+        var cursor = cursors[term];
+        times[term] = cursor.document == document ? cursor.take() : 0;
+        next = Math.min(next, cursor.document);
       }
       visitor.visit(document, times);
     }
   }
 
-  private int documentAt(int term, int at) {
-    return at < pairs[term].size() ? pairs[term].get(at) : Integer.MAX_VALUE;
+  /** Iterates over one term's (document, frequency) pairs, which it copies in blocks. */
+  private static final class Cursor {
+    /** Ints per block; few, because a query may have thousands of terms. */
+    private static final int BLOCK = 64;
+
+    private final Ints pairs;
+    private final int[] block;
+    private int position;
+
+    /** The current document, or {@link Integer#MAX_VALUE} at the end. */
+    private int document;
+
+    Cursor(Ints pairs) {
+      this.pairs = pairs;
+      block = new int[Math.min(BLOCK, pairs.size())];
+      load();
+    }
+
+    /** Returns the frequency in the current document, and advances. */
+    int take() {
+      int frequency = block[(position & (BLOCK - 1)) + 1];
+      position += 2;
+      load();
+      return frequency;
+    }
+
+    private void load() {
+      int left = pairs.size() - position;
+      int at = position & (BLOCK - 1);
+      if (at == 0) {
+        pairs.copy(position, block, Math.min(BLOCK, left));
+      }
+      document = left > 0 ? block[at] : Integer.MAX_VALUE;
+    }
   }
 }

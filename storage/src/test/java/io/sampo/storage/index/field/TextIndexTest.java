@@ -72,6 +72,19 @@ class TextIndexTest {
   }
 
   @Test
+  void findsAPhraseAtAnyPositionOfALongText() {
+    int rows = 300;
+    var indexes = FieldIndexes.empty();
+    indexes.create(
+        T,
+        schema(true),
+        rows,
+        row -> Payloads.encode(Map.of("t", "red ".repeat(row) + "fox dog red")));
+    assertThat(indexes.rows(Condition.Field.match("t", new Match.Phrase("red fox dog")), rows))
+        .isEqualTo(RoaringBitmap.bitmapOfRange(1, rows));
+  }
+
+  @Test
   void aJoinedNameOfCodeIsAPhraseOfItsOwn() {
     var text = new TextParams(Tokenizer.CODE, null, null, null, null, true, null, null, null);
     var params = new Params(null, null, null, null, null, null, null, null, text, null);
