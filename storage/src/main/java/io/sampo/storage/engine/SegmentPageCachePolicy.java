@@ -1,5 +1,6 @@
 package io.sampo.storage.engine;
 
+import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.memory.MappedPages;
 import io.sampo.storage.memory.PageCacheControl;
 import io.sampo.storage.schema.Memory;
@@ -79,10 +80,11 @@ final class SegmentPageCachePolicy {
     return params.onDiskPayload() ? null : Memory.CACHED;
   }
 
-  /** Lists the memory modes of the payloads and each field, for detecting config changes. */
+  /** Lists the memory modes of the payloads, ids and each field, for detecting config changes. */
   static List<@Nullable Memory> of(VectorIndexPolicy indexing, List<VectorField> fields) {
     var all = new ArrayList<@Nullable Memory>();
     all.add(ofPayloads(indexing));
+    all.add(indexing.config().params().idTracker());
     for (var field : fields) {
       all.add(ofVectors(indexing, field));
       all.add(ofIndex(indexing, field));
@@ -101,6 +103,7 @@ final class SegmentPageCachePolicy {
       Segment segment, VectorIndexPolicy indexing, boolean isNew, BooleanSupplier cancelled) {
     if (segment.isSealed()) {
       place(segment.payloads().file().whole(), ofPayloads(indexing), isNew, cancelled);
+      place(segment.rows().file().whole(), null, isNew, cancelled);
     }
     for (int slot = 0; slot < segment.layout().slots().size() && segment.isSealed(); slot++) {
       var field = segment.layout().slots().get(slot);
@@ -113,16 +116,27 @@ final class SegmentPageCachePolicy {
       }
       var graph = vectors.graph();
       if (graph != null && indexing.scansWhileCold(field, graph.settings())) {
-        place(
-            MappedPages.aligned(graph.file().whole(), graph.table().memory()),
-            Memory.CACHED,
-            false,
-            cancelled);
+        placeForColdScans(segment, graph, indexing, cancelled);
       }
       if (graph != null && graph.compact() != null) {
         place(graph.compact().memory(), ofCompact(indexing, field), isNew, cancelled);
       }
     }
+  }
+
+  /**
+   * Preloads what a search of an on-disk graph needs besides vectors: 1-bit codes and point ids.
+   */
+  private static void placeForColdScans(
+      Segment segment, GraphIndex graph, VectorIndexPolicy indexing, BooleanSupplier cancelled) {
+    var codes = MappedPages.aligned(graph.file().whole(), graph.table().memory());
+    place(codes, Memory.CACHED, false, cancelled);
+    var rows = segment.rows().file().whole();
+    if (indexing.config().params().idTracker() != Memory.COLD) {
+      PageCacheControl.warm(rows, cancelled);
+    }
+    // Hits are scattered, so read-ahead would multiply the bytes read for their ids.
+    PageCacheControl.cool(rows);
   }
 
   private static void place(

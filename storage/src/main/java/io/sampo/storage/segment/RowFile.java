@@ -71,7 +71,7 @@ public final class RowFile {
     return (long) ROWS_PER_CHUNK * strideBytes(slots);
   }
 
-  AppendFile file() {
+  public AppendFile file() {
     return file;
   }
 

@@ -4,7 +4,9 @@ import com.sun.management.ThreadMXBean;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.vector.CosineNormalizer;
 import io.sampo.storage.vector.DistanceKernels;
+import io.sampo.storage.vector.DistanceMatrix;
 import io.sampo.storage.vector.ScalarKernels;
+import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -13,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.function.DoubleSupplier;
+import java.util.stream.IntStream;
 
 /** Runs every kernel in a JVM with other processor flags, for {@link ProcessorFlagsTest}. */
 final class KernelProbe {
@@ -43,6 +46,9 @@ final class KernelProbe {
     probeFloats(memory);
     probeSigns(memory);
     probeLevels(memory);
+    if (DistanceMatrix.isSupported()) {
+      probeMatrix(new VectorRows(memory, DIMENSION, Distance.EUCLID));
+    }
   }
 
   static int normalisedHash() {
@@ -173,6 +179,27 @@ final class KernelProbe {
         () -> {
           FourBitKernels.best().unpack(levels, 1, size, arranged);
           return FourBitKernels.best().dot(arranged, levels, 0, size);
+        });
+  }
+
+  /** Finds the row that is nearest to the last one. */
+  private static void probeMatrix(VectorRows rows) {
+    int last = rows.count() - 1;
+    var all = IntStream.rangeClosed(0, last).toArray();
+    int expected =
+        IntStream.range(0, last)
+            .reduce(0, (a, b) -> rows.between(a, last) > rows.between(b, last) ? a : b);
+    var matrix = new DistanceMatrix(rows);
+    var nearest = new int[1];
+    probe(
+        "matrix",
+        expected,
+        () -> {
+          matrix.reset(0);
+          matrix.load(all, all.length);
+          matrix.addColumns();
+          matrix.multiply();
+          return nearest[matrix.nearest(last, last, nearest) - 1];
         });
   }
 }

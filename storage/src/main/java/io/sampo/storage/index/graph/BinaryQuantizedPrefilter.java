@@ -50,9 +50,7 @@ final class BinaryQuantizedPrefilter {
     if (floor == Float.NEGATIVE_INFINITY) {
       return count;
     }
-    for (int i = 0; i < count; i++) {
-      fetched += CachePrefetch.touch(signs.memory(), signs.offset(rows[i]), signs.rowBytes());
-    }
+    fetched += CachePrefetch.touchAll(signs, rows, count);
     int kept = 0;
     for (int i = 0; i < count; i++) {
       int row = rows[i];

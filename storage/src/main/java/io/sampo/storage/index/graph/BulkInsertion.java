@@ -16,7 +16,7 @@ final class BulkInsertion {
   static final int MIN_ROWS = 8192;
 
   /** One new row in this many is inserted by search beforehand, which creates the long links. */
-  private static final int SEARCHED_SHARE = 64;
+  private static final int SEARCHED_SHARE = 32;
 
   /** Partitioning handles linked rows too, so it pays off only if one row in this many is new. */
   private static final int MIN_NEW_SHARE = 5;

@@ -1,5 +1,6 @@
 package io.sampo.storage.index.graph;
 
+import io.sampo.storage.quantization.QuantizedRows;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
@@ -19,6 +20,24 @@ final class CachePrefetch {
     long end = offset + ((bytes + LINE - 2) & -LINE);
     for (long at = offset; at != end; at += LINE) {
       sum += memory.get(ValueLayout.JAVA_BYTE, at);
+    }
+    return sum;
+  }
+
+  /**
+   * Touches the rows {@code chosen[0..count)}, in a loop short enough to keep many misses in
+   * flight.
+   */
+  static int touchAll(QuantizedRows rows, int[] chosen, int count) {
+    var memory = rows.memory();
+    long stride = rows.strideBytes();
+    long last = rows.rowBytes() - 1;
+    int sum = 0;
+    for (long line = 0; line < last + LINE; line += LINE) {
+      long base = rows.first() + Math.min(line, last);
+      for (int i = 0; i < count; i++) {
+        sum += memory.get(ValueLayout.JAVA_BYTE, base + chosen[i] * stride);
+      }
     }
     return sum;
   }

@@ -28,7 +28,7 @@ record Graph(
     if (own != null) {
       return newWalk(new QuantizedQueryScorer(own));
     }
-    return codes == null
+    return codes == null || links.areCoded()
         ? newWalk(new ExactQueryScorer(rows))
         : new PlainBeamSearch(space, new QuantizedQueryScorer(codes), null);
   }

@@ -194,8 +194,9 @@ final class GraphBuildLinker {
   /** Reduces {@code near[0..count)} to the row's selected neighbors. Returns their count. */
   private int prune(int row, int count, int most, float share) {
     var choice = isCrowded[row] ? exactChoice : codedChoice;
-    for (int i = 0; i < count; i++) {
-      fetched += walk.scorer().touch(near[i]);
+    var codes = graph.codes();
+    if (codes != null) {
+      fetched += CachePrefetch.touchAll(codes, near, count);
     }
     rank(row, count, choice);
     if (!choice.canRank(row, candidates)) {

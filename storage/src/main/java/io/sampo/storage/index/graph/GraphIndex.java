@@ -205,7 +205,9 @@ public final class GraphIndex {
    * @param limit maximum number of results
    */
   public void search(float[] query, int ef, GraphSearchFilter scope, int limit, Hits hits) {
-    search(exact, query, isGuidedByFourBits() ? ef + ef / 3 : ef, scope, limit, hits);
+    // Filtered searches never stop early, so they are wide enough already.
+    boolean isWidened = isGuidedByFourBits() && scope.accepted() == null;
+    search(exact, query, isWidened ? ef + ef / 3 : ef, scope, limit, hits);
   }
 
   /** Returns true if searches score 4-bit vectors, whose error a wider search makes up for. */

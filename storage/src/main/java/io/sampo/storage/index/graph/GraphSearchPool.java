@@ -10,6 +10,7 @@ final class GraphSearchPool {
   /** A candidate is rescored if it is within this many standard errors of the worst hit. */
   private static final float ERROR_MARGIN = 3;
 
+  /** Candidates beyond twice the limit; only those within the error margin are rescored. */
   private static final int EXTRA_CANDIDATES = 40;
 
   private final Graph graph;

@@ -39,8 +39,8 @@ final class GraphSectionEncoder {
 
   /** Returns the bytes of the quantized vector that follows each adjacency list. */
   long ownBytes() {
-    // A 1-bit prefilter pays off only in front of 8-bit vectors.
-    return settings.coded() || settings.bits() == Byte.SIZE
+    // Wider quantized vectors get a 1-bit prefilter.
+    return settings.coded() || settings.bits() > 1
         ? InlineQuantizedVectors.bytes(graph.rows(), space.size(), settings.coded())
         : 0;
   }

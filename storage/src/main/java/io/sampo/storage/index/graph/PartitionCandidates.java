@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 final class PartitionCandidates {
   // The number of nearest leaders that a row joins at the first two levels. Below them it joins
   // one.
-  private static final int TOP_FANOUT = 7;
+  private static final int TOP_FANOUT = 8;
   private static final int SECOND_FANOUT = 3;
 
   /** Maximum number of leaves that contain a row. */

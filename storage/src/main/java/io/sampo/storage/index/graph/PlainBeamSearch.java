@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PlainBeamSearch implements GraphTraversal {
   /** Rows expanded together, so that their cache misses overlap. */
-  private static final int BATCH = 2;
+  private static final int BATCH = 4;
 
   private final BinaryQuantizedQuery query;
   private final GraphQueryScorer comparison;
@@ -50,7 +50,8 @@ final class PlainBeamSearch implements GraphTraversal {
     if (slots.length != links.capacity()) {
       slots = new int[links.capacity()];
     }
-    int most = BATCH * slots.length * (scope.skips() ? slots.length + 1 : 1);
+    int batch = scope.skips() ? 1 : BATCH;
+    int most = slots.length * (scope.skips() ? slots.length + 1 : BATCH);
     if (near.length < most) {
       near = new int[most];
       scores = new float[most];
@@ -71,7 +72,9 @@ final class PlainBeamSearch implements GraphTraversal {
     // Without a filter the results are the head of the beam, so one sorted list serves for both.
     var results = scope.accepted() == null && found.capacity() <= reach.rows() ? beam : found;
     meet(entered, scope, results);
-    for (int rows = next(graph, reach, results); rows > 0; rows = next(graph, reach, results)) {
+    for (int rows = next(graph, reach, results, batch);
+        rows > 0;
+        rows = next(graph, reach, results, batch)) {
       int count = 0;
       for (int i = 0; i < rows; i++) {
         links.read(expanding[i], slots);
@@ -96,11 +99,11 @@ final class PlainBeamSearch implements GraphTraversal {
   }
 
   /** Picks the next rows to expand and prefetches their links. Returns their count. */
-  private int next(Graph graph, StopCriteria reach, BeamCandidateList found) {
+  private int next(Graph graph, StopCriteria reach, BeamCandidateList found, int batch) {
     var links = graph.links();
     float floor = reach.floor(graph.rows().distance(), found.scoreAt(reach.rank()));
     int count = 0;
-    while (count < BATCH) {
+    while (count < batch) {
       int row = beam.expand();
       if (row < 0 || beam.lastScore() < floor) {
         break;

@@ -40,9 +40,7 @@ public final class QuantizedQueryScorer implements GraphQueryScorer {
 
   @Override
   public void scores(int[] chosen, int count, float[] scores) {
-    for (int i = 0; i < count; i++) {
-      touched += touch(chosen[i]);
-    }
+    touched += CachePrefetch.touchAll(rows, chosen, count);
     for (int i = 0; i < count; i++) {
       scores[i] = query.score(chosen[i]);
     }
