@@ -94,8 +94,8 @@ class RecallGateTest {
   }
 
   /**
-   * Graphs have no quantized codes below 64 dimensions. From 192 dimensions they also have
-   * outlines.
+   * Graphs have no quantized codes below 64 dimensions. From 192 dimensions these also prune exact
+   * scans.
    */
   @ParameterizedTest
   @CsvSource({

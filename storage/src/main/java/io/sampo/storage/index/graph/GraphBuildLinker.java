@@ -175,7 +175,6 @@ final class GraphBuildLinker {
     var links = graph.links();
     for (int old = from; old < to; old++) {
       int row = batch.old(old);
-
       int place = 0;
       for (int i = 0; i < batch.added(old); i++) {
         while (place < settings.places() && links.get(row, place) != AdjacencyLists.FREE) {
@@ -184,9 +183,7 @@ final class GraphBuildLinker {
         if (place == settings.places()) {
           break;
         }
-        int index = batch.newIndex(old, i);
-
-        graph.links().set(row, place, batch.row(index));
+        links.set(row, place, batch.row(batch.newIndex(old, i)));
       }
     }
   }
@@ -234,9 +231,7 @@ final class GraphBuildLinker {
       choice.make(rows[i], candidates, settings.places());
 
       for (int place = 0; place < choice.count(); place++) {
-        int linked = BeamCandidateList.row(choice.get(place));
-
-        graph.links().set(rows[i], place, linked);
+        graph.links().set(rows[i], place, BeamCandidateList.row(choice.get(place)));
       }
     }
   }
