@@ -1,6 +1,5 @@
 package io.sampo.storage.index.graph;
 
-
 /**
  * Copies links from an older graph and repairs those that point to deleted rows: the row reselects
  * among its remaining neighbors and the deleted rows' neighbors (as in "FreshDiskANN", 2021). Not
