@@ -136,6 +136,8 @@ storage:
   # Rate at which the checksums of sealed files are verified in the background, starting a minute
   # after a shard opens and then weekly. 0 turns the scrub off.
   scrub_mb_per_sec: 16
+  # Searches the node's own data once per start, so that the first searches of clients are fast.
+  warm_up: true
 
   wal:
     # `always` syncs the WAL before a write is acknowledged. `interval` syncs a few times per

@@ -1,6 +1,7 @@
 package io.sampo.http;
 
 import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.http.routes.BackupRoutes;
@@ -76,6 +77,12 @@ public final class RestServer {
     var routes = new ArrayList<>(HealthAndVersionRoutes.health(settings.serving(), cluster));
     routes.add(TelemetryRoutes.metricsOnly(telemetry, settings.metricsPrefix()));
     return bind(system, settings, routes, telemetry.rest());
+  }
+
+  /** Starts a server with only the point routes. The stage completes when the port is bound. */
+  public static CompletionStage<ServerBinding> startPoints(
+      ActorSystem<?> system, RestSettings settings, PointsApi points, ResponseRecorder responses) {
+    return bind(system, settings, PointRoutes.of(points), responses);
   }
 
   private static CompletionStage<ServerBinding> bind(

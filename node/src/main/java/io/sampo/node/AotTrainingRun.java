@@ -1,8 +1,10 @@
 package io.sampo.node;
 
 import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.grpc.SampleRequests;
 import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
+import io.sampo.node.warmup.LoopbackGrpcClient;
 import io.sampo.storage.memory.LargePages;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -15,23 +17,30 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * The training run for the JVM's AOT cache, run only by the build. It starts a standalone server or
- * three peers in this process, sends typical first requests over REST and gRPC, recovers a peer
- * that missed writes, and adds a shard. On exit the JVM writes the cache.
+ * three peers in this process, sends typical first requests over REST and gRPC, searches an index,
+ * recovers a peer that missed writes, and adds a shard. On exit the JVM writes the cache.
  */
 public final class AotTrainingRun {
   private static final int ROUNDS = 5;
   private static final int POINTS_MISSED = 20; // enough for every shard to get some
+  private static final int INDEXED_POINTS = 2_000;
+  private static final int DIMENSIONS = 64;
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final Duration POLL = Duration.ofMillis(50);
 
   private static final String COLLECTION = "/collections/rehearsal";
+  private static final String INDEXED = "/collections/indexed";
   private static final String POINTS = COLLECTION + "/points?wait=true";
   private static final String REPLICAS = COLLECTION + "/cluster";
 
@@ -57,7 +66,7 @@ public final class AotTrainingRun {
     try {
       var run = new AotTrainingRun(Path.of(arguments[0]));
       switch (arguments[1]) {
-        case "alone" -> run.use(run.start("alone", "", List.of()));
+        case "alone" -> run.alone();
         case "cluster" -> run.cluster();
         default -> throw new IllegalArgumentException(arguments[1]);
       }
@@ -78,6 +87,11 @@ public final class AotTrainingRun {
     var third = joining("third", uri);
     Main.main(third.arguments().toArray(String[]::new));
     awaitVote(third.server());
+    index(first, 2);
+    for (var peer : List.of(first, second.server(), third.server())) {
+      searchIndex(peer);
+    }
+    request(first, "DELETE", INDEXED, "");
     recoverPeer(first, second, node);
     search(first);
     reshard(first);
@@ -157,6 +171,9 @@ public final class AotTrainingRun {
     }
     node.metrics().text();
     node.stop();
+    for (var round = 0; round < ROUNDS; round++) { // some reads fail over from the stopped peer
+      search(first);
+    }
     for (var id = 0; id < POINTS_MISSED; id++) { // the same ids, so that every shard is written
       write(first, id);
     }
@@ -202,8 +219,82 @@ public final class AotTrainingRun {
     request(server, "GET", "/collections", "");
     request(server, "GET", COLLECTION, "");
     request(server, "GET", "/collections/nowhere", "");
-    AotTrainingGrpcClient.call(server.grpcPort(), ROUNDS, LIMIT);
+    callGrpc(server);
     request(server, "DELETE", COLLECTION, "");
+  }
+
+  private static void callGrpc(Server server) throws IOException {
+    var vector = new float[] {1, 0, 0, 1};
+    try (var grpc = new LoopbackGrpcClient(server.grpcPort(), "none")) {
+      grpc.call("/qdrant.Qdrant/HealthCheck", new byte[0]);
+      grpc.call("/qdrant.Collections/List", new byte[0]);
+      grpc.call("/qdrant.Points/Upsert", SampleRequests.upsert("rehearsal", 9, vector));
+      grpc.call(
+          "/qdrant.Points/Query", SampleRequests.query("rehearsal", "", vector, 3, true, false));
+    }
+  }
+
+  /** Indexes a collection and restarts the node, which then opens the index and warms up. */
+  private void alone() throws Exception {
+    var start = prepare("alone", "", List.of());
+    var node = node(start);
+    index(start.server(), 1);
+    node.stop();
+    Main.main(start.arguments().toArray(String[]::new));
+    probe(start.server());
+    searchIndex(start.server());
+    use(start.server());
+  }
+
+  private void index(Server server, int replicas) throws Exception {
+    request(
+        server,
+        "PUT",
+        INDEXED,
+        """
+        {"vectors": {"size": %d, "distance": "Cosine"}, "shard_number": 1, "replication_factor": %d,
+          "optimizers_config": {"indexing_threshold": 100},
+          "hnsw_config": {"full_scan_threshold": 10, "ef_construct": 8, "m": 4}}
+        """
+            .formatted(DIMENSIONS, replicas));
+    request(
+        server,
+        "PUT",
+        INDEXED + "/index?wait=true",
+        "{\"field_name\": \"word\", \"field_schema\": \"keyword\"}");
+    var points =
+        IntStream.range(0, INDEXED_POINTS)
+            .mapToObj(
+                id ->
+                    "{\"id\": %d, \"vector\": %s, \"payload\": {\"word\": \"a\"}}"
+                        .formatted(id, vector(id)))
+            .collect(Collectors.joining(",", "{\"points\": [", "]}"));
+    request(server, "PUT", INDEXED + "/points?wait=true", points);
+    searchIndex(server);
+    await(
+        server,
+        INDEXED,
+        info -> info.contains("green") && !info.contains("\"indexed_vectors_count\":0"));
+  }
+
+  /** Searches by the graph, by a scan of quantized vectors, exactly, and with a filter. */
+  private void searchIndex(Server server) throws Exception {
+    for (var option :
+        List.of(
+            "\"limit\": 1, \"params\": {\"hnsw_ef\": 4}",
+            "\"limit\": 100, \"with_payload\": true",
+            "\"params\": {\"exact\": true}",
+            "\"filter\": {\"must\": [{\"key\": \"word\", \"match\": {\"value\": \"a\"}}]}")) {
+      request(
+          server,
+          "POST",
+          INDEXED + "/points/query",
+          "{\"query\": %s, %s}".formatted(vector(0), option));
+    }
+  }
+
+  private static String vector(int seed) {
+    return Arrays.toString(new SplittableRandom(seed).ints(DIMENSIONS, -9, 10).toArray());
   }
 
   private void search(Server server) throws Exception {

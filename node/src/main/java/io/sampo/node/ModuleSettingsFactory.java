@@ -203,9 +203,25 @@ final class ModuleSettingsFactory {
       AuditLog audit,
       BooleanSupplier serving)
       throws StartFailure {
-    return RestSettings.of(
+    return rest(
+        service,
+        memory,
         service.host(),
         service.httpPort(),
+        entrance(service, existence, audit, true),
+        serving);
+  }
+
+  static RestSettings rest(
+      ServiceSettings service,
+      MemoryBudget memory,
+      String host,
+      int port,
+      ClientSecuritySettings security,
+      BooleanSupplier serving) {
+    return RestSettings.of(
+        host,
+        port,
         service.maxRequestBytes(),
         memory,
         service.cors(),
@@ -213,7 +229,7 @@ final class ModuleSettingsFactory {
         serving,
         System::nanoTime,
         service.metricsPrefix(),
-        entrance(service, existence, audit, true));
+        security);
   }
 
   /** Returns the settings of the metrics-only server. */
@@ -293,8 +309,17 @@ final class ModuleSettingsFactory {
       AuditLog audit,
       int port)
       throws StartFailure {
+    return grpc(service, memory, service.host(), port, entrance(service, existence, audit, false));
+  }
+
+  static GrpcSettings grpc(
+      ServiceSettings service,
+      MemoryBudget memory,
+      String host,
+      int port,
+      ClientSecuritySettings security) {
     return GrpcSettings.of(
-        service.host(),
+        host,
         port,
         TITLE,
         Version.WIRE,
@@ -303,6 +328,6 @@ final class ModuleSettingsFactory {
             GrpcSettings.DEFAULT_MAX_MESSAGE_BYTES,
             (int) Math.min(2 * service.maxRequestBytes(), Integer.MAX_VALUE)),
         memory,
-        entrance(service, existence, audit, false));
+        security);
   }
 }

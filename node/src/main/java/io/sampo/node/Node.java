@@ -16,6 +16,7 @@ import io.sampo.node.config.PekkoConfig;
 import io.sampo.node.config.StorageSettings;
 import io.sampo.node.pod.ScaleDownDrain;
 import io.sampo.node.pod.StoppingPeer;
+import io.sampo.node.warmup.Warmup;
 import io.sampo.storage.io.StorageException;
 import java.io.IOException;
 import java.net.BindException;
@@ -64,6 +65,7 @@ final class Node {
   private @Nullable LocalNode local;
   private @Nullable ServerBinding metricsServer;
   private @Nullable ScaleDownDrain scaleDown;
+  private @Nullable Warmup warmup;
   private AuditLog audit = AuditLog.NONE;
 
   /** True while all servers are listening. */
@@ -142,8 +144,13 @@ final class Node {
     var recorded = new NodeMetrics(metrics.instruments());
     metrics.beforeEach(recorded::refresh);
     var memory = ModuleSettingsFactory.memory(settings.service());
+    var warm = new CompletableFuture<Void>();
     var opened =
-        opened(system, settings, ModuleSettingsFactory.local(settings, cluster, recorded, memory));
+        opened(
+            system,
+            settings,
+            ModuleSettingsFactory.local(settings, cluster, recorded, memory),
+            warm);
     local = opened;
     var service = settings.service();
     var existence = ValueExistsLookup.among(opened.internalPoints());
@@ -151,6 +158,17 @@ final class Node {
       audit = FileAuditLog.open(service.audit().get(), InstantSource.system());
     }
     var telemetry = ModuleSettingsFactory.telemetry(settings, opened, metrics, audit);
+    if (settings.storage().warmUp()) {
+      warmup =
+          new Warmup(
+              opened,
+              new WarmupServers(system, service, memory, opened)::start,
+              () -> telemetry.rest().searches() + telemetry.grpc().searches(),
+              warm);
+      warmup.start();
+    } else {
+      warm.complete(null);
+    }
     // gRPC binds first, so that both APIs are available once /healthz responds.
     if (service.grpcPort().isPresent()) {
       var port = service.grpcPort().getAsInt();
@@ -215,6 +233,7 @@ final class Node {
       opened.loaded().whenComplete((_, failure) -> loadedAsPeer(opened, failure));
     } else {
       awaitLoaded(opened, settings.storage());
+      warm.join();
       logLoaded(opened);
     }
   }
@@ -256,9 +275,13 @@ final class Node {
   }
 
   private static LocalNode opened(
-      ActorSystem<?> system, NodeSettings settings, LocalNode.Settings local) throws StartFailure {
+      ActorSystem<?> system,
+      NodeSettings settings,
+      LocalNode.Settings local,
+      CompletionStage<Void> warm)
+      throws StartFailure {
     try {
-      return LocalNode.start(system, local).toCompletableFuture().join();
+      return LocalNode.start(system, local, warm).toCompletableFuture().join();
     } catch (ClusterJoinException e) {
       throw StartFailure.consensus(String.valueOf(e.getMessage()), e);
     } catch (PeerBindException e) {
@@ -305,6 +328,11 @@ final class Node {
     return metrics;
   }
 
+  /** Returns the warm-up, unless it is switched off. */
+  Optional<Warmup> warmup() {
+    return Optional.ofNullable(warmup);
+  }
+
   /** Runs the callback if the actor system terminates unexpectedly. */
   void whenBroken(Runnable reaction) {
     system
@@ -327,6 +355,9 @@ final class Node {
   void stop() {
     stopping = true;
     LOG.info("Stopping");
+    if (warmup != null) {
+      warmup.close();
+    }
     var opened = local;
     if (opened != null) {
       drainIfScaledDown(opened);

@@ -92,6 +92,7 @@ final class ClusterMetadataPlane implements MetadataPlane {
   private final PeerShardRequestClient remote;
   private final RecoveryAndBalancerWiring care;
   private volatile boolean removed;
+  private volatile boolean cold;
 
   /**
    * Starts heartbeats, membership and the coordinator's Pekko cluster on a running Raft group.
@@ -335,7 +336,13 @@ final class ClusterMetadataPlane implements MetadataPlane {
         view.condition() instanceof RaftMemberStatus.Condition.Working && view.leader().isPresent(),
         metadata.catalog().state().index(),
         control.announced(),
-        care.opensNothing());
+        care.opensNothing(),
+        cold);
+  }
+
+  @Override
+  public void announceCold(boolean cold) {
+    this.cold = cold;
   }
 
   private Collection<PeerAddress> others() {

@@ -69,6 +69,17 @@ record HeartbeatPeerView(
   }
 
   @Override
+  public boolean isCold(PeerId peer) {
+    return metadata
+        .state()
+        .peers()
+        .of(peer)
+        .flatMap(at -> liveness.heartbeat(at.memberId(), nanoTime.getAsLong()))
+        .filter(Heartbeat::cold)
+        .isPresent();
+  }
+
+  @Override
   public List<PeerId> known() {
     var all = metadata.state().peers().known().values().stream().map(PeerRegistry.Peer::memberId);
     return Stream.concat(Stream.of(self), all.map(MemberId::peer)).distinct().toList();

@@ -94,7 +94,7 @@ public final class LocalNode {
   private final SnapshotsApi snapshots;
   private final NodeHealthProbe health;
 
-  private LocalNode(ActorSystem<?> system, NodeContext context) {
+  private LocalNode(ActorSystem<?> system, NodeContext context, CompletionStage<Void> warm) {
     this.context = context;
     var moving = new ReshardingMergeThrottle(context.settings().nanoTime());
     data = new DataPlane(system, context, DISK, moving);
@@ -102,7 +102,7 @@ public final class LocalNode {
     upkeep = factory.upkeep();
     apis = factory.collectionsAndPoints(upkeep);
     servePeers(moving);
-    cluster = factory.cluster(loaded);
+    cluster = factory.cluster(loaded.thenCompose(_ -> warm));
     openings = new CollectionLoadTimes(context.settings().nanoTime());
     var counts = new SnapshotCounts();
     telemetry = factory.telemetry(openings, counts);
@@ -115,6 +115,12 @@ public final class LocalNode {
    * #loaded()}. Fails with a {@code StorageException} if the metadata or the WAL is corrupt.
    */
   public static CompletionStage<LocalNode> start(ActorSystem<?> system, Settings settings) {
+    return start(system, settings, CompletableFuture.completedStage(null));
+  }
+
+  /** Starts a node that reports readiness only after {@code warm} has completed. */
+  public static CompletionStage<LocalNode> start(
+      ActorSystem<?> system, Settings settings, CompletionStage<Void> warm) {
     DISK.createFolder(settings.storagePath());
     var self = peerId(settings);
     var executors =
@@ -123,7 +129,7 @@ public final class LocalNode {
     settings.metrics().watch(executors, settings.memory());
     JournalExtension.get(system).listen(settings.metrics().journal());
     var plane = MetadataBootstrap.start(system, settings, self, DISK, executors.joins());
-    var node = new LocalNode(system, new NodeContext(settings, self, executors, plane));
+    var node = new LocalNode(system, new NodeContext(settings, self, executors, plane), warm);
     return plane
         .recovered()
         .thenCompose(_ -> journal(system, node.catalog()))
@@ -219,6 +225,10 @@ public final class LocalNode {
   /** Returns the points API for the node's own reads, which bypass strict mode and quotas. */
   public PointsApi internalPoints() {
     return apis.internalPoints();
+  }
+
+  public WarmupAccess warmup() {
+    return new WarmupAccess(context, data.registry(), apis.internalPoints());
   }
 
   public SnapshotsApi snapshots() {

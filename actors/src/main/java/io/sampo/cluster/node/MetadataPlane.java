@@ -86,6 +86,9 @@ interface MetadataPlane {
       CompletionStage<Void> loaded,
       Executor management);
 
+  /** Tells the other peers whether this peer is still warming up. */
+  default void announceCold(boolean cold) {}
+
   /** Hands over Raft leadership and singletons, so peers need not wait for a timeout. */
   default CompletionStage<Void> handOver() {
     return CompletableFuture.completedStage(null);

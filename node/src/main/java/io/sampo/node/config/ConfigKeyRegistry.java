@@ -69,6 +69,7 @@ final class ConfigKeyRegistry {
         new ConfigValueType.OneOf(words("always", "interval", "never")),
         "always",
         EFFECTIVE);
+    add("storage.warm_up", new ConfigValueType.Flag(), true, EFFECTIVE);
     add(
         "storage.scrub_mb_per_sec",
         new ConfigValueType.IntegerRange(0, 1 << 20),

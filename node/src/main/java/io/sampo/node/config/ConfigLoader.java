@@ -164,6 +164,7 @@ public final class ConfigLoader {
         Fsync.valueOf(from.text("storage.wal.fsync").toUpperCase(Locale.ROOT)),
         from.whole("storage.wal.history_mb") << 20,
         from.whole("storage.scrub_mb_per_sec") << 20,
+        from.flag("storage.warm_up"),
         Objects.requireNonNullElse(from.wholeOrNull("storage.max_collections"), Long.MAX_VALUE),
         Duration.ofSeconds(from.whole("storage.performance.search_timeout_sec")),
         (int) from.whole("storage.performance.max_search_threads"),

@@ -21,6 +21,11 @@ public interface ClusterMembershipView {
   /** Returns true for this peer and for peers with a recent heartbeat. */
   boolean isAlive(PeerId peer);
 
+  /** Returns true if another peer reports that it is still warming up after a restart. */
+  default boolean isCold(PeerId peer) {
+    return false;
+  }
+
   /** Returns all members of the cluster, alive or not, including this peer. */
   List<PeerId> known();
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param readable the collections that the client may read, or {@code null} for all
  * @param usage the account to charge for I/O, or {@code null}
  * @param memory the request's reservation, for scratch space and the response
- * @param local restricts a retrieve, scroll or count to one local replica, or {@code null}
+ * @param local restricts a retrieve, scroll, count or query to one local replica, or {@code null}
  */
 public record ReadOptions(
     @Nullable Consistency consistency,

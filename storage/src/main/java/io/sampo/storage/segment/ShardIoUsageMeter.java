@@ -1,5 +1,6 @@
 package io.sampo.storage.segment;
 
+import io.sampo.storage.model.InternalUsage;
 import io.sampo.storage.model.UsageAccount;
 import io.sampo.storage.model.UsageAccount.Counter;
 import io.sampo.storage.shard.ShardStats;
@@ -31,7 +32,9 @@ public final class ShardIoUsageMeter {
 
   /** Returns a view of this meter that also charges a request's account. */
   public ShardIoUsageMeter charging(UsageAccount request) {
-    return new ShardIoUsageMeter(sums, request);
+    return request == InternalUsage.INSTANCE
+        ? new ShardIoUsageMeter()
+        : new ShardIoUsageMeter(sums, request);
   }
 
   /** Returns the I/O and CPU usage totals that threads have reported so far. */

@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param catalogIndex the catalog index that it has applied
  * @param control its current control plane actor system, if any
  * @param opensNothing true if it leaves its shards closed, as in recovery mode
+ * @param cold true while it warms up after a restart
  */
 public record Heartbeat(
     MemberId from,
@@ -27,7 +28,8 @@ public record Heartbeat(
     boolean led,
     long catalogIndex,
     Optional<Control> control,
-    boolean opensNothing) {
+    boolean opensNothing,
+    boolean cold) {
 
   /**
    * A peer's actor system in the Pekko cluster that hosts the coordinator.
@@ -40,7 +42,7 @@ public record Heartbeat(
 
   private static final int FORMAT = 1;
 
-  /** Creates a heartbeat for a peer that is not in recovery mode. */
+  /** Creates a heartbeat for a peer that is warm and not in recovery mode. */
   public Heartbeat(
       MemberId from,
       long clockMillis,
@@ -48,7 +50,7 @@ public record Heartbeat(
       boolean led,
       long catalogIndex,
       Optional<Control> control) {
-    this(from, clockMillis, logAgeMillis, led, catalogIndex, control, false);
+    this(from, clockMillis, logAgeMillis, led, catalogIndex, control, false, false);
   }
 
   /** Encodes the heartbeat. Newer formats may only append fields. */
@@ -69,8 +71,9 @@ public record Heartbeat(
         out.writeLong(now.formation());
         out.writeBoolean(now.up());
       }
-      if (opensNothing) { // omitted otherwise, as in the first release's format
-        out.writeBoolean(true);
+      if (opensNothing || cold) { // omitted otherwise, as in the first release's format
+        out.writeBoolean(opensNothing);
+        out.writeBoolean(cold);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -93,6 +96,7 @@ public record Heartbeat(
                   ? Optional.of(
                       new Control(in.readUTF(), in.readLong(), in.readLong(), in.readBoolean()))
                   : Optional.empty(),
+              in.available() > 0 && in.readBoolean(),
               in.available() > 0 && in.readBoolean()));
     } catch (IOException | IllegalArgumentException e) {
       return Optional.empty();

@@ -2,6 +2,7 @@ package io.sampo.cluster.operations.telemetry;
 
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,6 +19,8 @@ public final class ResponseRecorder {
   private final Map<String, Map<Integer, DurationRecorder>> byEndpoint = new ConcurrentHashMap<>();
   private final Map<String, Map<String, Map<Integer, DurationRecorder>>> byCollection =
       new ConcurrentHashMap<>();
+
+  private final Map<String, Boolean> isSearch = new ConcurrentHashMap<>();
 
   /** Creates a recorder with a slow request log of its own. */
   public ResponseRecorder(InstantSource clock) {
@@ -65,6 +68,20 @@ public final class ResponseRecorder {
         .computeIfAbsent(endpoint, _ -> new ConcurrentHashMap<>())
         .computeIfAbsent(status, _ -> new DurationRecorder(clock))
         .record(nanos, succeeded);
+  }
+
+  /** Returns the number of responses to searches so far. */
+  public long searches() {
+    long count = 0;
+    for (var endpoint : byEndpoint.entrySet()) {
+      if (isSearch.computeIfAbsent(
+          endpoint.getKey(), name -> RequestKind.of(name).equals(Optional.of(RequestKind.QUERY)))) {
+        for (var recorder : endpoint.getValue().values()) {
+          count += recorder.durations().count();
+        }
+      }
+    }
+    return count;
   }
 
   /** Returns the statistics so far, and drops those of collections that do not exist. */

@@ -21,12 +21,14 @@ class HeartbeatTest {
           -1,
           Optional.of(new Heartbeat.Control("pekko://sampo-control@ä:1", Long.MIN_VALUE, 3, true)));
   private static final Heartbeat CLOSED =
-      new Heartbeat(MEMBER, 0, 0, false, 0, Optional.empty(), true);
+      new Heartbeat(MEMBER, 0, 0, false, 0, Optional.empty(), true, false);
+  private static final Heartbeat COLD =
+      new Heartbeat(MEMBER, 0, 0, false, 0, Optional.empty(), false, true);
   private static final Heartbeat BARE = new Heartbeat(MEMBER, 0, 0, false, 0, Optional.empty());
 
   @Test
   void comesBackFromItsBytes() {
-    for (var heartbeat : List.of(FULL, BARE, CLOSED)) {
+    for (var heartbeat : List.of(FULL, BARE, CLOSED, COLD)) {
       assertThat(Heartbeat.read(heartbeat.toBytes())).contains(heartbeat);
     }
   }

@@ -76,7 +76,8 @@ class PeerLivenessTrackerTest {
   @Test
   void whoLeavesItsShardsClosedIsAliveAndOpensNone() {
     assertThat(liveness.opensShards(A, now)).isFalse();
-    liveness.recordHeartbeat(new Heartbeat(A, 0, 0, true, 0, Optional.empty(), true), now, 0);
+    liveness.recordHeartbeat(
+        new Heartbeat(A, 0, 0, true, 0, Optional.empty(), true, false), now, 0);
     assertThat(liveness.isAlive(A, now)).isTrue();
     assertThat(liveness.opensShards(A, now)).isFalse();
     hear(A);

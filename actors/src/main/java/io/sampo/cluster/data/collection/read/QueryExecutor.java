@@ -105,7 +105,9 @@ public final class QueryExecutor {
         options,
         () ->
             new QueriedShards(
-                target, ScatterGather.over(target.readers(request.shardKey()), options), deadline));
+                target,
+                ScatterGather.over(target.readers(request.shardKey(), options), options),
+                deadline));
   }
 
   /** Validates a query, opens its shards with {@code queried} and fetches its input vectors. */

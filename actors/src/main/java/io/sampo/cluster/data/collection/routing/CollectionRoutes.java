@@ -119,7 +119,7 @@ public final class CollectionRoutes {
         .toList();
   }
 
-  /** Returns the shards that a scroll or count must query. */
+  /** Returns the shards that a scroll, count or query must read. */
   public List<ShardReadTarget> readers(@Nullable ShardKeySelector selector, ReadOptions options) {
     var local = options.local();
     return local == null ? readers(selector) : List.of(localReader(local));

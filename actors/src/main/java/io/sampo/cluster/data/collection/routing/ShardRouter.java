@@ -181,8 +181,8 @@ public final class ShardRouter {
   }
 
   /**
-   * Orders replicas round-robin, with peers that are busy with recovery last. Reads with the same
-   * affinity key always get the same order.
+   * Orders replicas round-robin, with peers that are warming up or busy with recovery last. Reads
+   * with the same affinity key always get the same order.
    */
   private List<PeerId> order(ReplicaSet set, @Nullable String affinity) {
     var peers = new ArrayList<>(set.states().keySet());
@@ -190,6 +190,8 @@ public final class ShardRouter {
       peers.sort(Comparator.comparingInt(peer -> (peer + "/" + affinity).hashCode()));
     } else if (!peers.isEmpty()) {
       Collections.rotate(peers, Math.floorMod(turn.getAndIncrement(), peers.size()));
+      var cold = peers.stream().filter(dependencies.peers()::isCold).toList();
+      peers.sort(Comparator.comparing(cold::contains));
       peers.sort(Comparator.comparing(dependencies.sets().recovering(id)::contains));
     }
     return peers;

@@ -30,11 +30,14 @@ import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.LocalShardView;
 import io.sampo.storage.shard.ShardRead;
 import io.sampo.storage.shard.ShardView;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -75,10 +78,20 @@ class ShardRouterTest {
       new ReplicaSetTracker(new CatalogReplicaStates(catalog), SELF);
   private final List<PeerId> handedTo = new ArrayList<>();
   private final List<PeerId> viewed = new CopyOnWriteArrayList<>();
+  private final Set<Object> cold = new HashSet<>();
   private final ShardRouter router = router();
 
   private ShardRouter router() {
-    var peers = ClusterMembershipView.alone(SELF);
+    var alone = ClusterMembershipView.alone(SELF);
+    var peers =
+        (ClusterMembershipView)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ClusterMembershipView.class},
+                (_, method, arguments) ->
+                    method.getName().equals("isCold")
+                        ? cold.contains(arguments[0])
+                        : method.invoke(alone, arguments));
     var deactivation =
         new ReplicaDeactivator(
             sets,
@@ -154,6 +167,15 @@ class ShardRouterTest {
   @Test
   void theReplicaHereIsReadFirst() {
     assertThat(router.view()).isSameAs(here);
+  }
+
+  @Test
+  void aPeerThatWarmsUpIsReadLast() {
+    catalog.publish(state(2, Map.of(0, Map.of(2L, ACTIVE, 3L, ACTIVE))));
+    cold.add(new PeerId(2));
+    router.view();
+    router.view();
+    assertThat(viewed).extracting(PeerId::value).containsExactly(3L, 2L, 3L, 2L);
   }
 
   @Test

@@ -1,0 +1,149 @@
+package io.sampo.cluster.node;
+
+import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.InternalUsage;
+import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.ReadOptions;
+import io.sampo.storage.model.ReadRequest;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.VectorSelector;
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.shard.ShardInfo;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Gives the JIT warm-up a local replica to search, and reads that leave no trace. Thread-safe. */
+public final class WarmupAccess {
+  /** Smaller replicas are searched quickly even by code that is not compiled yet. */
+  private static final int MIN_POINTS = 2_000;
+
+  /**
+   * A dense vector field of a local replica.
+   *
+   * @param indexed false while its first index is still being built
+   */
+  public record Target(
+      String collection, ShardId shard, String vector, int dimensions, boolean indexed) {}
+
+  private final NodeContext context;
+  private final ReplicaRegistry replicas;
+  private final PointsApi points;
+
+  WarmupAccess(NodeContext context, ReplicaRegistry replicas, PointsApi points) {
+    this.context = context;
+    this.replicas = replicas;
+    this.points = points;
+  }
+
+  /** Returns a field that has an index, or else one whose index is being built. */
+  public Optional<Target> findTarget() {
+    var building = Optional.<Target>empty();
+    for (var replica : replicas.all().entrySet()) {
+      for (var target : targets(replica.getKey(), replica.getValue())) {
+        if (target.indexed()) {
+          return Optional.of(target);
+        }
+        building = Optional.of(target);
+      }
+    }
+    return building;
+  }
+
+  private List<Target> targets(ReplicaId id, ReplicaHandle replica) {
+    if (!replica.isOpen() || replica.damage().isPresent() || !mayHaveIndex(replica.info())) {
+      return List.of();
+    }
+    var collection = context.catalog().state().collection(id.collection()).orElse(null);
+    if (collection == null) {
+      return List.of();
+    }
+    var targets = new ArrayList<Target>();
+    for (var field : collection.config().params().vectors().byName().entrySet()) {
+      if (field.getValue().multivector()) {
+        continue;
+      }
+      var stats = replica.stats();
+      for (var segment : stats.segments()) {
+        var vectors = segment.vectors().get(field.getKey());
+        if (vectors != null
+            && (vectors.graph() != null
+                || (vectors.isLeftOut() && stats.runningOptimizations() > 0))) {
+          targets.add(
+              new Target(
+                  collection.name(),
+                  id.shard(),
+                  field.getKey(),
+                  vectors.size(),
+                  vectors.graph() != null));
+        }
+      }
+    }
+    return targets;
+  }
+
+  private static boolean mayHaveIndex(ShardInfo info) {
+    return info.points() >= MIN_POINTS
+        && (info.indexedVectors() > 0 || info.status() == CollectionInfo.Status.YELLOW);
+  }
+
+  /** Reads up to {@code limit} stored vectors of the target. */
+  public CompletionStage<List<float[]>> sample(Target target, int limit) {
+    var scroll =
+        new ReadRequest.Scroll(
+            null,
+            limit,
+            Filter.must(new Condition.HasVector(target.vector())),
+            PayloadSelector.NONE,
+            new VectorSelector.Named(List.of(target.vector())),
+            null,
+            null);
+    return points(target)
+        .scroll(target.collection(), scroll, ReadOptions.DEFAULT)
+        .thenApply(
+            page ->
+                page.points().stream()
+                    .flatMap(point -> Objects.requireNonNull(point.vectors()).values().stream())
+                    .map(vector -> ((VectorValue.Dense) vector).values())
+                    .toList());
+  }
+
+  /**
+   * Returns a points API whose reads stay on the target's replica. They bypass strict mode and rate
+   * limits, and add nothing to the hardware usage of the collection.
+   */
+  public PointsApi points(Target target) {
+    var replica = new ReadOptions.LocalShard(target.shard(), null);
+    InvocationHandler restricting =
+        (_, method, arguments) -> {
+          if (arguments != null && arguments[arguments.length - 1] instanceof ReadOptions options) {
+            arguments[arguments.length - 1] =
+                options.restrictedTo(replica).chargedTo(InternalUsage.INSTANCE);
+          }
+          try {
+            return method.invoke(points, arguments);
+          } catch (InvocationTargetException e) {
+            throw Objects.requireNonNullElse(e.getCause(), e);
+          }
+        };
+    return (PointsApi)
+        Proxy.newProxyInstance(
+            PointsApi.class.getClassLoader(), new Class<?>[] {PointsApi.class}, restricting);
+  }
+
+  /** Tells the other peers whether to read this peer's replicas last. */
+  public void announceCold(boolean cold) {
+    context.plane().announceCold(cold);
+  }
+}

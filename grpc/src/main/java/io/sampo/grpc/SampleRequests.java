@@ -1,0 +1,47 @@
+package io.sampo.grpc;
+
+import com.google.common.primitives.Floats;
+import io.sampo.proto.Common;
+import io.sampo.proto.Points;
+
+/** Encodes the gRPC requests that a node sends to itself to warm up. */
+public final class SampleRequests {
+  private SampleRequests() {}
+
+  /** Encodes a nearest-neighbor query; {@code using} is empty for the unnamed vector. */
+  public static byte[] query(
+      String collection,
+      String using,
+      float[] vector,
+      int limit,
+      boolean withPayload,
+      boolean indexedOnly) {
+    var query = Points.QueryPoints.newBuilder().setCollectionName(collection).setLimit(limit);
+    query.getQueryBuilder().getNearestBuilder().getDenseBuilder().addAllData(Floats.asList(vector));
+    if (!using.isEmpty()) {
+      query.setUsing(using);
+    }
+    if (withPayload) {
+      query.getWithPayloadBuilder().setEnable(true);
+    }
+    if (indexedOnly) {
+      query.getParamsBuilder().setIndexedOnly(true);
+    }
+    return query.build().toByteArray();
+  }
+
+  /** Encodes an upsert of one point with an unnamed vector. */
+  public static byte[] upsert(String collection, long id, float[] vector) {
+    var point = Points.PointStruct.newBuilder().setId(Common.PointId.newBuilder().setNum(id));
+    point
+        .getVectorsBuilder()
+        .getVectorBuilder()
+        .getDenseBuilder()
+        .addAllData(Floats.asList(vector));
+    return Points.UpsertPoints.newBuilder()
+        .setCollectionName(collection)
+        .addPoints(point)
+        .build()
+        .toByteArray();
+  }
+}

@@ -1,0 +1,205 @@
+package io.sampo.node.warmup;
+
+import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.node.LocalNode;
+import io.sampo.cluster.node.WarmupAccess;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the warm-up on its own thread, once per process. It waits until the node has an index or
+ * builds one, and pauses while clients search, because their requests warm the same code.
+ */
+public final class Warmup implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Warmup.class);
+
+  /** The longest time by which the warm-up delays readiness. */
+  private static final Duration MAX_READINESS_DELAY =
+      Duration.ofMillis(Long.getLong("w.delay", 2000));
+
+  /** After these searches the distance kernels are compiled, which matters most. */
+  private static final int SEARCHES_BEFORE_READY = Integer.getInteger("w.pre", 300);
+
+  /** The longest time for which other peers read this peer last. */
+  private static final Duration MAX_COLD_TIME = Duration.ofMinutes(1);
+
+  /** The length of a burst of searches, and of the pause when there is nothing to do. */
+  private static final Duration ROUND = Duration.ofMillis(250);
+
+  private static final int MAX_SAMPLES = 64;
+  private static final int MAX_SAMPLE_VALUES = 1 << 15;
+
+  /** Searches fail if their collection is deleted, or the node is overloaded. */
+  private static final int MAX_FAILURES = 10;
+
+  /** Private REST and gRPC servers on loopback, which accept only {@code apiKey}. */
+  public record Servers(int restPort, int grpcPort, String apiKey, Runnable stop)
+      implements AutoCloseable {
+    @Override
+    public void close() {
+      stop.run();
+    }
+  }
+
+  private final LocalNode node;
+  private final Function<PointsApi, Servers> startServers;
+  private final LongSupplier clientSearches;
+  private final CompletableFuture<Void> ready;
+  private final CompletableFuture<Void> warm = new CompletableFuture<>();
+  private final Thread thread =
+      Thread.ofPlatform().daemon().name("sampo-warmup").unstarted(this::run);
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private volatile long indexedSearches;
+  private WarmupProgress progress = WarmupProgress.NONE;
+  private long countedClientSearches;
+
+  /**
+   * Creates a warm-up that has not started.
+   *
+   * @param clientSearches counts the searches that clients have made
+   * @param ready completed when the warm-up no longer delays readiness
+   */
+  public Warmup(
+      LocalNode node,
+      Function<PointsApi, Servers> startServers,
+      LongSupplier clientSearches,
+      CompletableFuture<Void> ready) {
+    this.node = node;
+    this.startServers = startServers;
+    this.clientSearches = clientSearches;
+    this.ready = ready;
+  }
+
+  /** Starts the warm-up as soon as the node's shards are open. */
+  public void start() {
+    node.warmup().announceCold(true);
+    warm.thenRun(
+        () -> {
+          ready.complete(null);
+          node.warmup().announceCold(false);
+        });
+    node.loaded()
+        .whenComplete(
+            (_, _) -> {
+              ready.completeOnTimeout(null, MAX_READINESS_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+              warm.completeOnTimeout(null, MAX_COLD_TIME.toMillis(), TimeUnit.MILLISECONDS);
+              thread.start();
+            });
+  }
+
+  /** Returns how often an index had been searched after the last round. */
+  public long indexedSearches() {
+    return indexedSearches;
+  }
+
+  private void run() {
+    try {
+      for (int failures = 0; isOpen() && !progress.isComplete(); ) {
+        try {
+          step();
+        } catch (IOException | RuntimeException e) {
+          if (++failures == MAX_FAILURES) {
+            LOG.warn("The warm-up failed, so the first searches may be slow: {}", e.toString());
+            return;
+          }
+          pause(1);
+        }
+      }
+      if (isOpen()) {
+        LOG.info(
+            "Warm-up finished after {} searches and {} ms of CPU time",
+            progress.searches(),
+            progress.cpu().toMillis());
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } finally {
+      warm.complete(null);
+    }
+  }
+
+  private void step() throws IOException, InterruptedException {
+    var target = node.warmup().findTarget();
+    if (target.isEmpty() || !target.get().indexed()) {
+      warm.complete(null);
+    }
+    if (target.isPresent() && progress.needs(target.get().indexed())) {
+      search(target.get());
+    } else {
+      countClientSearches(false);
+      // Finding a target visits every replica, so a node with many collections looks less often.
+      pause(1 + node.telemetry().collectionCount() / 10);
+    }
+  }
+
+  /** Searches the target until that is no longer useful. */
+  private void search(WarmupAccess.Target target) throws IOException, InterruptedException {
+    var access = node.warmup();
+    int samples = Math.clamp(MAX_SAMPLE_VALUES / target.dimensions(), 1, MAX_SAMPLES);
+    var vectors = access.sample(target, samples).toCompletableFuture().join();
+    if (vectors.isEmpty()) {
+      pause(1);
+      return;
+    }
+    try (var servers = startServers.apply(access.points(target));
+        var client = new WarmupClient(servers, target, vectors)) {
+      while (isOpen()
+          && progress.needs(target.indexed())
+          && (target.indexed() || access.findTarget().filter(target::equals).isPresent())) {
+        if (countClientSearches(target.indexed()) > 0) {
+          pause(1);
+        } else {
+          round(client, target.indexed());
+        }
+      }
+    }
+  }
+
+  private void round(WarmupClient client, boolean indexed) throws IOException {
+    var cpuBefore = ForegroundCpuClock.now();
+    long end = System.nanoTime() + ROUND.toNanos();
+    int sent = 0;
+    while (System.nanoTime() - end < 0 && clientSearches.getAsLong() == countedClientSearches) {
+      client.search();
+      if (progress.indexedSearches() + ++sent >= SEARCHES_BEFORE_READY) {
+        ready.complete(null);
+      }
+    }
+    progress = progress.plus(sent, indexed, ForegroundCpuClock.now().minus(cpuBefore));
+    indexedSearches = progress.indexedSearches();
+  }
+
+  /** Adds the clients' searches since the last call to the progress, and returns their number. */
+  private long countClientSearches(boolean indexed) {
+    long added = clientSearches.getAsLong() - countedClientSearches;
+    countedClientSearches += added;
+    progress = progress.plus(added, indexed, Duration.ZERO);
+    return added;
+  }
+
+  private void pause(int rounds) throws InterruptedException {
+    var _ = closed.await(rounds * ROUND.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private boolean isOpen() {
+    return closed.getCount() > 0;
+  }
+
+  /** Stops the warm-up, and waits briefly for its last search. */
+  @Override
+  public void close() {
+    closed.countDown();
+    try {
+      thread.join(MAX_READINESS_DELAY.toMillis());
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

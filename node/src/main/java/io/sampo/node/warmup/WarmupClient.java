@@ -1,0 +1,110 @@
+package io.sampo.node.warmup;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import io.sampo.cluster.node.WarmupAccess;
+import io.sampo.grpc.SampleRequests;
+import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URL;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Searches for sample vectors, alternating between gRPC and REST. */
+final class WarmupClient implements Closeable {
+  private static final int TIMEOUT_MILLIS = 30_000;
+  private static final int LIMIT = 10;
+
+  private final WarmupAccess.Target target;
+  private final String apiKey;
+  private final URL url;
+  private final List<byte[]> restBodies = new ArrayList<>();
+  private final List<byte[]> grpcMessages = new ArrayList<>();
+  private final LoopbackGrpcClient grpc;
+  private int sent;
+
+  WarmupClient(Warmup.Servers servers, WarmupAccess.Target target, List<float[]> vectors)
+      throws IOException {
+    this.target = target;
+    apiKey = servers.apiKey();
+    var name = URLEncoder.encode(target.collection(), StandardCharsets.UTF_8).replace("+", "%20");
+    var host = InetAddress.getLoopbackAddress().getHostName();
+    url =
+        URI.create(
+                "http://"
+                    + host
+                    + ":"
+                    + servers.restPort()
+                    + "/collections/"
+                    + name
+                    + "/points/query")
+            .toURL();
+    var json = new JsonFactory();
+    for (var vector : vectors) {
+      boolean withPayload = restBodies.size() % 2 == 0;
+      restBodies.add(restBody(json, vector, withPayload));
+      grpcMessages.add(
+          SampleRequests.query(
+              target.collection(), target.vector(), vector, LIMIT, withPayload, !target.indexed()));
+    }
+    grpc = new LoopbackGrpcClient(servers.grpcPort(), apiKey);
+  }
+
+  private byte[] restBody(JsonFactory json, float[] vector, boolean withPayload)
+      throws IOException {
+    var bytes = new ByteArrayOutputStream();
+    try (var out = json.createGenerator(bytes)) {
+      out.writeStartObject();
+      out.writeArrayFieldStart("query");
+      for (float value : vector) {
+        out.writeNumber(value);
+      }
+      out.writeEndArray();
+      out.writeStringField("using", target.vector());
+      out.writeNumberField("limit", LIMIT);
+      out.writeBooleanField("with_payload", withPayload);
+      if (!target.indexed()) {
+        out.writeObjectFieldStart("params");
+        out.writeBooleanField("indexed_only", true);
+        out.writeEndObject();
+      }
+      out.writeEndObject();
+    }
+    return bytes.toByteArray();
+  }
+
+  /** Sends the next search and waits for its response. */
+  void search() throws IOException {
+    int sample = sent / 2 % restBodies.size();
+    if (sent++ % 2 == 0) {
+      grpc.call("/qdrant.Points/Query", grpcMessages.get(sample));
+    } else {
+      post(restBodies.get(sample));
+    }
+  }
+
+  private void post(byte[] body) throws IOException {
+    var connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
+    connection.setConnectTimeout(TIMEOUT_MILLIS);
+    connection.setReadTimeout(TIMEOUT_MILLIS);
+    connection.setRequestProperty("Content-Type", "application/json");
+    connection.setRequestProperty("api-key", apiKey);
+    connection.setDoOutput(true);
+    connection.getOutputStream().write(body);
+    try (var response = connection.getInputStream()) {
+      response.transferTo(OutputStream.nullOutputStream());
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    grpc.close();
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * The JIT warm-up: the node searches one of its own replicas over REST and gRPC, so that this code
+ * is compiled before clients need it. It never writes, and never contacts another peer.
+ */
+@NullMarked
+package io.sampo.node.warmup;
+
+import org.jspecify.annotations.NullMarked;

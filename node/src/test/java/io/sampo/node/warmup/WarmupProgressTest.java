@@ -1,0 +1,35 @@
+package io.sampo.node.warmup;
+
+import static io.sampo.node.warmup.WarmupProgress.INDEXED_SEARCHES;
+import static io.sampo.node.warmup.WarmupProgress.MAX_CPU;
+import static io.sampo.node.warmup.WarmupProgress.MAX_CPU_WITHOUT_INDEX;
+import static io.sampo.node.warmup.WarmupProgress.NONE;
+import static io.sampo.node.warmup.WarmupProgress.SEARCHES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class WarmupProgressTest {
+  @Test
+  void endsWhenItsCpuTimeIsSpent() {
+    assertThat(NONE.plus(1, true, MAX_CPU.minusMillis(1)).isComplete()).isFalse();
+    assertThat(NONE.plus(1, true, MAX_CPU).isComplete()).isTrue();
+  }
+
+  @Test
+  void keepsCpuTimeForTheIndex() {
+    var progress = NONE.plus(1, false, MAX_CPU_WITHOUT_INDEX);
+
+    assertThat(progress.needs(false)).isFalse();
+    assertThat(progress.needs(true)).isTrue();
+  }
+
+  @Test
+  void searchesWithoutAnIndexDoNotCompleteIt() {
+    var progress = NONE.plus(SEARCHES, false, Duration.ZERO);
+
+    assertThat(progress.isComplete()).isFalse();
+    assertThat(progress.plus(INDEXED_SEARCHES, true, Duration.ZERO).isComplete()).isTrue();
+  }
+}
