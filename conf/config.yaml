@@ -38,6 +38,12 @@ service:
   memory_budget_percent: 80
   # Allows cross-origin requests from browsers.
   enable_cors: true
+  # Serves the dashboard at `/dashboard`.
+  enable_static_content: true
+  # Directory to serve there instead, such as Qdrant's web UI. Its files need no API key.
+  static_content_dir: null
+  # Tells Qdrant's web UI to hide its page for making tokens.
+  hide_jwt_dashboard: false
   # Adds the bytes that a request read, wrote and compared to its response.
   hardware_reporting: false
   # A slower read that filters on an unindexed field is reported in `GET /issues`.

@@ -51,6 +51,7 @@ final class RequestHandler {
   private final Cors cors;
   private final ResponseBuilder responses;
   private final Router router;
+  private final Optional<StaticContentResponder> files;
   private final ResponseRecorder recorder;
   private final RequestBodyReader bodies;
   private final ActorSystem<?> system;
@@ -59,6 +60,7 @@ final class RequestHandler {
   RequestHandler(
       RestSettings settings,
       Router router,
+      Optional<StaticContentResponder> files,
       ResponseRecorder recorder,
       RequestBodyReader bodies,
       ActorSystem<?> system) {
@@ -66,6 +68,7 @@ final class RequestHandler {
     this.cors = new Cors(settings.cors());
     this.responses = new ResponseBuilder(settings.nanoClock(), null);
     this.router = router;
+    this.files = files;
     this.recorder = recorder;
     this.bodies = bodies;
     this.system = system;
@@ -74,6 +77,11 @@ final class RequestHandler {
   CompletionStage<HttpResponse> handle(HttpRequest request) {
     long start = settings.nanoClock().getAsLong();
     var target = RequestTarget.parse(rawTarget(request));
+    if (files.isPresent() && StaticContentResponder.handles(request, target.segments())) {
+      return discardUnadmitted(request)
+          .thenCompose(_ -> files.get().respond(request, target.segments()))
+          .thenApply(response -> ResponseBuilder.framedFor(request, response));
+    }
     var match = router.find(request.method().name(), target.segments());
     var name = match.map(found -> found.route().name());
     if (match.isEmpty() && cors.isPreflight(request)) {

@@ -6,12 +6,14 @@ import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
+import java.util.Optional;
 
-/** The node APIs that the REST server exposes. */
+/** The node APIs and the static files that the REST server exposes. */
 public record RestBackendApis(
     CollectionsApi collections,
     PointsApi points,
     ClusterApi cluster,
     SnapshotsApi snapshots,
     QuotasAndIssues upkeep,
-    DiagnosticsApi diagnostics) {}
+    DiagnosticsApi diagnostics,
+    Optional<StaticContent> dashboard) {}

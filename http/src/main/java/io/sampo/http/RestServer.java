@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.http.javadsl.ConnectionContext;
 import org.apache.pekko.http.javadsl.Http;
@@ -50,7 +51,7 @@ public final class RestServer {
   public static CompletionStage<ServerBinding> start(
       ActorSystem<?> system, RestSettings settings, RestBackendApis apis, NodeTelemetry telemetry) {
     var routes = routes(settings, apis, telemetry);
-    return bind(system, settings, routes, telemetry.rest());
+    return bind(system, settings, routes, apis.dashboard(), telemetry.rest());
   }
 
   /** Returns all routes of the REST API. */
@@ -76,22 +77,26 @@ public final class RestServer {
       ActorSystem<?> system, RestSettings settings, ClusterApi cluster, NodeTelemetry telemetry) {
     var routes = new ArrayList<>(HealthAndVersionRoutes.health(settings.serving(), cluster));
     routes.add(TelemetryRoutes.metricsOnly(telemetry, settings.metricsPrefix()));
-    return bind(system, settings, routes, telemetry.rest());
+    return bind(system, settings, routes, Optional.empty(), telemetry.rest());
   }
 
   /** Starts a server with only the point routes. The stage completes when the port is bound. */
   public static CompletionStage<ServerBinding> startPoints(
       ActorSystem<?> system, RestSettings settings, PointsApi points, ResponseRecorder responses) {
-    return bind(system, settings, PointRoutes.of(points), responses);
+    return bind(system, settings, PointRoutes.of(points), Optional.empty(), responses);
   }
 
   private static CompletionStage<ServerBinding> bind(
       ActorSystem<?> system,
       RestSettings settings,
       List<Route> routes,
+      Optional<StaticContent> dashboard,
       ResponseRecorder responses) {
     var bodies = new RequestBodyReader(settings, Materializer.createMaterializer(system));
-    var handler = new RequestHandler(settings, new Router(routes), responses, bodies, system);
+    var blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+    var files = dashboard.map(content -> new StaticContentResponder(content, blocking));
+    var handler =
+        new RequestHandler(settings, new Router(routes), files, responses, bodies, system);
     var builder =
         Http.get(system)
             .newServerAt(settings.host(), settings.port())

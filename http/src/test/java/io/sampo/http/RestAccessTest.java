@@ -139,6 +139,26 @@ class RestAccessTest {
   }
 
   @Test
+  void theBundledDashboardNeedsNoKeyAndHasAStrictPolicy() throws Exception {
+    var redirect = ask("GET /dashboard", null);
+    assertThat(redirect.statusCode()).isEqualTo(302);
+    assertThat(redirect.headers().firstValue("location")).contains("dashboard/");
+
+    var page = ask("GET /dashboard/", null);
+    assertThat(page.body()).contains("<title>Fixture</title>");
+    assertThat(page.headers().firstValue("content-type")).contains("text/html; charset=UTF-8");
+    assertThat(page.headers().firstValue("content-security-policy").orElseThrow())
+        .startsWith("default-src 'self';")
+        .doesNotContain("unsafe");
+
+    assertThat(ask("GET /dashboard/..%2Fio%2Fsampo%2Fhttp%2FCors.class", null).statusCode())
+        .isEqualTo(404);
+    assertThat(ask("GET /dashboard/../collections", null).statusCode()).isEqualTo(404);
+    assertThat(ask("GET /dashboards", null).statusCode()).isEqualTo(401);
+    assertThat(ask("PUT /dashboard/", null).statusCode()).isEqualTo(401);
+  }
+
+  @Test
   void corsPreflightNeedsNoKey() throws Exception {
     var preflight =
         request("OPTIONS /collections")
@@ -181,7 +201,8 @@ class RestAccessTest {
         CLUSTER,
         nothing(SnapshotsApi.class),
         UpkeepFixture.upkeep(),
-        nothing(DiagnosticsApi.class));
+        nothing(DiagnosticsApi.class),
+        Optional.of(new BundledContent("static-fixture")));
   }
 
   private static HttpResponse<String> ask(

@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -110,7 +111,8 @@ class RestServerTest {
                     CLUSTER,
                     fake(SnapshotsApi.class, UnsupportedOperationException::new),
                     UpkeepFixture.upkeep(),
-                    fake(DiagnosticsApi.class, UnsupportedOperationException::new)),
+                    fake(DiagnosticsApi.class, UnsupportedOperationException::new),
+                    Optional.empty()),
                 TelemetryFixture.telemetry(CLUSTER, RESPONSES, RESPONSES))
             .toCompletableFuture()
             .join();

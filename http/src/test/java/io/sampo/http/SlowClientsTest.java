@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -89,7 +90,8 @@ class SlowClientsTest {
                 cluster,
                 fake(SnapshotsApi.class),
                 UpkeepFixture.upkeep(),
-                fake(DiagnosticsApi.class)),
+                fake(DiagnosticsApi.class),
+                Optional.empty()),
             TelemetryFixture.telemetry(cluster, responses, responses))
         .toCompletableFuture()
         .join()

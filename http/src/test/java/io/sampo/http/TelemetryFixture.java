@@ -86,6 +86,7 @@ public final class TelemetryFixture {
                 "sampo 0.1.0",
                 false,
                 true,
+                false,
                 OptionalLong.of(100),
                 2,
                 Optional.of(

@@ -269,6 +269,7 @@ final class ModuleSettingsFactory {
                 "sampo " + Version.SAMPO,
                 storage.recoveryMode().isPresent(),
                 settings.service().keys().admitTokens(),
+                settings.service().dashboard().hidesTokens(),
                 storage.maxCollections() == Long.MAX_VALUE
                     ? OptionalLong.empty()
                     : OptionalLong.of(storage.maxCollections()),

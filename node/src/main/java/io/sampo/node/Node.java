@@ -199,7 +199,8 @@ final class Node {
                     opened.cluster(),
                     opened.snapshots(),
                     opened.upkeep(),
-                    opened.startDiagnostics(audit, Logging.control(settings.log()))),
+                    opened.startDiagnostics(audit, Logging.control(settings.log())),
+                    FolderContent.select(service.dashboard())),
                 telemetry),
             "service.http_port",
             service.httpPort());

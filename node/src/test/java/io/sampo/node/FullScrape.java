@@ -70,7 +70,7 @@ final class FullScrape {
     var responses = recorder.responses(_ -> true);
     return new NodeTelemetry.View(
         new StaticNodeInfo(
-            new UUID(0, 0), Instant.EPOCH, "", "", false, false, ONE, 1, Optional.empty()),
+            new UUID(0, 0), Instant.EPOCH, "", "", false, false, false, ONE, 1, Optional.empty()),
         1,
         List.of(collection()),
         Optional.of(cluster()),

@@ -6,7 +6,12 @@ import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +19,8 @@ import java.util.Optional;
 
 /** A full in-process node on free ports, configured from its folder. */
 record StartedNode(Node node, int restPort, int grpcPort) implements AutoCloseable {
+  private static final HttpClient CLIENT =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   static StartedNode start(Path folder, Map<String, String> variables)
       throws IOException, StartFailure {
@@ -38,6 +45,20 @@ record StartedNode(Node node, int restPort, int grpcPort) implements AutoCloseab
         Node.start(
             ((ConfigLoadResult.Valid) loaded).settings(), ClusterArguments.of(nothing, false));
     return new StartedNode(node, rest, grpc);
+  }
+
+  /** Sends a REST request; {@code route} is a method and a path, and headers come in pairs. */
+  HttpResponse<byte[]> send(String route, String body, String... headers)
+      throws IOException, InterruptedException {
+    var parts = route.split(" ", 2);
+    var request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + restPort + parts[1]))
+            .timeout(Duration.ofSeconds(60))
+            .method(parts[0], HttpRequest.BodyPublishers.ofString(body));
+    if (headers.length > 0) {
+      request.headers(headers);
+    }
+    return CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
   }
 
   @Override

@@ -251,12 +251,12 @@ final class ConfigKeyRegistry {
     secret("service.alt_api_key", EFFECTIVE);
     secret("service.read_only_api_key", EFFECTIVE);
     add("service.jwt_rbac", new ConfigValueType.Flag(), false, EFFECTIVE);
-    optional("service.hide_jwt_dashboard", new ConfigValueType.Flag(), LATER);
+    add("service.hide_jwt_dashboard", new ConfigValueType.Flag(), false, EFFECTIVE);
     add("service.enforce_internal_auth", new ConfigValueType.Flag(), true, EFFECTIVE);
     add("service.hardware_reporting", new ConfigValueType.Flag(), false, EFFECTIVE);
     add("service.slow_query_secs", new ConfigValueType.Decimal(0, 86_400), 1.2, EFFECTIVE);
-    optional("service.enable_static_content", new ConfigValueType.Flag(), LATER);
-    optional("service.static_content_dir", new ConfigValueType.Text(), LATER);
+    add("service.enable_static_content", new ConfigValueType.Flag(), true, EFFECTIVE);
+    optional("service.static_content_dir", new ConfigValueType.Text(), EFFECTIVE);
     add("service.enable_snapshot_url_recovery", new ConfigValueType.Flag(), true, EFFECTIVE);
     optional(
         "service.http_keep_alive_timeout_sec", new ConfigValueType.IntegerRange(0, 86_400), LATER);

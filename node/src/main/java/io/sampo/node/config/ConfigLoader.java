@@ -126,7 +126,11 @@ public final class ConfigLoader {
         ApiKeyConfig.of(from),
         TlsConfig.ofClients(from, workingFolder),
         audit(from, workingFolder),
-        from.flag("service.hardware_reporting"));
+        from.flag("service.hardware_reporting"),
+        new ServiceSettings.Dashboard(
+            from.flag("service.enable_static_content"),
+            from.optionalText("service.static_content_dir").map(workingFolder::resolve),
+            from.flag("service.hide_jwt_dashboard")));
   }
 
   private static Optional<ServiceSettings.Audit> audit(MergedConfig from, Path workingFolder) {

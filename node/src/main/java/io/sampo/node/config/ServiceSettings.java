@@ -37,7 +37,15 @@ public record ServiceSettings(
     ApiKeyAuthenticator keys,
     Optional<Tls> tls,
     Optional<Audit> audit,
-    boolean reportsUsage) {
+    boolean reportsUsage,
+    Dashboard dashboard) {
+  /**
+   * What {@code /dashboard} serves.
+   *
+   * @param folder files that replace the built-in dashboard
+   * @param hidesTokens whether Qdrant's web UI is told to hide its page for making JWTs
+   */
+  public record Dashboard(boolean enabled, Optional<Path> folder, boolean hidesTokens) {}
 
   /**
    * Settings of the audit log.

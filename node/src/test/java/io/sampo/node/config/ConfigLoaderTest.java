@@ -54,7 +54,8 @@ class ConfigLoaderTest {
                 ApiKeyAuthenticator.NONE,
                 Optional.empty(),
                 Optional.empty(),
-                false));
+                false,
+                new ServiceSettings.Dashboard(true, Optional.empty(), false)));
     assertThat(loaded.settings().storage().storagePath()).isEqualTo(folder.resolve("storage"));
     assertThat(loaded.settings().log().level()).contains(Level.INFO);
     assertThat(loaded.notes())

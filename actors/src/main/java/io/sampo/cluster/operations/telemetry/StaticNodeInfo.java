@@ -14,6 +14,7 @@ import java.util.UUID;
  * @param distribution the actual product name and version
  * @param recoveryMode true if the node runs in recovery mode
  * @param tokens true if JWT access control is enabled
+ * @param hidesTokenPage true if Qdrant's web UI should hide its page for making JWTs
  * @param maxCollections the limit on collections; empty means unlimited
  * @param readThreads the number of threads for reads and searches
  * @param cluster the cluster settings; empty on a single node
@@ -25,6 +26,7 @@ public record StaticNodeInfo(
     String distribution,
     boolean recoveryMode,
     boolean tokens,
+    boolean hidesTokenPage,
     OptionalLong maxCollections,
     int readThreads,
     Optional<ClusterFacts> cluster) {

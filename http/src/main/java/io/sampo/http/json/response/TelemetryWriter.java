@@ -111,6 +111,9 @@ public final class TelemetryWriter {
     if (facts.tokens()) {
       app.field("jwt_rbac", true);
     }
+    if (facts.hidesTokenPage()) {
+      app.field("hide_jwt_dashboard", true);
+    }
     app.field("startup", facts.startup().toString());
   }
 

@@ -1,0 +1,35 @@
+package io.sampo.http;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+
+/** Serves a folder of the class path. */
+public record BundledContent(String folder) implements StaticContent {
+  public static final BundledContent DASHBOARD = new BundledContent("dashboard");
+
+  /** A class loader also finds folders, which only the missing extension tells from files. */
+  private static final Pattern FILE = Pattern.compile("[\\w./@+-]+\\.[a-z]\\w*");
+
+  @Override
+  public Optional<Asset> find(String path) throws IOException {
+    var resource =
+        FILE.matcher(path).matches() ? getClass().getResource("/" + folder + "/" + path) : null;
+    if (resource == null) {
+      return Optional.empty();
+    }
+    // Unlike a timestamp, a checksum is the same on all peers behind a load balancer.
+    try (var in = new CheckedInputStream(resource.openStream(), new CRC32C())) {
+      long size = in.transferTo(OutputStream.nullOutputStream());
+      return Optional.of(new Asset(size, in.getChecksum().getValue(), resource::openStream));
+    }
+  }
+
+  @Override
+  public boolean isBundled() {
+    return true;
+  }
+}
