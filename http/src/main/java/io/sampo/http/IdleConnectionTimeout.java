@@ -24,22 +24,22 @@ final class IdleConnectionTimeout
     extends GraphStage<BidiShape<HttpRequest, HttpRequest, HttpResponse, HttpResponse>> {
   private static final Connection LAST = Connection.create("close");
 
-  private final Inlet<HttpRequest> asked = Inlet.create("asked");
-  private final Outlet<HttpRequest> toResponse = Outlet.create("to-answer");
-  private final Inlet<HttpResponse> responded = Inlet.create("answered");
+  private final Inlet<HttpRequest> fromClient = Inlet.create("asked");
+  private final Outlet<HttpRequest> toHandler = Outlet.create("to-answer");
+  private final Inlet<HttpResponse> fromHandler = Inlet.create("answered");
   private final Outlet<HttpResponse> toClient = Outlet.create("to-client");
   private final Duration limit;
-  private final BooleanSupplier kept;
+  private final BooleanSupplier keepAlive;
 
-  /** Creates the idle timeout stage; {@code kept} turns false when keep-alive must end. */
-  IdleConnectionTimeout(Duration limit, BooleanSupplier kept) {
+  /** Creates the idle timeout stage; {@code keepAlive} turns false when keep-alive must end. */
+  IdleConnectionTimeout(Duration limit, BooleanSupplier keepAlive) {
     this.limit = limit;
-    this.kept = kept;
+    this.keepAlive = keepAlive;
   }
 
   @Override
   public BidiShape<HttpRequest, HttpRequest, HttpResponse, HttpResponse> shape() {
-    return BidiShape.of(asked, toResponse, responded, toClient);
+    return BidiShape.of(fromClient, toHandler, fromHandler, toClient);
   }
 
   @Override
@@ -55,35 +55,35 @@ final class IdleConnectionTimeout
     Logic() {
       super(shape());
       setHandler(
-          asked,
+          fromClient,
           new AbstractInHandler() {
             @Override
             public void onPush() {
               inFlight++;
               cancelTimer(SILENCE);
-              push(toResponse, grab(asked));
+              push(toHandler, grab(fromClient));
             }
 
             @Override
             public void onUpstreamFinish() {
-              complete(toResponse);
+              complete(toHandler);
             }
           });
       setHandler(
-          toResponse,
+          toHandler,
           new AbstractOutHandler() {
             @Override
             public void onPull() {
-              pull(asked);
+              pull(fromClient);
             }
 
             @Override
             public void onDownstreamFinish(Throwable cause) {
-              cancel(asked, cause);
+              cancel(fromClient, cause);
             }
           });
       setHandler(
-          responded,
+          fromHandler,
           new AbstractInHandler() {
             @Override
             public void onPush() {
@@ -91,8 +91,8 @@ final class IdleConnectionTimeout
               if (inFlight == 0) {
                 scheduleOnce(SILENCE, limit);
               }
-              var response = grab(responded);
-              push(toClient, kept.getAsBoolean() ? response : response.addHeader(LAST));
+              var response = grab(fromHandler);
+              push(toClient, keepAlive.getAsBoolean() ? response : response.addHeader(LAST));
             }
 
             @Override
@@ -105,12 +105,12 @@ final class IdleConnectionTimeout
           new AbstractOutHandler() {
             @Override
             public void onPull() {
-              pull(responded);
+              pull(fromHandler);
             }
 
             @Override
             public void onDownstreamFinish(Throwable cause) {
-              cancel(responded, cause);
+              cancel(fromHandler, cause);
             }
           });
     }

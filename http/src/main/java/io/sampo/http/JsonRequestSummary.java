@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /** Summarizes a JSON body for the slow request log, by the rules of {@link RequestSummarizer}. */
 final class JsonRequestSummary {
-  /** Bounds the work for a bulk upload, and leaves room for a filter after several vectors. */
+  /** How much of a request body is parsed for its summary: several vectors and a filter. */
   private static final int MAX_PARSED_BYTES = 256 << 10;
 
   private static final JsonFactory JSON = new JsonFactory();

@@ -33,7 +33,7 @@ final class SnapshotDownloadResponder {
       DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
           .withZone(ZoneOffset.UTC);
 
-  /** From {@code start} up to and excluding {@code end}; empty if it cannot be satisfied. */
+  /** An HTTP byte range, with an exclusive end. It is empty if it cannot be satisfied. */
   private record Range(long start, long end) {}
 
   private SnapshotDownloadResponder() {}

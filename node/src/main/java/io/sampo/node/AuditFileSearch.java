@@ -35,7 +35,7 @@ final class AuditFileSearch {
   /** HTTP 401 and 403, and gRPC's PERMISSION_DENIED and UNAUTHENTICATED. */
   private static final Set<Integer> DENIED = Set.of(401, 403, 7, 16);
 
-  /** Allows for coarse file times, and for the clock of a file server. */
+  /** Tolerance for file modification times, which may be coarse or set by a file server. */
   private static final Duration FILE_TIME_SLACK = Duration.ofHours(1);
 
   private AuditFileSearch() {}
@@ -74,7 +74,7 @@ final class AuditFileSearch {
     }
   }
 
-  /** Returns empty for a line that a crash has cut short, or that is still being written. */
+  /** Parses an audit log line. Returns empty if it is incomplete, as after a crash. */
   private static Optional<AuditEntry> parse(String line) {
     try {
       var json = JSON.readTree(line);

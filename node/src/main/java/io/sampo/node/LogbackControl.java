@@ -37,7 +37,7 @@ final class LogbackControl implements LogControl {
   private final Path file;
   private Settings settings;
 
-  /** Creates a control that assumes the configured settings, without applying them. */
+  /** Records the configured log settings. {@link #start} applies them. */
   LogbackControl(LoggerContext context, LogSettings configured) {
     this.context = context;
     root = context.getLogger(Logger.ROOT_LOGGER_NAME);
@@ -68,7 +68,7 @@ final class LogbackControl implements LogControl {
 
   @Override
   public synchronized Settings settings() {
-    // The file is detached if it could not be opened at startup.
+    // The log file has no appender if it could not be opened at startup.
     return new Settings(settings.console(), root.getAppender(DISK) != null, settings.disk());
   }
 
@@ -97,7 +97,7 @@ final class LogbackControl implements LogControl {
       levels = Stream.concat(levels, next.disk().filter().levels());
     }
     root.addAppender(started(new ConsoleAppender<>(), CONSOLE, next.console()));
-    // Detached last: a concurrent line may appear twice, but the log has no gap.
+    // Detach the old appenders last: a concurrent line may appear twice, but none is lost.
     for (var appender : replaced) {
       root.detachAppender(appender);
       appender.stop();
@@ -110,7 +110,10 @@ final class LogbackControl implements LogControl {
     settings = next;
   }
 
-  /** Avoids {@link FileAppender}, which does not start while its predecessor has the file open. */
+  /**
+   * Opens the log file's appender. A {@link FileAppender} would not start while the previous one
+   * has the file open.
+   */
   private OutputStreamAppender<ILoggingEvent> openFile(Output output) {
     var appender = new OutputStreamAppender<ILoggingEvent>();
     appender.setContext(context);

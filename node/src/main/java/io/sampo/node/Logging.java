@@ -26,9 +26,9 @@ public final class Logging extends ContextAwareBase implements Configurator {
   static void configure(LogSettings settings) {
     var context = (LoggerContext) LoggerFactory.getILoggerFactory();
     control(settings).start();
-    // It logs a port in use with a stack trace; startup reports that in one line.
+    // Pekko logs a stack trace if a port is in use; startup reports that in one line.
     context.getLogger("org.apache.pekko.io.TcpListener").setLevel(Level.OFF);
-    // It warns about a missing snapshot store, which replicas do not use.
+    // Pekko warns about a missing snapshot store, which replicas do not use.
     context.getLogger("org.apache.pekko.persistence.Persistence").setLevel(Level.ERROR);
     for (var chatty :
         List.of(
@@ -37,11 +37,11 @@ public final class Logging extends ContextAwareBase implements Configurator {
             "org.apache.pekko.actor.CoordinatedShutdown")) {
       context.getLogger(chatty).setLevel(Level.WARN);
     }
-    // It reports each retry while a peer is slow. Sampo warns if a supervisor stays silent.
+    // Cluster Sharding logs each retry to a slow peer. Sampo has its own warning for that.
     context
         .getLogger("org.apache.pekko.cluster.sharding.DDataShardCoordinator")
         .setLevel(Level.OFF);
-    // It warns about routine elections and membership changes, which Sampo logs itself.
+    // MicroRaft warns about routine elections and membership changes, which Sampo logs itself.
     context.getLogger("io.microraft").setLevel(Level.ERROR);
     // Sampo logs an unreachable peer once; these would log every connection attempt.
     context.getLogger("org.apache.pekko.remote").setLevel(Level.ERROR);

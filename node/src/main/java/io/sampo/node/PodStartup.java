@@ -18,7 +18,7 @@ import java.util.Optional;
 /** Starts a peer whose address and bootstrap peer come from its Kubernetes StatefulSet. */
 record PodStartup(NodeSettings settings, Pod pod, StatefulSet set) {
 
-  /** Returns empty unless {@code bin/pod} has started this process as a peer. */
+  /** Returns the Kubernetes startup logic if {@code bin/pod} has started this process as a peer. */
   static Optional<PodStartup> of(NodeSettings settings, Map<String, String> environment)
       throws StartFailure {
     if (!settings.cluster().enabled() || !"true".equals(environment.get("SAMPO_STATEFULSET"))) {

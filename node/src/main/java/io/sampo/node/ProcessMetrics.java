@@ -100,7 +100,7 @@ record ProcessMetrics(Path storage, Path snapshots) {
     return ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class);
   }
 
-  /** Records nothing for a directory that does not exist. */
+  /** Records the size and free space of a directory's file system, if the directory exists. */
   private static void disk(MetricBuilding kamon, String volume, Path directory) {
     long size = directory.toFile().getTotalSpace();
     if (size > 0) {

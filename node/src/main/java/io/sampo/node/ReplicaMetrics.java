@@ -62,7 +62,10 @@ record ReplicaMetrics(MetricBuilding kamon, Anonymization anonymity) {
         .update((double) anonymity.count(diskBytes));
   }
 
-  /** A shard that resharding is still filling serves no requests, and so cannot fail any. */
+  /**
+   * Returns true if the shard has a reachable in-sync replica, or serves no requests yet because
+   * resharding is still filling it.
+   */
   private static boolean isAvailable(CollectionTelemetry.Shard shard, Set<PeerId> reachable) {
     return shard.states().containsValue(ReplicaState.RESHARDING)
         || shard.states().entrySet().stream()

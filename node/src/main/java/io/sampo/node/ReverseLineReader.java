@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** Reads the lines of a UTF-8 file from the last to the first, in constant memory. */
 final class ReverseLineReader {
-  /** Longer lines are returned in pieces. */
+  /** Bytes read at a time. A longer line is split. */
   private static final int BLOCK_BYTES = 64 << 10;
 
   private final RandomAccessFile file;

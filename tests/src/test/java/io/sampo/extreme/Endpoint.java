@@ -2,7 +2,7 @@ package io.sampo.extreme;
 
 /** A REST route or gRPC method for which requests can be generated. */
 interface Endpoint {
-  /** What a request does; this decides how often it is sent, and to which collections. */
+  /** The effect of a request, which decides how often it is sent, and to which collections. */
   enum Effect {
     READ_POINTS,
     UPSERT_POINTS,

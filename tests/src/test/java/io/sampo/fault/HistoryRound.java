@@ -66,7 +66,7 @@ final class HistoryRound {
   }
 
   /**
-   * Runs a round while an {@link RandomOperator} moves replicas and reshards.
+   * Runs a round while a {@link RandomOperator} moves replicas and reshards.
    *
    * @param leaving a peer that is drained and removed during the round
    */

@@ -44,7 +44,7 @@ final class MetadataBootstrap {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataBootstrap.class);
 
   /** Timeout for announcing a changed address to other peers, the same as in Qdrant. */
-  private static final Duration MOVING = Duration.ofSeconds(7);
+  private static final Duration ADDRESS_CHANGE_TIMEOUT = Duration.ofSeconds(7);
 
   /** Raft settings for a standalone node, where the leader timeout is irrelevant. */
   private static final RaftSettings SINGLE = new RaftSettings(Duration.ofSeconds(2), 128);
@@ -242,7 +242,8 @@ final class MetadataBootstrap {
       return Optional.empty();
     }
     var admitted = join(setup, bootstrap, joining);
-    // A removal takes all replicas off the peer; --reinit of another peer changes the cluster's id.
+    // A peer that was removed from this same cluster has lost its replicas. A different cluster id
+    // means instead that another peer ran --reinit.
     boolean lostReplicas =
         removed.filter(before -> before.cluster().equals(admitted.cluster())).isPresent();
     if (!admitted.hasReplicas().orElse(!lostReplicas)) {
@@ -321,10 +322,18 @@ final class MetadataBootstrap {
     }
     try {
       new JoinClient(network, settings.nanoTime())
-          .join(self, setup.uri(), setup.version(), member, settings.uuids().get(), others, MOVING);
+          .join(
+              self,
+              setup.uri(),
+              setup.version(),
+              member,
+              settings.uuids().get(),
+              others,
+              ADDRESS_CHANGE_TIMEOUT);
     } catch (JoinClient.JoinFailedException e) {
       if (metadata.state().peers().wasRemoved(member)) {
-        removal.set(); // the previous run stopped before writing the marker
+        // The previous run stopped before it could record this peer's removal.
+        removal.set();
       }
       throw new ClusterJoinException(String.valueOf(e.getMessage()));
     }

@@ -130,7 +130,8 @@ final class NodeApiFactory {
 
   DiagnosticsApi diagnostics(AuditLog audit, LogControl logging) {
     var peers = plane.queries(self, executors.gathers());
-    // Both can take seconds, which would stall a shared pool, and both limit their concurrency.
+    // Memory reports and audit searches can take seconds, so each gets its own thread. They limit
+    // their concurrency themselves.
     Executor ownThread = task -> Thread.ofPlatform().daemon().name("sampo-diagnostics").start(task);
     return new NodeDiagnostics(
         new MemoryReporter(catalog, data.registry(), peers, ownThread),

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The Netty handler for one end of a peer connection. It runs the handshake, reassembles incoming
- * messages and sends through an {@link ConnectionSendQueue}. It closes a connection that receives
+ * messages and sends through a {@link ConnectionSendQueue}. It closes a connection that receives
  * nothing, because the network may have dropped it silently. Any thread may call {@link #send} and
  * {@link #close}; all else runs on the event loop.
  */
@@ -35,7 +35,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
 
   private static final int MAX_FRAME_BYTES = (4 << 20) + Frame.HEAD_BYTES;
 
-  /** The frame size limit until the other end has greeted and, if required, authenticated. */
+  /** The frame size limit until the handshake and any authentication are complete. */
   private static final int MAX_HANDSHAKE_FRAME_BYTES = 1 << 10;
 
   private static final int MAX_HANDSHAKE_FRAMES = 4;
@@ -53,7 +53,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     void received(Frame last, ByteBuffer body, PeerAddress sender, ConnectionHandler from);
   }
 
-  private final Listener party;
+  private final Listener listener;
   private final Channel channel;
   private final Optional<PeerAddress> self;
   private final MessageAssembler assembly;
@@ -68,14 +68,14 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   private long protocol;
 
   private ConnectionHandler(
-      Listener party,
+      Listener listener,
       PeerAuth auth,
       Channel channel,
       Optional<PeerAddress> self,
       @Nullable PeerAddress peer,
       long maxBytes) {
     super(Frame.class);
-    this.party = party;
+    this.listener = listener;
     this.auth = auth;
     this.channel = channel;
     this.self = self;
@@ -87,23 +87,24 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   }
 
   /**
-   * Creates the handler of an outgoing connection, which sends the greeting.
+   * Creates the handler of an outgoing connection, which starts the handshake.
    *
    * @param maxBytes the limit of the send queue, and also of incomplete incoming messages
    */
   static ConnectionHandler outgoing(
-      Listener party,
+      Listener listener,
       PeerAuth auth,
       Channel channel,
       PeerAddress self,
       PeerAddress peer,
       long maxBytes) {
-    return new ConnectionHandler(party, auth, channel, Optional.of(self), peer, maxBytes);
+    return new ConnectionHandler(listener, auth, channel, Optional.of(self), peer, maxBytes);
   }
 
   /** Creates the handler of an incoming connection. */
-  static ConnectionHandler incoming(Listener party, PeerAuth auth, Channel channel, long maxBytes) {
-    return new ConnectionHandler(party, auth, channel, Optional.empty(), null, maxBytes);
+  static ConnectionHandler incoming(
+      Listener listener, PeerAuth auth, Channel channel, long maxBytes) {
+    return new ConnectionHandler(listener, auth, channel, Optional.empty(), null, maxBytes);
   }
 
   /**
@@ -191,7 +192,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
       return;
     }
     if (handshake.trustsOther()) {
-      party.recordActivity(sender);
+      listener.recordActivity(sender);
     } else if (handshake.isRejected() || ++untrustedFrames > MAX_HANDSHAKE_FRAMES) {
       closeSoon();
       return;
@@ -216,7 +217,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   /** Replies to a handshake frame, and starts sending messages once the handshake allows it. */
   private void proceed(PeerAddress sender, Optional<Frame> response) {
     if (handshake.trustsOther()) {
-      party.onProtocol(sender, Math.toIntExact(protocol));
+      listener.onProtocol(sender, Math.toIntExact(protocol));
     }
     response.ifPresent(self.isPresent() ? this::write : frame -> send(List.of(frame)));
     if (handshake.isRejected()) {
@@ -228,7 +229,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
 
   private void onMessage(Frame frame, PeerAddress sender) {
     if (handshake.trustsOther()) {
-      assembly.add(frame).ifPresent(body -> party.received(frame, body, sender, this));
+      assembly.add(frame).ifPresent(body -> listener.received(frame, body, sender, this));
     } else {
       handshake.onUntrustedMessage(sender);
       closeSoon();

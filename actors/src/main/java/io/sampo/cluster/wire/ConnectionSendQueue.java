@@ -65,7 +65,7 @@ final class ConnectionSendQueue {
   private final Queue<Frame> queue = new ConcurrentLinkedQueue<>();
 
   /** Set while a thread drains the queue. It also publishes that thread's state to the next one. */
-  private final AtomicBoolean pumps = new AtomicBoolean();
+  private final AtomicBoolean draining = new AtomicBoolean();
 
   /** The unwritten part of a frame when the socket was full. Owned by the draining thread. */
   private @Nullable ByteBuf rest;
@@ -117,9 +117,9 @@ final class ConnectionSendQueue {
 
   /** Drains the queue, unless another thread is doing so or the queue is not open. */
   private void pump() {
-    while (open && !queue.isEmpty() && pumps.compareAndSet(false, true)) {
+    while (open && !queue.isEmpty() && draining.compareAndSet(false, true)) {
       switch (socket == null ? DrainResult.STOPPED : writeTo(socket)) {
-        case DONE -> pumps.set(false); // the loop then picks up frames added meanwhile
+        case DONE -> draining.set(false); // the loop then picks up frames added meanwhile
         case STOPPED -> {
           channel.eventLoop().execute(this::pumpHere);
           return;
@@ -195,7 +195,7 @@ final class ConnectionSendQueue {
     last.addListener(
         done -> {
           if (done.isSuccess()) {
-            pumps.set(false);
+            draining.set(false);
             pump();
           }
         });

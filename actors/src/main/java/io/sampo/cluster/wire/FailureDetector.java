@@ -29,7 +29,7 @@ final class FailureDetector {
   private static final Duration SILENCE = Duration.ofMillis(700);
 
   /** A check that runs this late shows that this process itself was paused. */
-  private static final Duration LATE = Duration.ofMillis(200);
+  private static final Duration PAUSE_THRESHOLD = Duration.ofMillis(200);
 
   /** The time after a pause of this process during which no peer counts as silent. */
   private static final Duration GRACE = Duration.ofMillis(400);
@@ -37,7 +37,7 @@ final class FailureDetector {
   private static final Duration PROBE_TIMEOUT = Duration.ofMillis(200);
 
   private final LongSupplier nanoTime;
-  private final Executor tries;
+  private final Executor probeExecutor;
   private final Map<PeerAddress, PeerContact> peers = new ConcurrentHashMap<>();
   private volatile long lastStallNanos;
   private volatile boolean stalled;
@@ -54,10 +54,10 @@ final class FailureDetector {
     }
   }
 
-  /** Creates a detector; {@code tries} runs the port probes, which block briefly. */
-  FailureDetector(LongSupplier nanoTime, Executor tries) {
+  /** Creates a detector; {@code probeExecutor} runs the port probes, which block briefly. */
+  FailureDetector(LongSupplier nanoTime, Executor probeExecutor) {
     this.nanoTime = nanoTime;
-    this.tries = tries;
+    this.probeExecutor = probeExecutor;
   }
 
   /** Records that a frame has arrived from a peer. */
@@ -86,7 +86,7 @@ final class FailureDetector {
   private void check(
       PeerAddress peer, CompletableFuture<?> request, long askedNanos, long dueNanos) {
     long now = nanoTime.getAsLong();
-    if (now - dueNanos > LATE.toNanos()) {
+    if (now - dueNanos > PAUSE_THRESHOLD.toNanos()) {
       lastStallNanos = now;
       stalled = true;
     }
@@ -103,7 +103,7 @@ final class FailureDetector {
     }
     if (silence >= PROBE_AFTER.toNanos() && !known.trying) {
       known.trying = true;
-      tries.execute(() -> tryPort(peer, known));
+      probeExecutor.execute(() -> tryPort(peer, known));
     }
     later(peer, request, askedNanos, CHECK_INTERVAL);
   }

@@ -92,7 +92,7 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
     return new Frame(Kind.PROBE, (byte) 0, 0, 0, 1, NOTHING);
   }
 
-  /** Returns the response to a greeting or a keep-alive request. */
+  /** Returns the response to a connection's first frame or to a keep-alive request. */
   static Frame echo() {
     return echo(NOTHING);
   }

@@ -59,12 +59,12 @@ final class OutboundPeerConnection {
   private static final class Connection {
     private final Set<Long> awaited = ConcurrentHashMap.newKeySet();
     private final List<Frame> early = new ArrayList<>();
-    private final long begunNanos;
+    private final long startNanos;
     private long earlyBytes;
-    private @Nullable ConnectionHandler conversation;
+    private @Nullable ConnectionHandler handler;
 
-    Connection(long begunNanos) {
-      this.begunNanos = begunNanos;
+    Connection(long startNanos) {
+      this.startNanos = startNanos;
     }
 
     /** Buffers frames until the peer's name is resolved; returns false if the buffer is full. */
@@ -82,19 +82,19 @@ final class OutboundPeerConnection {
   }
 
   private boolean accept(List<Frame> frames, List<Long> responses) {
-    ConnectionHandler conversation;
+    ConnectionHandler handler;
     synchronized (this) {
       var connection = current == null ? connect() : current;
       if (connection == null) {
         return false;
       }
       connection.awaited.addAll(responses);
-      conversation = connection.conversation;
-      if (conversation == null) {
+      handler = connection.handler;
+      if (handler == null) {
         return connection.keep(frames, dependencies.maxBytes());
       }
     }
-    return conversation.send(frames); // outside the lock, because it may copy them into the socket
+    return handler.send(frames); // outside the lock, because it may copy them into the socket
   }
 
   /** Stops tracking the response with this correlation id, which has arrived or timed out. */
@@ -130,13 +130,13 @@ final class OutboundPeerConnection {
   }
 
   private synchronized ConnectionHandler started(Connection connection, Channel channel) {
-    var conversation = dependencies.begin().apply(channel);
-    connection.conversation = conversation;
+    var handler = dependencies.begin().apply(channel);
+    connection.handler = handler;
     if (!connection.early.isEmpty()) {
-      conversation.send(List.copyOf(connection.early));
+      handler.send(List.copyOf(connection.early));
       connection.early.clear();
     }
-    return conversation;
+    return handler;
   }
 
   private void ended(Connection connection, String why) {
@@ -145,7 +145,7 @@ final class OutboundPeerConnection {
         current = null;
       }
       rejectedNanos = dependencies.nanoTime().getAsLong();
-      rejected = rejectedNanos - connection.begunNanos < MIN_CONNECTION_LIFETIME.toNanos();
+      rejected = rejectedNanos - connection.startNanos < MIN_CONNECTION_LIFETIME.toNanos();
     }
     connection.awaited.forEach(number -> lost.accept(number, to + ": " + why));
   }

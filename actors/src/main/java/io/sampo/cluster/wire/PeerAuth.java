@@ -34,7 +34,7 @@ public final class PeerAuth {
   enum Outcome {
     UNAUTHENTICATED,
     AUTHENTICATED,
-    /** Authenticated, and that peer demands the key. */
+    /** The handshake succeeded, and the other peer rejects connections without the API key. */
     ENFORCING
   }
 

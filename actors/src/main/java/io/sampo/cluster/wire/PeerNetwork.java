@@ -97,7 +97,10 @@ public final class PeerNetwork implements AutoCloseable {
         : protocols.getOrDefault(peer, PeerProtocolVersions.MIN_SUPPORTED);
   }
 
-  /** Registers a service's one-way receiver, which runs serially per lane and must not block. */
+  /**
+   * Registers the receiver of a service's one-way messages. It runs serially per connection and
+   * must not block.
+   */
   public void onMessage(PeerRpcService service, Consumer<byte[]> receiver) {
     onMessage(service, (_, body) -> receiver.accept(body));
   }

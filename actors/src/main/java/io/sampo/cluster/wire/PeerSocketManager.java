@@ -30,7 +30,7 @@ import javax.net.ssl.SSLEngine;
 
 /** This peer's listening socket, its connections and their Netty event loops. */
 final class PeerSocketManager implements AutoCloseable {
-  /** Two event loops on any machine, so that small messages need not wait for bulk traffic. */
+  /** Number of Netty event loops; two, so that small messages need not wait for bulk traffic. */
   private static final int THREADS = 2;
 
   /** The read idle time after which a keep-alive request is sent. */

@@ -46,7 +46,9 @@ final class ServiceRegistry {
     return asked.map(
         service -> {
           var known = servers.get(service);
-          return known == null ? notYet(service, from, body) : respond(known, from, body);
+          return known == null
+              ? respondUnregistered(service, from, body)
+              : respond(known, from, body);
         });
   }
 
@@ -54,7 +56,7 @@ final class ServiceRegistry {
    * Fails a request for a service that is not registered yet, since most callers retry. Requests
    * for replicas wait instead, because an error would make the caller treat the replica as failed.
    */
-  private Responses notYet(PeerRpcService asked, PeerAddress from, byte[] body) {
+  private Responses respondUnregistered(PeerRpcService asked, PeerAddress from, byte[] body) {
     if (!asked.isWatched()) {
       return Responses.once(
           CompletableFuture.failedFuture(new IllegalStateException(asked + " is not served yet")));

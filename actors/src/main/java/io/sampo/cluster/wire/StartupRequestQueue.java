@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class StartupRequestQueue {
   private final int maxRequests;
   private final long maxBytes;
-  private final Map<PeerRpcService, CompletableFuture<Void>> begun = new ConcurrentHashMap<>();
+  private final Map<PeerRpcService, CompletableFuture<Void>> registered = new ConcurrentHashMap<>();
   private int requests;
   private long bytes;
 
@@ -42,7 +42,7 @@ final class StartupRequestQueue {
   }
 
   private CompletableFuture<Void> of(PeerRpcService service) {
-    return begun.computeIfAbsent(service, _ -> new CompletableFuture<>());
+    return registered.computeIfAbsent(service, _ -> new CompletableFuture<>());
   }
 
   private synchronized boolean room(int size) {

@@ -19,14 +19,14 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 /** Authenticates a request and dispatches it to the gRPC method of its path. */
 public final class GrpcRouter implements Function<HttpRequest, CompletionStage<HttpResponse>> {
   private final Map<String, RegisteredMethod> methods = new HashMap<>();
-  private final ClientSecuritySettings entrance;
+  private final ClientSecuritySettings security;
   private final EndpointContext context;
 
   private record RegisteredMethod(RequiredAccess access, Endpoint endpoint) {}
 
   public GrpcRouter(
-      List<GrpcMethod> methods, ClientSecuritySettings entrance, EndpointContext context) {
-    this.entrance = entrance;
+      List<GrpcMethod> methods, ClientSecuritySettings security, EndpointContext context) {
+    this.security = security;
     this.context = context;
     for (var method : methods) {
       var served = new RegisteredMethod(method.access(), endpoint(method));
@@ -46,7 +46,7 @@ public final class GrpcRouter implements Function<HttpRequest, CompletionStage<H
           .handle(request, Rights.ALL)
           .exceptionally(EndpointContext::errorResponse);
     }
-    return entrance
+    return security
         .authenticate(
             request.getHeader("api-key").map(HttpHeader::value),
             request.getHeader("authorization").map(HttpHeader::value))

@@ -101,7 +101,7 @@ public final class UpsertDecoder {
     }
   }
 
-  /** Skips over the top-level fields, without reading the points. */
+  /** Estimates the heap of the decoded upsert from its top-level fields, without parsing points. */
   private long heapCost() throws IOException {
     long points = 0;
     int otherBytes = 0;

@@ -20,7 +20,7 @@ public interface JsonPageWriter {
     };
   }
 
-  /** Concatenates two paged values; the first page of {@code rest} joins the last page of this. */
+  /** Returns a writer that writes all pages of this value and then those of {@code rest}. */
   default JsonPageWriter then(JsonPageWriter rest) {
     return out -> {
       var next = write(out);

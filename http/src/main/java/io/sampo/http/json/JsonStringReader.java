@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 
 /** Parses JSON string literals. Not thread-safe. */
 final class JsonStringReader {
-  private static final String CUT_SHORT = "EOF while parsing a string";
+  private static final String UNTERMINATED = "EOF while parsing a string";
 
   private final JsonCursor text;
   private final AllocationCharger memory;
@@ -32,7 +32,7 @@ final class JsonStringReader {
       }
       text.at++;
     }
-    throw text.syntaxError(CUT_SHORT);
+    throw text.syntaxError(UNTERMINATED);
   }
 
   /** Slow path for a string with escapes or non-ASCII characters. */
@@ -56,7 +56,7 @@ final class JsonStringReader {
         text.at++;
       }
     }
-    throw text.syntaxError(CUT_SHORT);
+    throw text.syntaxError(UNTERMINATED);
   }
 
   private void decode(StringBuilder string, int from, int to) {
@@ -77,7 +77,7 @@ final class JsonStringReader {
 
   private void escape(StringBuilder string) {
     if (text.isAtEnd()) {
-      throw text.syntaxError(CUT_SHORT);
+      throw text.syntaxError(UNTERMINATED);
     }
     switch (text.bytes[text.at++]) {
       case '"' -> string.append('"');
@@ -116,7 +116,7 @@ final class JsonStringReader {
     int value = 0;
     for (int i = 0; i < 4; i++) {
       if (text.isAtEnd()) {
-        throw text.syntaxError(CUT_SHORT);
+        throw text.syntaxError(UNTERMINATED);
       }
       int digit = Character.digit(text.bytes[text.at], 16);
       if (digit < 0) {

@@ -38,7 +38,7 @@ public final class ClusterRoutes {
         Route.withoutBody(
             RequiredAccess.MANAGE, "DELETE", "/cluster/peer/{peer_id}", routes::removePeer),
         Route.withoutBody(
-            RequiredAccess.MANAGE, "DELETE", "/cluster/peer/{peer_id}/drain", routes::keepPeer),
+            RequiredAccess.MANAGE, "DELETE", "/cluster/peer/{peer_id}/drain", routes::cancelDrain),
         Route.withoutBody(RequiredAccess.READ_ALL, "GET", "/cluster/plan", routes::plan),
         Route.withBody(RequiredAccess.MANAGE, "PUT", "/cluster/plan", routes::balance),
         Route.withoutBody(
@@ -81,7 +81,7 @@ public final class ClusterRoutes {
             drain ? cluster.drainPeer(peer, timeout) : cluster.removePeer(peer, force, timeout));
   }
 
-  private CompletionStage<RestResponse> keepPeer(RestCall call) {
+  private CompletionStage<RestResponse> cancelDrain(RestCall call) {
     return peer(call, cluster::cancelDrain);
   }
 

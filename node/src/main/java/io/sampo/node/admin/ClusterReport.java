@@ -28,7 +28,7 @@ public record ClusterReport(
       long replicas) {}
 
   /**
-   * A collection.
+   * The status of one collection.
    *
    * @param points the approximate count, or null if a shard is unavailable
    */

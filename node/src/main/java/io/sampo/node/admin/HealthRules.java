@@ -68,7 +68,7 @@ final class HealthRules {
                 "Bring the replicas back, or restore the collection from a backup"));
   }
 
-  /** Returns the problem if a shard has a failed replica, or fewer complete ones than wanted. */
+  /** Reports a problem if a shard has a failed replica, or fewer in-sync replicas than wanted. */
   static Optional<Problem> missingReplicas(
       String name, CollectionLayout layout, Predicate<Replica> reachable, int wanted) {
     long affected =

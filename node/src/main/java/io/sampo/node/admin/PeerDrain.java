@@ -10,8 +10,8 @@ import java.util.Map;
  */
 public final class PeerDrain {
   /**
-   * Consecutive polls that may lack the drain before it counts as cancelled. Behind a load balancer
-   * the peer that responds may lag, and a peer learns of its own removal late.
+   * A drain counts as cancelled once the server has not listed it for this many polls in a row.
+   * Behind a load balancer the responding peer may lag, and a peer learns of its own removal late.
    */
   private static final int MAX_UNLISTED_POLLS = 5;
 

@@ -21,10 +21,11 @@ public final class Resharder {
   }
 
   /**
-   * Waits for a step that is already running, and then takes the remaining ones. Idempotent.
+   * Adds or removes shards one at a time until there are {@code target}, after waiting for any
+   * running resharding. Idempotent.
    *
-   * @param key the shard key, or a missing node with automatic sharding
-   * @return the number of steps that this call took
+   * @param key the shard key, or a JSON {@code MissingNode} with automatic sharding
+   * @return the number of shards that this call added or removed
    */
   public int run(JsonNode key, int target) throws AdminException, InterruptedException {
     int shards =
@@ -52,13 +53,13 @@ public final class Resharder {
     return steps;
   }
 
-  /** Aborts the running step, and waits until it is rolled back. */
+  /** Aborts the running resharding, and waits until it is rolled back. */
   public void abort() throws AdminException, InterruptedException {
     client.post(CollectionLayout.path(collection), Map.of("abort_resharding", Map.of()));
     awaitIdle(Progress.indeterminate("Rolling back the resharding"));
   }
 
-  /** Checks the layout first, because an attempt that failed may still have started the step. */
+  /** Starts adding or removing a shard, unless an earlier attempt did so despite its error. */
   private boolean startUnlessStarted(JsonNode key, int from, int to)
       throws AdminException, InterruptedException {
     var layout = CollectionLayout.read(client, collection);

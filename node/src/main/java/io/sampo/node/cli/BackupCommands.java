@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code sampo backup} and its subcommands. */
+/** The {@code sampo backup} command and its subcommands. */
 @Command(
     name = "backup",
     description = "Create, list and delete backups.",

@@ -3,5 +3,5 @@ package io.sampo.node.cli;
 import io.sampo.node.admin.Ticker;
 import java.util.Map;
 
-/** What a command takes from its process. */
+/** The terminal, environment variables and clock that a CLI command uses. */
 record CommandContext(Terminal terminal, Map<String, String> environment, Ticker ticker) {}

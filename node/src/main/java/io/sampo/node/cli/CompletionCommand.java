@@ -5,7 +5,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code sampo completion}. */
+/** The {@code sampo completion} command, which prints a shell completion script. */
 @Command(
     name = "completion",
     description = {

@@ -3,7 +3,7 @@ package io.sampo.node.cli;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** The {@code --yes} option, and the question before a destructive step. */
+/** The {@code --yes} option, and the confirmation prompt before a destructive step. */
 final class Confirmation {
   @Option(
       names = {"-y", "--yes"},

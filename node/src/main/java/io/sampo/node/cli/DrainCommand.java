@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sampo drain}. */
+/** The {@code sampo drain} command, which moves all replicas off a peer and removes it. */
 @Command(
     name = "drain",
     description = "Move all replicas off a peer and remove it from the cluster.")
@@ -108,7 +108,10 @@ final class DrainCommand extends ClientCommand {
     return matches.getFirst();
   }
 
-  /** A number is always an id. Other names match the URI, or its leading labels such as a pod. */
+  /**
+   * Returns true if the argument names this peer: by id if it is a number, otherwise by its URI or
+   * the leading labels of its host, such as a pod name.
+   */
   private boolean isNamed(ClusterReport.Peer peer) {
     if (name.matches("\\d+")) {
       return name.equals(Long.toString(peer.id()));

@@ -16,12 +16,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sampo reshard}. */
+/** The {@code sampo reshard} command, which changes a collection's number of shards. */
 @Command(
     name = "reshard",
     description = "Change the number of shards of a collection while it is in use.")
 final class ReshardCommand extends ClientCommand {
-  /** The server's limit, which it would enforce only after all earlier steps. */
+  /** The server's shard limit, checked up front so that resharding does not fail midway. */
   private static final int MAX_SHARDS = 1024;
 
   private static final String IF_UNFINISHED =
@@ -112,7 +112,10 @@ final class ReshardCommand extends ClientCommand {
             : "Collection '" + collection + "' is not being resharded.");
   }
 
-  /** Tries the JSON form first, which tells the number {@code 7} from the string {@code "7"}. */
+  /**
+   * Finds the shard key named on the command line. Its JSON form is tried first, which tells the
+   * number {@code 7} from the string {@code "7"}.
+   */
   private JsonNode findKey(List<JsonNode> keys) throws CommandFailure {
     if (shardKey == null && keys.isEmpty()) {
       return MissingNode.getInstance();

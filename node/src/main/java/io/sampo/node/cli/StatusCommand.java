@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sampo status}. */
+/** The {@code sampo status} command, which reports the health of a cluster. */
 @Command(
     name = "status",
     description = {

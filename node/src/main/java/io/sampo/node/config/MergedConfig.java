@@ -34,13 +34,13 @@ final class MergedConfig {
 
     for (var layer : layers) {
       merged.faults.addAll(layer.faults());
-      layer.entries().forEach(merged::lay);
+      layer.entries().forEach(merged::applyEntry);
     }
-    ConfigKeyRegistry.all().forEach(merged::judge);
+    ConfigKeyRegistry.all().forEach(merged::checkSupport);
     return merged;
   }
 
-  private void lay(ConfigEntry entry) {
+  private void applyEntry(ConfigEntry entry) {
     var path = entry.path();
     var key = ConfigKeyRegistry.find(path).or(() -> ConfigKeyRegistry.treeAbove(path));
     if (key.isPresent()) {
@@ -90,7 +90,7 @@ final class MergedConfig {
     }
   }
 
-  private void judge(ConfigKey key) {
+  private void checkSupport(ConfigKey key) {
     var value = values.get(key.path());
     switch (key.use()) {
       case Support.Effective _ -> {}

@@ -42,7 +42,9 @@ public final class PekkoConfig {
    */
   private static final String HEARTBEAT = "2s";
 
-  /** Pekko Cluster's timer tick. A finer one than the main scheduler's would start a second one. */
+  /**
+   * Pekko Cluster's timer resolution. Below the main scheduler's, Pekko starts a second scheduler.
+   */
   private static final String CLUSTER_TIMERS = "50ms";
 
   /** Reconnect interval; short, so that peers that start together find each other quickly. */
@@ -143,7 +145,7 @@ public final class PekkoConfig {
     var own = new HashMap<String, Object>();
     own.put("pekko.loglevel", settings.log().level().map(PekkoConfig::pekkoLevel).orElse("OFF"));
     own.put("sampo.journal.dir", storage.storagePath().resolve("journal").toString());
-    // Only other peers read the history.
+    // Flushed WAL is retained only for other replicas to catch up, so a standalone node needs none.
     own.put(
         "sampo.journal.history-bytes", settings.cluster().enabled() ? storage.historyBytes() : 0L);
     own.put("sampo.journal.fsync", storage.fsync().name().toLowerCase(Locale.ROOT));
@@ -160,7 +162,7 @@ public final class PekkoConfig {
     own.put("pekko.remote.deployment.allowed-actor-classes", List.of());
     own.put("pekko.io.tcp.max-channels", MAX_CONTROL_CONNECTIONS);
     var artery = "pekko.remote.artery.";
-    // Drops PoisonPill, Kill and all system messages. Singletons move by the events of the cluster.
+    // Untrusted mode drops PoisonPill, Kill and system messages, which singletons do not rely on.
     own.put(artery + "untrusted-mode", "on");
     own.put(
         artery + "trusted-selection-paths",

@@ -63,7 +63,7 @@ final class TlsConfig {
             .ifPresent(fault -> faults.add(key + " \"" + path.get() + "\" " + fault));
       }
     }
-    if (faults.isEmpty() && !belong(from, workingFolder)) {
+    if (faults.isEmpty() && !keyMatchesCertificate(from, workingFolder)) {
       faults.add(
           "tls.key \"%s\" is not the key of tls.cert \"%s\""
               .formatted(from.text("tls.key"), from.text("tls.cert")));
@@ -124,7 +124,7 @@ final class TlsConfig {
     }
   }
 
-  private static boolean belong(MergedConfig from, Path workingFolder) {
+  private static boolean keyMatchesCertificate(MergedConfig from, Path workingFolder) {
     try {
       return PemFileReader.arePair(
           PemFileReader.key(workingFolder.resolve(from.text("tls.key"))),

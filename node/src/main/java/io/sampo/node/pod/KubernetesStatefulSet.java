@@ -33,7 +33,7 @@ public final class KubernetesStatefulSet implements StatefulSet {
   private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Holds the volume claims of more than a thousand pods. */
+  /** Size limit of a Kubernetes API response, enough for a thousand pods' volume claims. */
   private static final int MAX_RESPONSE_BYTES = 8 << 20;
 
   private final String name;
@@ -93,7 +93,7 @@ public final class KubernetesStatefulSet implements StatefulSet {
     };
   }
 
-  /** Reads the credentials for each request, because the kubelet rotates them. */
+  /** Sends a GET to the Kubernetes API. Rereads the credentials, which the kubelet rotates. */
   private HttpResponse<String> get(String path) throws IOException, InterruptedException {
     try {
       var proxy = environment.get("KUBERNETES_PROXY"); // the URL of a `kubectl proxy`

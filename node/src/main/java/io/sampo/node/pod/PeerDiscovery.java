@@ -16,7 +16,7 @@ public record PeerDiscovery(Pod self, StatefulSet set, PodNetwork network, Ticke
   private static final Logger LOG = LoggerFactory.getLogger(PeerDiscovery.class);
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-  /** Below the limit of the startup probe, so that the pod exits with a reason. */
+  /** Peer discovery timeout. It is below the startup probe's, so the pod can log why it exits. */
   private static final Duration TIMEOUT = Duration.ofMinutes(9);
 
   /** Returns the host through which a pod with Raft state rejoins, in case it was removed. */

@@ -36,7 +36,7 @@ public record ScaleDownDrain(Pod self, StatefulSet set, Ticker ticker) {
       return;
     }
     LOG.info("StatefulSet {} was scaled down; draining this peer", self.set());
-    // A Service leaves open connections alone, and a removed peer would reject their requests.
+    // Kubernetes does not close open connections, and a removed peer would reject their requests.
     peer.disconnectClients();
     do {
       try {

@@ -11,7 +11,7 @@ public interface StatefulSet {
   /** Returns the ordinals that have a volume claim, whether or not their pods run. */
   Set<Integer> claimedOrdinals() throws IOException, InterruptedException;
 
-  /** The set cannot be read, and a retry will not help. This is normal after an uninstall. */
+  /** The StatefulSet cannot be read, and a retry will not help, as after an uninstall. */
   final class InaccessibleException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -26,7 +26,7 @@ public record StoppingPeer(ClusterApi cluster, Runnable closeClientPorts)
   public boolean drain() throws ExecutionException, TimeoutException, InterruptedException {
     var self = status().self();
     if (await(cluster.drainPeer(self, PROGRESS_INTERVAL))) {
-      // Until then, Raft may need this peer's vote to commit the membership change.
+      // Wait until consensus stops here: Raft may need this peer's vote to commit its removal.
       return status().thread() instanceof ClusterStatus.ConsensusThread.Stopped;
     }
     LOG.info("Replicas left to move: {}", await(cluster.plan()).draining().getOrDefault(self, 0));

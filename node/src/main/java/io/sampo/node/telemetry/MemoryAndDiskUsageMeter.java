@@ -44,11 +44,11 @@ public final class MemoryAndDiskUsageMeter implements Supplier<ResourceUsage> {
     var own = files.number("proc/self/status", "RssAnon", ":");
     return own.isEmpty()
         ? OptionalInt.empty()
-        : ResourceUsage.percent(own.getAsLong() * BYTES_PER_KIB, memoryThere());
+        : ResourceUsage.percent(own.getAsLong() * BYTES_PER_KIB, totalMemoryBytes());
   }
 
   /** Returns the machine's memory or the container's limit, whichever is smaller; 0 if unknown. */
-  private long memoryThere() {
+  private long totalMemoryBytes() {
     var machine =
         files.number("proc/meminfo", "MemTotal", ":").stream().map(kib -> kib * BYTES_PER_KIB);
     return LongStream.concat(machine, cgroupLimits()).min().orElse(0);

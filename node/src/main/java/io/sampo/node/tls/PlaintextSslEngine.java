@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Copies bytes unchanged, so that Pekko's TLS transport speaks plain TCP. */
 public final class PlaintextSslEngine extends PekkoSslEngineBase {
-  private boolean begun;
+  private boolean handshakeReported;
   private boolean closed;
 
   @Override
@@ -29,8 +29,8 @@ public final class PlaintextSslEngine extends PekkoSslEngineBase {
     if (closed) {
       return new SSLEngineResult(Status.CLOSED, HandshakeStatus.NOT_HANDSHAKING, 0, 0);
     }
-    var status = begun ? HandshakeStatus.NOT_HANDSHAKING : HandshakeStatus.FINISHED;
-    begun = true;
+    var status = handshakeReported ? HandshakeStatus.NOT_HANDSHAKING : HandshakeStatus.FINISHED;
+    handshakeReported = true;
     int bytes = transfer(from, to);
     return new SSLEngineResult(Status.OK, status, bytes, bytes);
   }
@@ -40,7 +40,9 @@ public final class PlaintextSslEngine extends PekkoSslEngineBase {
 
   @Override
   public HandshakeStatus getHandshakeStatus() {
-    return begun || closed ? HandshakeStatus.NOT_HANDSHAKING : HandshakeStatus.NEED_WRAP;
+    return handshakeReported || closed
+        ? HandshakeStatus.NOT_HANDSHAKING
+        : HandshakeStatus.NEED_WRAP;
   }
 
   @Override

@@ -38,7 +38,9 @@ final class HostedReplica {
   /** True if the replica was assigned to this peer again while it was being removed. */
   private boolean again;
 
-  /** The file replacement for which the replica is being stopped. */
+  /**
+   * The pending request to replace the replica's files, which runs once the replica has stopped.
+   */
   private @Nullable ReplicaFileSwapRequest adoption;
 
   /** Completes when the replica first reaches its desired state. */
@@ -156,12 +158,12 @@ final class HostedReplica {
     return taken;
   }
 
-  /** Renews the readiness future, so that callers wait for the reopening on replaced files. */
+  /** Marks the replica as not ready, so that callers wait until it has reopened on new files. */
   void begin() {
     settled = new CompletableFuture<>();
   }
 
-  /** Renews a failed readiness future, so that callers wait for the next attempt to open. */
+  /** Clears a failure to open the replica, so that callers wait for the next attempt. */
   void retry() {
     if (settled.isCompletedExceptionally()) {
       settled = new CompletableFuture<>();

@@ -14,7 +14,7 @@ import org.apache.pekko.persistence.JournalProtocol;
  * them.
  */
 final class JournalFailureDeduplicator extends BehaviorInterceptor<Object, Object> {
-  private OptionalInt failedLife = OptionalInt.empty();
+  private OptionalInt failedIncarnation = OptionalInt.empty();
 
   private JournalFailureDeduplicator() {
     super(Object.class);
@@ -41,10 +41,10 @@ final class JournalFailureDeduplicator extends BehaviorInterceptor<Object, Objec
           default -> OptionalInt.empty();
         };
     if (life.isPresent()) {
-      if (life.equals(failedLife)) {
+      if (life.equals(failedIncarnation)) {
         return Behaviors.same();
       }
-      failedLife = life;
+      failedIncarnation = life;
     }
     return target.apply(context, message);
   }

@@ -58,7 +58,7 @@ final class LocalReplica implements ReplicaHandle {
   private volatile ShardEngine engine;
 
   /** The engine that serves reads. A reopened engine replaces it only after the WAL is replayed. */
-  private volatile ShardEngine shown;
+  private volatile ShardEngine readEngine;
 
   private volatile boolean actorEnded;
   private volatile ApplyWorker worker;
@@ -96,7 +96,7 @@ final class LocalReplica implements ReplicaHandle {
     this.history = history;
     this.reads = reads;
     this.engine = engine;
-    this.shown = engine;
+    this.readEngine = engine;
     this.worker = new ApplyWorker(engine, applying);
   }
 
@@ -130,7 +130,7 @@ final class LocalReplica implements ReplicaHandle {
     if (replica.state() != ReplicaState.INITIALIZING) {
       arrived.complete(null);
     }
-    shown = engine;
+    readEngine = engine;
     actor = self;
     actorEnded = false;
     paused = false;
@@ -222,13 +222,13 @@ final class LocalReplica implements ReplicaHandle {
   @Override
   public Optional<LocalShardView> view() {
     return !closed && confirmed && state.servesReads() && dependencies.readable().test(id)
-        ? Optional.of(shown.view())
+        ? Optional.of(readEngine.view())
         : Optional.empty();
   }
 
   @Override
   public LocalShardView data() {
-    return shown.view();
+    return readEngine.view();
   }
 
   @Override

@@ -69,7 +69,7 @@ final class ReplicaCommandHandler {
   private @Nullable GroupCommitBatch persisting;
 
   /** The latest Raft-committed replica state change. Retried at each flush until it is logged. */
-  private Command.@Nullable Become becoming;
+  private Command.@Nullable Become pendingStateChange;
 
   private boolean live;
 
@@ -189,7 +189,7 @@ final class ReplicaCommandHandler {
   }
 
   private Step become(ReplicaFsmState state, Command.Become become) {
-    becoming = become;
+    pendingStateChange = become;
     var next = become.state();
     Runnable publish =
         () -> {
@@ -232,8 +232,10 @@ final class ReplicaCommandHandler {
   private Step flush(ReplicaFsmState state) {
     flushes.flush(state);
     replica.engine().retryIndexes();
-    return becoming != null && !becoming.done().isDone() && settings.space().availableBytes() > 0
-        ? become(state, becoming)
+    return pendingStateChange != null
+            && !pendingStateChange.done().isDone()
+            && settings.space().availableBytes() > 0
+        ? become(state, pendingStateChange)
         : Step.NONE;
   }
 

@@ -26,7 +26,7 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
   private static final String OPERATION = "o";
   private static final String STATE = "s";
   private static final String ADOPTED = "a";
-  private static final String ANEW = "n";
+  private static final String RESTARTED_EMPTY = "n";
   private static final int FIRST_BUFFER_BYTES = 1 << 16;
 
   @Override
@@ -40,7 +40,7 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
       case OperationLogged _ -> OPERATION;
       case StateChanged _ -> STATE;
       case Adopted _ -> ADOPTED;
-      case RestartedEmpty _ -> ANEW;
+      case RestartedEmpty _ -> RESTARTED_EMPTY;
     };
   }
 
@@ -97,7 +97,7 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
         long latestHlt = buffer.getLong();
         yield new Adopted(operation, VersionVectorCodec.read(buffer), latestHlt);
       }
-      case ANEW -> new RestartedEmpty(buffer.order(ByteOrder.LITTLE_ENDIAN).getLong());
+      case RESTARTED_EMPTY -> new RestartedEmpty(buffer.order(ByteOrder.LITTLE_ENDIAN).getLong());
       default -> throw new IllegalArgumentException("unknown kind of replica event: " + manifest);
     };
   }

@@ -310,7 +310,8 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
       }
       setAside(replica, failure.message(id));
     }
-    replica.fail(cause); // last, so that its listeners find the replica set aside
+    // Fail the waiting callers last, so that they find the replica already out of service.
+    replica.fail(cause);
   }
 
   private Behavior<Command> onReplayFailed(ReplayFailed failed) {

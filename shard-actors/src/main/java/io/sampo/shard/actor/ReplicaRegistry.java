@@ -23,7 +23,7 @@ public final class ReplicaRegistry {
   private final Map<ReplicaId, LocalReplica> replicas = new ConcurrentHashMap<>();
   private final Map<ReplicaId, DamagedReplica> leftOut = new ConcurrentHashMap<>();
   private final List<Consumer<ReplicaId>> listeners = new CopyOnWriteArrayList<>();
-  private final List<Consumer<ReplicaId>> lacking = new CopyOnWriteArrayList<>();
+  private final List<Consumer<ReplicaId>> missedWriteListeners = new CopyOnWriteArrayList<>();
   private final Scheduler scheduler;
   private final WriteBacklog backlog;
   private volatile Predicate<ReplicaId> readable = _ -> true;
@@ -68,7 +68,7 @@ public final class ReplicaRegistry {
    * the replica's thread, before the sender sees the failure.
    */
   public void onMissedWrite(Consumer<ReplicaId> listener) {
-    lacking.add(listener);
+    missedWriteListeners.add(listener);
   }
 
   /** Sets a condition that a replica must meet to serve a read. By default all replicas do. */
@@ -81,7 +81,7 @@ public final class ReplicaRegistry {
   }
 
   private void reportMissedWrite(ReplicaId id) {
-    lacking.forEach(listener -> listener.accept(id));
+    missedWriteListeners.forEach(listener -> listener.accept(id));
   }
 
   void setAside(ReplicaId id, DamagedReplica damaged) {

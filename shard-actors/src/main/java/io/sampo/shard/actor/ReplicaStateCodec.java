@@ -17,7 +17,9 @@ import java.util.List;
 public final class ReplicaStateCodec {
   private static final byte VERSION = 2;
 
-  /** Format version that stored only the latest tick of each clock. */
+  /**
+   * The old format version, whose version vector has only each writer's highest sequence number.
+   */
   private static final byte WITHOUT_GAPS = 1;
 
   private static final int HEAD_BYTES = 1 + 1 + 8 + 8;

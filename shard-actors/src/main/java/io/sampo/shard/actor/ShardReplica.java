@@ -68,10 +68,10 @@ final class ShardReplica
     /** Sent to itself when the target points of an update by filter have been determined. */
     record Resolved(UpdateBatcher.Resolution resolution) implements Command {}
 
-    /** From the replica itself: the flush interval or size has been reached. */
+    /** Sent by the replica to itself when the flush interval or size has been reached. */
     record FlushDue() implements Command {}
 
-    /** From the replica itself: the engine has finished a flush. */
+    /** Sent by the replica to itself when the engine has finished a flush. */
     record FlushEnded(FlushScheduler.Outcome outcome) implements Command {}
 
     /** Sent to itself if the segments are gone: continues empty at this WAL sequence number. */
@@ -85,21 +85,21 @@ final class ShardReplica
 
   private final ActorContext<Command> context;
   private final ReplicaCommandHandler logic;
-  private final boolean mayBeginAnew;
+  private final boolean mayRestartEmpty;
   private final Consumer<Throwable> onReplayFailed;
-  private boolean beginsAnew;
+  private boolean restartsEmpty;
 
   /**
    * Creates the behavior of a replica.
    *
-   * @param mayBeginAnew whether it may be empty although it has a WAL, because a transfer will
+   * @param mayRestartEmpty whether it may be empty although it has a WAL, because a transfer will
    *     refill it before it serves
    * @param onReplayFailed called if the WAL cannot be replayed; the actor must then be stopped
    */
   static Behavior<Command> create(
       LocalReplica replica,
       ReplicaSettings settings,
-      boolean mayBeginAnew,
+      boolean mayRestartEmpty,
       Consumer<Throwable> onReplayFailed) {
     Behavior<Command> behavior =
         Behaviors.setup(
@@ -107,7 +107,7 @@ final class ShardReplica
                 Behaviors.withTimers(
                     timers ->
                         new ShardReplica(
-                            context, timers, replica, settings, mayBeginAnew, onReplayFailed)));
+                            context, timers, replica, settings, mayRestartEmpty, onReplayFailed)));
     // The journal rejects an event that it cannot encode, also for lack of memory. Only that write
     // fails.
     return JournalFailureDeduplicator.droppedFor(
@@ -122,13 +122,13 @@ final class ShardReplica
       TimerScheduler<Command> timers,
       LocalReplica replica,
       ReplicaSettings settings,
-      boolean mayBeginAnew,
+      boolean mayRestartEmpty,
       Consumer<Throwable> onReplayFailed) {
     super(
         PersistenceId.ofUniqueId(replica.id().persistenceId()),
         SupervisorStrategy.restartWithBackoff(MIN_BACKOFF, MAX_BACKOFF, 0.2));
     this.context = context;
-    this.mayBeginAnew = mayBeginAnew;
+    this.mayRestartEmpty = mayRestartEmpty;
     this.onReplayFailed = onReplayFailed;
     var self = context.getSelf();
     this.logic =
@@ -192,8 +192,8 @@ final class ShardReplica
   private void onRecovered(ReplicaFsmState replayed) {
     var state = logic.newest(replayed);
     long logged = lastSequenceNumber(context);
-    if (state.lastOperation() == 0 && logged > 0 && mayBeginAnew) {
-      beginsAnew = true;
+    if (state.lastOperation() == 0 && logged > 0 && mayRestartEmpty) {
+      restartsEmpty = true;
       context.getSelf().tell(new Command.RestartEmpty(logged + 1));
     } else if (logged != state.lastOperation()) {
       onReplayFailed.accept(
@@ -209,15 +209,15 @@ final class ShardReplica
   public CommandHandler<Command, ReplicaEvent, ReplicaFsmState> commandHandler() {
     var builder = newCommandHandlerBuilder();
     builder
-        .forState(_ -> beginsAnew)
+        .forState(_ -> restartsEmpty)
         .onCommand(
             Command.RestartEmpty.class,
             (state, command) ->
                 effect(logic.handle(state, command))
-                    .thenRun(() -> beginsAnew = false)
+                    .thenRun(() -> restartsEmpty = false)
                     .thenUnstashAll())
         .onAnyCommand(() -> Effect().stash());
-    // Its WAL does not match its segments: nothing may be logged or flushed before it is stopped.
+    // Ignore commands if the WAL does not match the segments: nothing may be logged or flushed.
     builder.forState(_ -> !logic.isLive()).onAnyCommand(() -> Effect().none());
     builder.forAnyState().onAnyCommand((state, command) -> effect(logic.handle(state, command)));
     return builder.build();

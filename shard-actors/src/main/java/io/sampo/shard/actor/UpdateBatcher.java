@@ -92,7 +92,8 @@ final class UpdateBatcher {
   /** Returns the update by filter with its point ids resolved, or on failure the next updates. */
   List<PendingUpdate> resolved(Resolution resolution) {
     if (resolution.update().applied().isDone()) {
-      return next(); // an earlier incarnation of the actor failed it
+      // The update was already failed when the actor restarted.
+      return next();
     }
     resolving = null;
     if (resolution.to() == null) {

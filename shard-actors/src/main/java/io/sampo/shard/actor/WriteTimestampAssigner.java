@@ -16,7 +16,9 @@ import java.util.function.IntUnaryOperator;
  * one replica. Each run of the replica has its own clock number. Confined to the replica's actor.
  */
 final class WriteTimestampAssigner {
-  /** The time from which the ids of logical clocks are counted, 2026-01-01. */
+  /**
+   * The epoch, 2026-01-01, of the time-based id that a replica takes for its writes at each start.
+   */
   private static final long CLOCKS_BEGIN_MILLIS = 1_767_225_600_000L;
 
   /** Clock ids grow by one per this interval: faster than any restart, and enough for 17 years. */
@@ -55,7 +57,7 @@ final class WriteTimestampAssigner {
           new ReplicaCommand.Append(
               ReplicaStateMachine.stamp(state, clock, now),
               update,
-              // forced, because a transfer to this replica sends these
+              // Point merges come from transfers, so they are accepted in every replica state.
               update instanceof UpdateOperation.MergePoints);
       case UnloggedUpdate.Copied(var stamp, var update) ->
           new ReplicaCommand.Append(stamp, update, true);

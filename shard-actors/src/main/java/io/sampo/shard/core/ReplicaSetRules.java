@@ -40,7 +40,7 @@ public final class ReplicaSetRules {
   public static List<PeerId> leaders(ReplicaSet set, Ordering ordering, Predicate<PeerId> alive) {
     return switch (ordering) {
       case WEAK -> {
-        var able = able(set);
+        var able = eligibleLeaders(set);
         var order = new ArrayList<PeerId>();
         if (able.contains(set.self())) {
           order.add(set.self());
@@ -50,14 +50,14 @@ public final class ReplicaSetRules {
         yield order;
       }
       case MEDIUM -> {
-        var able = able(set);
+        var able = eligibleLeaders(set);
         yield able.isEmpty() ? List.of() : List.of(able.getLast());
       }
       case STRONG -> set.states().isEmpty() ? List.of() : List.of(set.states().lastKey());
     };
   }
 
-  private static List<PeerId> able(ReplicaSet set) {
+  private static List<PeerId> eligibleLeaders(ReplicaSet set) {
     return set.states().entrySet().stream()
         .filter(entry -> entry.getValue().isUpdateTruth() && set.isEnabled(entry.getKey()))
         .map(entry -> entry.getKey())
@@ -127,7 +127,7 @@ public final class ReplicaSetRules {
    * to it: with a factor above one, the two sides of a partition must not both proceed.
    */
   public static boolean canReachFactor(ReplicaSet set) {
-    return able(set).size() >= needed(set);
+    return eligibleLeaders(set).size() >= needed(set);
   }
 
   /** Returns true if enough in-sync replicas logged a write for the write consistency factor. */

@@ -15,7 +15,7 @@ import java.util.Set;
  * The replica state transitions that the cluster metadata allow.
  *
  * <table>
- * <caption>Transitions; "complete" is Active, Resharding or ReshardingScaleDown</caption>
+ * <caption>Transitions; "in sync" is Active, Resharding or ReshardingScaleDown</caption>
  * <tr><th>from</th><th>to</th><th>when</th></tr>
  * <tr><td>any</td><td>Dead</td><td>the replica missed a write, its data are damaged, or its transfer is aborted</td></tr>
  * <tr><td>any</td><td>Recovery, Partial</td><td>a transfer to it starts, or a lost shard is recreated on it</td></tr>
@@ -23,9 +23,9 @@ import java.util.Set;
  * <tr><td>Recovery</td><td>Partial</td><td>it has the source's data, and receives new writes</td></tr>
  * <tr><td>Recovery</td><td>ActiveRead</td><td>it has the points selected for another shard key</td></tr>
  * <tr><td>Partial, ActiveRead</td><td>Active</td><td>it has every write</td></tr>
- * <tr><td>complete</td><td>complete</td><td>its shard starts or stops receiving the points of a resharding</td></tr>
- * <tr><td>complete</td><td>Listener</td><td>its peer is a listener node, and another replica is complete</td></tr>
- * <tr><td>Listener</td><td>Active</td><td>its peer is a normal node again, and no replica is complete</td></tr>
+ * <tr><td>in sync</td><td>in sync</td><td>its shard starts or stops receiving the points of a resharding</td></tr>
+ * <tr><td>in sync</td><td>Listener</td><td>its peer is a listener node, and another replica is in sync</td></tr>
+ * <tr><td>Listener</td><td>Active</td><td>its peer is a normal node again, and no replica is in sync</td></tr>
  * </table>
  *
  * <p>A Dead replica therefore serves again only after a transfer.

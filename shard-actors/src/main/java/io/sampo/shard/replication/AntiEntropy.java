@@ -38,7 +38,9 @@ public final class AntiEntropy {
   private final Executor executor;
   private final Map<ReplicaId, Seen> seen = new ConcurrentHashMap<>();
 
-  /** A replica's last seen version vector, and whether it has been compared with the others. */
+  /**
+   * The local replica's version vector at the last check, and whether others were compared to it.
+   */
   private record Seen(VersionVector versionVector, boolean settled) {}
 
   /** Creates the checker, which calls {@code found} for each replica that misses operations. */

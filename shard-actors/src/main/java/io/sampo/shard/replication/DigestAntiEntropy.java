@@ -37,10 +37,10 @@ public final class DigestAntiEntropy {
   private static final Duration PERIOD = Duration.ofSeconds(5);
 
   /** Delay before a difference is checked again, so that in-flight writes can arrive. */
-  private static final Duration SETTLING = Duration.ofSeconds(2);
+  private static final Duration RECHECK_DELAY = Duration.ofSeconds(2);
 
   /** Throttle: after a digest scan, the next one waits this multiple of the scan's duration. */
-  private static final int REST = 20;
+  private static final int THROTTLE_FACTOR = 20;
 
   private static final Duration DIGEST_TIMEOUT = Duration.ofMinutes(10);
   private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(20);
@@ -53,7 +53,7 @@ public final class DigestAntiEntropy {
   /** The last repaired difference per replica pair; a repair that did not help is not repeated. */
   private final Map<Pair, DigestDifference> joined = new HashMap<>();
 
-  private long restsUntilNanos;
+  private long throttledUntilNanos;
 
   private record Pair(ReplicaId replica, PeerId other) {}
 
@@ -86,7 +86,7 @@ public final class DigestAntiEntropy {
 
   public DigestAntiEntropy(Dependencies dependencies) {
     this.dependencies = dependencies;
-    this.restsUntilNanos = nanos();
+    this.throttledUntilNanos = nanos();
   }
 
   /** Starts the periodic check. */
@@ -154,7 +154,7 @@ public final class DigestAntiEntropy {
 
   private CompletionStage<Void> check(ReplicaId id, ReplicaHandle replica) {
     var others = others(id);
-    if (others.isEmpty() || nanos() - restsUntilNanos < 0) {
+    if (others.isEmpty() || nanos() - throttledUntilNanos < 0) {
       return DONE;
     }
     return replica
@@ -230,7 +230,7 @@ public final class DigestAntiEntropy {
               .data()
               .readSync(new ShardRead.ComputeDigest(), Deadline.in("Digest", DIGEST_TIMEOUT));
       long end = nanos();
-      restsUntilNanos = end + (end - begin) * REST;
+      throttledUntilNanos = end + (end - begin) * THROTTLE_FACTOR;
       return theirs.thenApply(other -> new DigestPair(own, other));
     }
 
@@ -243,15 +243,16 @@ public final class DigestAntiEntropy {
       return logged()
           .thenCompose(
               before -> {
-                dependencies.scheduler().later(SETTLING, () -> paused.complete(null));
+                dependencies.scheduler().later(RECHECK_DELAY, () -> paused.complete(null));
                 return paused.thenCompose(_ -> logged()).thenApply(now -> now.covers(before));
               })
           .thenComposeAsync(
-              complete -> complete ? digests().thenCompose(later -> judge(first, later)) : DONE,
+              complete ->
+                  complete ? digests().thenCompose(later -> repairIfDiverged(first, later)) : DONE,
               dependencies.executor());
     }
 
-    private CompletionStage<Void> judge(DigestPair first, DigestPair later) {
+    private CompletionStage<Void> repairIfDiverged(DigestPair first, DigestPair later) {
       if (!replica.isCaughtUp() || !others(id).contains(peer)) {
         return DONE; // one of the replicas is no longer in sync
       }
@@ -280,7 +281,7 @@ public final class DigestAntiEntropy {
      * value wins. Different values with the same stamp cannot be reconciled.
      */
     private CompletionStage<Void> join(DigestDifference found) {
-      return share(this::own, null, found).thenCompose(_ -> share(this::theirs, null, found));
+      return share(this::own, null, found).thenCompose(_ -> share(this::remotePage, null, found));
     }
 
     private CompletionStage<List<ReplicatedPoint>> own(@Nullable PointId after) {
@@ -294,7 +295,7 @@ public final class DigestAntiEntropy {
           dependencies.executor());
     }
 
-    private CompletionStage<List<ReplicatedPoint>> theirs(@Nullable PointId after) {
+    private CompletionStage<List<ReplicatedPoint>> remotePage(@Nullable PointId after) {
       return dependencies
           .client()
           .page(peer, id, after, PAGE, PAGE_TIMEOUT)

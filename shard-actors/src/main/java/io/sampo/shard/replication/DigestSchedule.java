@@ -22,7 +22,7 @@ final class DigestSchedule {
 
   private long comparedNanos;
 
-  /** The last time at which the replica needed no digest comparison. */
+  /** When the replica last needed no digest comparison; the maximum delay counts from then. */
   private long settledNanos;
 
   DigestSchedule(long nowNanos) {

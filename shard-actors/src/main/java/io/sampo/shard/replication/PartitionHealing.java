@@ -29,7 +29,7 @@ public final class PartitionHealing {
   private final Executor executor;
   private final LongSupplier nanoTime;
   private final Scheduler scheduler;
-  private final long begunNanos;
+  private final long startNanos;
   private volatile QuorumState quorum = QuorumState.NOT_YET;
 
   /** Whether this peer can reach a quorum. */
@@ -57,7 +57,7 @@ public final class PartitionHealing {
     this.caughtUp = caughtUp;
     this.nanoTime = nanoTime;
     this.scheduler = scheduler;
-    this.begunNanos = nanoTime.getAsLong();
+    this.startNanos = nanoTime.getAsLong();
     this.executor = executor;
   }
 
@@ -77,7 +77,7 @@ public final class PartitionHealing {
     }
     boolean starts =
         before == QuorumState.NOT_YET
-            && nanoTime.getAsLong() - begunNanos
+            && nanoTime.getAsLong() - startNanos
                 < ReplicaReadinessRule.UNREACHABLE_TIMEOUT.toNanos();
     return starts ? QuorumState.NOT_YET : QuorumState.ALONE;
   }

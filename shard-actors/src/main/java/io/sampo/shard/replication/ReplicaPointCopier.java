@@ -50,7 +50,7 @@ public final class ReplicaPointCopier {
   private final Map<SourceAndReplica, Long> done = new ConcurrentHashMap<>();
 
   /** Serializes steps per replica, because a second copy would empty what the first filled. */
-  private final PerKeyTaskQueue<ReplicaId> turns = new PerKeyTaskQueue<>();
+  private final PerKeyTaskQueue<ReplicaId> taskQueue = new PerKeyTaskQueue<>();
 
   private record SourceAndReplica(PeerId source, ReplicaId replica) {}
 
@@ -81,7 +81,7 @@ public final class ReplicaPointCopier {
    * @return whether the copy is complete
    */
   public CompletionStage<Boolean> from(PeerId source, ReplicaId id, long transfer) {
-    return turns.take(id, () -> step(source, id, transfer, false));
+    return taskQueue.take(id, () -> step(source, id, transfer, false));
   }
 
   /**
@@ -93,7 +93,7 @@ public final class ReplicaPointCopier {
    */
   public CompletionStage<Boolean> join(PeerId source, ReplicaId id, long transfer) {
     return sets.awaitCommit(transfer, MAX_STEP_TIME)
-        .thenCompose(_ -> turns.take(id, () -> step(source, id, transfer, true)));
+        .thenCompose(_ -> taskQueue.take(id, () -> step(source, id, transfer, true)));
   }
 
   private CompletionStage<Boolean> step(
@@ -210,7 +210,7 @@ public final class ReplicaPointCopier {
 
     private CompletionStage<?> merge(List<ReplicatedPoint> points) {
       return complete
-          ? CompletableFuture.supplyAsync(() -> news(points), executor)
+          ? CompletableFuture.supplyAsync(() -> withMissingWrites(points), executor)
               .thenCompose(
                   news ->
                       news.isEmpty()
@@ -219,8 +219,8 @@ public final class ReplicaPointCopier {
           : apply(new UpdateOperation.MergePoints(points));
     }
 
-    /** Returns the points with writes that the local replica lacks. Usually there are few. */
-    private List<ReplicatedPoint> news(List<ReplicatedPoint> points) {
+    /** Returns the copied points that have writes which the local replica lacks; usually few. */
+    private List<ReplicatedPoint> withMissingWrites(List<ReplicatedPoint> points) {
       var ids = points.stream().map(ReplicatedPoint::id).collect(Collectors.toUnmodifiableSet());
       var here =
           local

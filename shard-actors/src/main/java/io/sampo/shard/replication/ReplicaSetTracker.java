@@ -202,9 +202,9 @@ public final class ReplicaSetTracker {
       }
       known.remove(id);
     }
-    known.keySet().removeIf(id -> known.size() > MAX_KNOWN && committed.shard(id).isEmpty());
+    known.keySet().removeIf(id -> known.size() > MAX_CACHED && committed.shard(id).isEmpty());
   }
 
   /** Cache size above which the entries of deleted shards are evicted. */
-  private static final int MAX_KNOWN = 10_000;
+  private static final int MAX_CACHED = 10_000;
 }

@@ -98,7 +98,7 @@ public final class StaleReplicaReadGuard {
             (id, replica) -> {
               if (sets.hasOthers(id)) {
                 replica.markStale();
-                // Peer liveness is already known, so a shorter wait suffices.
+                // Backdate the check to shorten its timeout: unlike at startup, liveness is known.
                 confirm(
                     id,
                     nanoTime.getAsLong()
@@ -148,11 +148,11 @@ public final class StaleReplicaReadGuard {
   }
 
   private CompletableFuture<CatchUpResponse> ask(ReplicaId id, PeerId peer, ReplicaState state) {
-    return state.isActive() ? askComplete(id, peer) : askIncomplete(id, peer);
+    return state.isActive() ? catchUpFromInSync(id, peer) : catchUpFromOutOfSync(id, peer);
   }
 
   /** Catches up from an out-of-sync replica, which may have taken writes before it became Dead. */
-  private CompletableFuture<CatchUpResponse> askIncomplete(ReplicaId id, PeerId peer) {
+  private CompletableFuture<CatchUpResponse> catchUpFromOutOfSync(ReplicaId id, PeerId peer) {
     if (!peers.isAlive(peer)) {
       return CompletableFuture.completedFuture(CatchUpResponse.OUT_OF_SYNC);
     }
@@ -161,7 +161,7 @@ public final class StaleReplicaReadGuard {
             .from(peer, id)
             .handle(
                 (result, failure) ->
-                    failure == null ? incomplete(result) : CatchUpResponse.OUT_OF_SYNC);
+                    failure == null ? outOfSyncResponse(result) : CatchUpResponse.OUT_OF_SYNC);
     return scheduler
         .within(OUT_OF_SYNC_TIMEOUT, said.toCompletableFuture())
         .exceptionally(_ -> CatchUpResponse.OUT_OF_SYNC);
@@ -171,15 +171,15 @@ public final class StaleReplicaReadGuard {
    * Classifies the result of a catch-up from a source replica that is listed as out of sync. The
    * source's view of the local replica counts too, as this peer's metadata may be stale.
    */
-  private CatchUpResponse incomplete(WalCatchUp.Result result) {
+  private CatchUpResponse outOfSyncResponse(WalCatchUp.Result result) {
     return switch (result) {
       case WalCatchUp.Result.LogFailed _ -> CatchUpResponse.LOG_FAILED;
-      case WalCatchUp.Result.CaughtUp(_, var yours) -> incomplete(yours);
-      case WalCatchUp.Result.WalTruncated(var yours) -> incomplete(yours);
+      case WalCatchUp.Result.CaughtUp(_, var yours) -> outOfSyncResponse(yours);
+      case WalCatchUp.Result.WalTruncated(var yours) -> outOfSyncResponse(yours);
     };
   }
 
-  private CatchUpResponse incomplete(Optional<ReplicaState> yours) {
+  private CatchUpResponse outOfSyncResponse(Optional<ReplicaState> yours) {
     return peers.isInformed() || servesAs(yours)
         ? CatchUpResponse.OUT_OF_SYNC
         : CatchUpResponse.NEEDS_RECOVERY;
@@ -189,7 +189,7 @@ public final class StaleReplicaReadGuard {
     return yours.isEmpty() || yours.get().isActive();
   }
 
-  private CompletableFuture<CatchUpResponse> askComplete(ReplicaId id, PeerId peer) {
+  private CompletableFuture<CatchUpResponse> catchUpFromInSync(ReplicaId id, PeerId peer) {
     return catchUp
         .from(peer, id)
         .handle(
@@ -214,7 +214,7 @@ public final class StaleReplicaReadGuard {
         : CatchUpResponse.UNREACHABLE;
   }
 
-  private Connectivity hearing() {
+  private Connectivity connectivity() {
     if (peers.isInformed()) {
       return Connectivity.FOLLOWS_LOG;
     }
@@ -237,7 +237,7 @@ public final class StaleReplicaReadGuard {
         ReplicaReadinessRule.decide(
             behind.contains(id) ? ReplicaReadinessRule.whileBehind(said, peers.isUpToDate()) : said,
             local.get().leadershipEpoch() != epoch,
-            hearing(),
+            connectivity(),
             peers.isUpToDate(),
             Duration.ofNanos(nanoTime.getAsLong() - since));
     var own = sets.of(id).states().get(sets.self());

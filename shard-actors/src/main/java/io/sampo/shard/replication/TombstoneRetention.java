@@ -14,7 +14,7 @@ import java.time.Duration;
 public record TombstoneRetention(ReplicaSetTracker sets, ClusterMembershipView peers)
     implements TombstonePolicy {
   /** How long tombstones are kept: many times longer than a write takes to reach all replicas. */
-  private static final Duration UNDER_WAY = Duration.ofMinutes(10);
+  private static final Duration RETENTION = Duration.ofMinutes(10);
 
   /** The low bits of a hybrid logical timestamp, which hold the counter. */
   private static final int COUNTER_BITS = 16;
@@ -29,7 +29,7 @@ public record TombstoneRetention(ReplicaSetTracker sets, ClusterMembershipView p
       return Long.MAX_VALUE;
     }
     return states.values().stream().allMatch(ReplicaState.ACTIVE::equals)
-        ? (nowMillis - UNDER_WAY.toMillis()) << COUNTER_BITS
+        ? (nowMillis - RETENTION.toMillis()) << COUNTER_BITS
         : Long.MIN_VALUE;
   }
 }

@@ -34,7 +34,7 @@ public final class WalCatchUp {
   private final ReplicaRegistry replicas;
   private final ReplicaSetTracker sets;
   private final ReplicaClient client;
-  private final PerKeyTaskQueue<SourceAndReplica> turns = new PerKeyTaskQueue<>();
+  private final PerKeyTaskQueue<SourceAndReplica> taskQueue = new PerKeyTaskQueue<>();
 
   private record SourceAndReplica(PeerId source, ReplicaId replica) {}
 
@@ -67,10 +67,10 @@ public final class WalCatchUp {
 
   /** Fetches missing operations from the source's WAL, after any running catch-up from it. */
   public CompletionStage<Result> from(PeerId source, ReplicaId id) {
-    return turns.take(new SourceAndReplica(source, id), () -> portion(source, id, 0));
+    return taskQueue.take(new SourceAndReplica(source, id), () -> fetchBatch(source, id, 0));
   }
 
-  private CompletionStage<Result> portion(PeerId source, ReplicaId id, long taken) {
+  private CompletionStage<Result> fetchBatch(PeerId source, ReplicaId id, long taken) {
     var local = replicas.find(id).filter(ReplicaHandle::isOpen);
     if (local.isEmpty()) {
       return CompletableFuture.failedFuture(
@@ -115,9 +115,9 @@ public final class WalCatchUp {
             .thenCompose(
                 failure ->
                     failure.isPresent()
-                        ? CompletableFuture.completedFuture(notTaken(failure.get()))
+                        ? CompletableFuture.completedFuture(logFailed(failure.get()))
                         : more
-                            ? portion(source, id, sum)
+                            ? fetchBatch(source, id, sum)
                             : local
                                 .settled()
                                 .thenApply(_ -> new Result.CaughtUp(sum, offer.yours())));
@@ -147,7 +147,7 @@ public final class WalCatchUp {
         : Stream.empty();
   }
 
-  private static Result notTaken(Throwable failure) {
+  private static Result logFailed(Throwable failure) {
     var cause = Failures.cause(failure);
     return new Result.LogFailed(
         cause instanceof RejectedException rejected

@@ -251,7 +251,7 @@ public final class WriteCoordinator {
       var lacking = ReplicaSetRules.missingWrite(sets.of(id), outcomes);
       return lacking.isEmpty()
           ? respond(verdict)
-          : reject(unsure(lacking.getFirst(), "it became complete meanwhile"));
+          : reject(deactivationTimeout(lacking.getFirst(), "it became complete meanwhile"));
     }
 
     /**
@@ -267,10 +267,10 @@ public final class WriteCoordinator {
             : reject(tooFew(id, now));
       }
       var first = verdict.deactivate().getFirst();
-      return reject(unsure(first.peer(), first.why().text()));
+      return reject(deactivationTimeout(first.peer(), first.why().text()));
     }
 
-    private Rejection unsure(PeerId peer, String why) {
+    private Rejection deactivationTimeout(PeerId peer, String why) {
       return new Rejection.Internal(
           ("Some replica of shard %s failed to apply operation and deactivation timed out."
                   + " Consistency of this update is not guaranteed. Please retry. Failed peer: %s,"

@@ -29,12 +29,15 @@ import org.slf4j.LoggerFactory;
 final class IndexFileMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(IndexFileMaintenance.class);
 
-  /** Longest backoff, in calls of {@link #run}: about 20 minutes at the default flush interval. */
+  /**
+   * Maximum maintenance runs skipped after a failure to write index files: about 20 minutes at the
+   * default flush interval.
+   */
   private static final int MAX_BACKOFF_RUNS = 256;
 
   /**
-   * Heap of an appendable segment's indexes that justifies sealing it early. Less is quick to
-   * rebuild at startup.
+   * An idle appendable segment is sealed early if its indexes take this much heap. Smaller indexes
+   * are quick to rebuild at startup.
    */
   private static final long MIN_IDLE_HEAP_BYTES = 4L << 20;
 
@@ -43,7 +46,9 @@ final class IndexFileMaintenance {
   private final MemoryBudget budget;
   private final InstantSource clock;
 
-  /** The segments whose files could not be written, by number. */
+  /**
+   * The retry backoff of each segment whose index files could not be written, by segment number.
+   */
   private final Map<Integer, Backoff> backoffs = new HashMap<>();
 
   private long runs;
@@ -57,7 +62,7 @@ final class IndexFileMaintenance {
     this.clock = clock;
   }
 
-  /** Returns true if there may be work. Thread-safe. */
+  /** Returns true if index files may need to be written, preloaded or pinned. Thread-safe. */
   static boolean isDue(ShardSearcher shard) {
     return hasLargeHeapIndexes(shard)
         || sealed(shard).stream()
@@ -72,8 +77,7 @@ final class IndexFileMaintenance {
   }
 
   /**
-   * Returns true once when writes have paused and sealing the appendable segment would free much
-   * heap.
+   * Returns true, once per pause in writes, if sealing the appendable segment would free much heap.
    */
   boolean hasBecomeIdle(ShardSearcher shard) {
     if (!hasLargeHeapIndexes(shard)) {
@@ -91,7 +95,7 @@ final class IndexFileMaintenance {
     return true;
   }
 
-  /** Returns true if a sealed segment has gained or lost files since the manifest. Thread-safe. */
+  /** Returns true if a sealed segment's files differ from those in the manifest. Thread-safe. */
   static boolean hasChangedSince(Manifest manifest, ShardSearcher shard) {
     var listed = new HashMap<Integer, Set<String>>();
     manifest
@@ -103,7 +107,7 @@ final class IndexFileMaintenance {
   }
 
   /**
-   * Does the work that is due.
+   * Writes the missing index files of sealed segments, and applies their page cache settings.
    *
    * @throws StorageException {@code Corrupt} if a segment is damaged
    */

@@ -100,8 +100,8 @@ final class MergeHistory {
       unindexed = Math.max(unindexed, vectors.unindexedBytes(indexing));
     }
     long bytes = segment.bytes();
-    // A merge retains superseded rows that clients still see; counting them would repeat it
-    // forever.
+    // Report no garbage while clients still see superseded rows: a vacuum could not reclaim them,
+    // and would be scheduled again and again.
     long dead = segment.seen().formerCount() > 0 ? 0 : segment.deadBytes() + dropped;
     return new SegmentMergeStats(
         segment.number(),

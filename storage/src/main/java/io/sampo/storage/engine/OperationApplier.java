@@ -204,7 +204,7 @@ final class OperationApplier {
     var unknown = new FirstUnknown();
     var seen = new HashSet<PointId>();
     for (var keys : all) {
-      apart(keys.id(), seen, logged.number());
+      writeIfRepeated(keys.id(), seen, logged.number());
       var names = new HashSet<>(PayloadEdit.names(keys.set()));
       names.addAll(keys.removed());
       var stamps = PointStamps.keys(names, logged.stamp());
@@ -220,13 +220,13 @@ final class OperationApplier {
     }
     var seen = new HashSet<PointId>();
     for (var state : states) {
-      apart(state.id(), seen, operation);
+      writeIfRepeated(state.id(), seen, operation);
       points.join(state, operation);
     }
   }
 
-  /** Writes out the pending rows if {@code id} is already among them. */
-  private void apart(PointId id, Set<PointId> seen, long operation) {
+  /** Writes the buffered rows first if {@code id} repeats, as a batch may hold an id only once. */
+  private void writeIfRepeated(PointId id, Set<PointId> seen, long operation) {
     if (!seen.add(id)) {
       shard.write(operation);
       seen.clear();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe. An id may be written only once between two calls of {@link ShardWriter#write}.
  */
 final class PointWriter {
-  private static final byte[] NO_CELLS = {};
+  private static final byte[] NO_FIELD_STAMPS = {};
 
   private final ShardWriter shard;
 
@@ -58,7 +58,7 @@ final class PointWriter {
         var field = shard.schema().require(entry.getKey());
         appender.vector(appender.segment().layout().slot(field), field.toStored(entry.getValue()));
       }
-      shard.points().add(point.id(), operation, stamp, point.payload(), NO_CELLS, old);
+      shard.points().add(point.id(), operation, stamp, point.payload(), NO_FIELD_STAMPS, old);
     } else {
       var state =
           new ReplicatedPoint(
@@ -161,7 +161,7 @@ final class PointWriter {
     if (notCopied.isEmpty() && stamps.existence().equals(known.existence())) {
       var keys = PayloadEdit.differingKeys(before, payload);
       if (!PayloadValueGrouper.changesGroup(keys, segment, shard.indexing())) {
-        var content = new Segment.Content(payload, cells(stamps));
+        var content = new Segment.Content(payload, encodeFieldStamps(stamps));
         segment.updates().add(old.row(), operation, content, keys, shard.tally());
         return;
       }
@@ -191,11 +191,13 @@ final class PointWriter {
       Payload payload,
       long operation,
       @Nullable Location old) {
-    shard.points().add(of.id(), operation, stamps.existence(), payload, cells(stamps), old);
+    shard
+        .points()
+        .add(of.id(), operation, stamps.existence(), payload, encodeFieldStamps(stamps), old);
   }
 
-  private byte[] cells(PointStamps stamps) {
-    // Prune settled stamps, or a point would retain one for every key that it ever had.
+  private byte[] encodeFieldStamps(PointStamps stamps) {
+    // Drop timestamps below the low watermark, or a point would retain one per key it ever had.
     return FieldWriteTimestamps.encode(stamps.since(shard.settled()), Map.of(), shard.schema());
   }
 }

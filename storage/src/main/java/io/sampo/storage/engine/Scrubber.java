@@ -22,19 +22,19 @@ public final class Scrubber implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
 
-  /** Pause before each look for due shards. The first one leaves the disk to the startup. */
+  /** Interval between checks for shards to scrub. It also delays the first scrub after startup. */
   private static final Duration POLL_INTERVAL = Duration.ofMinutes(1);
 
   static final Duration PASS_INTERVAL = Duration.ofDays(7);
 
-  /** A smaller file counts as this many bytes, which limits the rate of small reads too. */
+  /** Minimum bytes that a read counts against the scrub rate limit, to throttle small reads too. */
   private static final int MIN_CHARGED_BYTES = 128 << 10;
 
   private final long bytesPerSecond;
   private final LongSupplier nanoTime;
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  /** When each shard is due. The keys are weak, so that a closed shard's files are unmapped. */
+  /** The next scrub time of each shard. Weak keys let a closed shard's files be unmapped. */
   private final Map<SegmentedShard, Long> dueNanos = new WeakHashMap<>();
 
   Scrubber(long bytesPerSecond, LongSupplier nanoTime) {

@@ -247,7 +247,8 @@ public final class SegmentedShard implements ShardEngine {
     writing.lock();
     try {
       if (failed != null) {
-        return; // they are purged after the next start
+        // The tombstones are purged after the shard reopens.
+        return;
       }
       if (writer.purgeTombstones(hltBelow, current.operation())) {
         writer.writeDeletions();
@@ -391,7 +392,7 @@ public final class SegmentedShard implements ShardEngine {
         optimizer.wake();
       }
     } catch (StorageException e) {
-      // On a full disk the next segment could not be created, and this one is unchanged.
+      // A full disk is harmless here: no new segment was created, and the current one is intact.
       if (!(e.failure() instanceof StorageFailure.DiskFull)) {
         failed = e;
       }

@@ -84,7 +84,7 @@ record ShardIntegrity(Disk disk, Path folder) {
         .toList();
   }
 
-  /** Logs the damage and writes the marker. */
+  /** Logs the corruption and records the file's name in a marker, which blocks reopening. */
   void mark(StorageFailure.Corrupt damage) {
     LOG.error("Checksum verification failed: {}", damage.describe());
     try {
@@ -95,7 +95,7 @@ record ShardIntegrity(Disk disk, Path folder) {
     }
   }
 
-  /** Verifies the file that the marker names, if there is one, and then removes the marker. */
+  /** Verifies the file that was recorded as corrupt, if any, and clears the record if it passes. */
   void verifyMarked(Manifest manifest) {
     var marker = folder.resolve(MARKER);
     if (disk.exists(marker)) {

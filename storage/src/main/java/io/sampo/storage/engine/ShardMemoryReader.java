@@ -49,7 +49,7 @@ public final class ShardMemoryReader {
       return new Size(bytes + other.bytes, cachedBytes + other.cachedBytes);
     }
 
-    /** Clamps the cached bytes, because the page cache changes between two measurements. */
+    /** Subtracts a size. The result is clamped, as the page cache changes between measurements. */
     Size minus(Size part) {
       long rest = Math.max(0, bytes - part.bytes);
       return new Size(rest, Math.clamp(cachedBytes - part.cachedBytes, 0, rest));

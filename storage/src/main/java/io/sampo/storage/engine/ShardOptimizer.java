@@ -46,7 +46,7 @@ final class ShardOptimizer {
   /** Backlog of deletions and payload updates that is replayed under the lock, in about 1 ms. */
   private static final int MAX_LOCKED_CATCH_UP = 1000;
 
-  /** Rounds of catching up after which a writer that is faster than the merge has to wait. */
+  /** Rounds in which a merge replays concurrent changes before it blocks writes to finish. */
   private static final int MAX_CATCH_UP_ROUNDS = 8;
 
   /** Heap bytes per row of a graph build. Links and quantized vectors are off heap. */
@@ -276,7 +276,8 @@ final class ShardOptimizer {
     } catch (CancellationException _) {
       // `cancelled` holds the reason.
     } catch (StorageException e) {
-      if (isOfCurrentSegments(now.merge)) { // otherwise a reset has deleted the sources
+      // Ignore the error if a shard reset has deleted the merge's source segments.
+      if (isOfCurrentSegments(now.merge)) {
         outcome = fail(e.failure().describe());
         owner.mergeFailed(e);
       }
@@ -363,7 +364,7 @@ final class ShardOptimizer {
     return true;
   }
 
-  /** Gives the merge output its id index and exactly these payload indexes. */
+  /** Writes the merged segment's id index and the given payload indexes, and drops any others. */
   private void writeIndexFiles(RunningMerge now, Map<JsonPath, FieldSchema> schemas) {
     now.merge
         .merged()

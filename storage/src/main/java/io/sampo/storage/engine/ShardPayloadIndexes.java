@@ -92,7 +92,7 @@ final class ShardPayloadIndexes {
   /** Opens the segments' indexes, and builds on the heap those that have no file. */
   void restore(List<Segment> segments) {
     var denied = new HashMap<JsonPath, Failure>();
-    // Newest first: only the appendable segment cannot get a file if the heap runs out.
+    // Newest first, so that the appendable segment gets heap: sealed ones can use index files.
     for (var segment : segments.reversed()) {
       segment.readIndexes(schemas, tally);
       schemas.forEach(
@@ -121,7 +121,7 @@ final class ShardPayloadIndexes {
     try {
       IndexFileMaintenance.complete(segments.get(segments.size() - 2), budget);
     } catch (CancellationException _) {
-      // The background work has taken over.
+      // Background maintenance is writing these index files instead.
     }
     updateFailures(segments);
   }

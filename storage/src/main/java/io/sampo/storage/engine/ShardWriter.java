@@ -262,7 +262,7 @@ final class ShardWriter {
    * @return true if any were purged
    */
   boolean purgeTombstones(long hlt, long operation) {
-    // Cap the watermark: a future time is no promise about operations that follow this call.
+    // Cap the low watermark at the newest applied write, because `hlt` may be in the future.
     settled = Math.max(settled, Math.min(hlt, newest));
     if (hlt <= tombstonesFrom || tombstones.isEmpty()) {
       return false;
@@ -429,7 +429,7 @@ final class ShardWriter {
   }
 
   void close() {
-    // Readers hold the last view while the shard reopens, and two sets of indexes may not fit.
+    // Free the heap indexes too: readers hold the old view while the shard builds new ones.
     segments().forEach(Segment::close);
     segments().forEach(segment -> segment.indexes().unloadAll());
     retired.forEach(Segment::close);

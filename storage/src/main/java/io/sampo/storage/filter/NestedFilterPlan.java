@@ -120,13 +120,13 @@ final class NestedFilterPlan {
     @Nullable IndexedRows filter(Filter filter) {
       var clauses = new ArrayList<@Nullable IndexedRows>();
       if (filter.must() != null) {
-        filter.must().forEach(condition -> clauses.add(kept(condition(condition))));
+        filter.must().forEach(condition -> clauses.add(charged(condition(condition))));
       }
       if (filter.should() != null) {
         clauses.add(any(filter.should()));
       }
       if (filter.mustNot() != null) {
-        filter.mustNot().forEach(condition -> clauses.add(kept(not(condition(condition)))));
+        filter.mustNot().forEach(condition -> clauses.add(charged(not(condition(condition)))));
       }
       if (filter.minShould() != null) {
         clauses.add(null);
@@ -134,7 +134,7 @@ final class NestedFilterPlan {
       return all(clauses);
     }
 
-    private @Nullable IndexedRows kept(@Nullable IndexedRows clause) {
+    private @Nullable IndexedRows charged(@Nullable IndexedRows clause) {
       if (clause != null) {
         plan.limits.addBitmap(clause.rows);
       }

@@ -19,7 +19,7 @@ record SingleRowSegment(FilterRowCursor row, FieldIndexes indexes) implements Fi
       Condition condition, FilterRowCursor row, Map<JsonPath, FieldSchema> schemas) {
     var payload = new Payload(row.payload());
     var alone = new SingleRowSegment(row, FieldIndexes.ofOneRow(schemas, payload));
-    // The plan is garbage after this row, so it must not add to the request's reservation.
+    // This plan is discarded after one row, so it is not charged to the request's memory.
     var deadline = row.deadline().reserving(Reservation.UNLIMITED);
     return FilterPlan.of(Filter.must(condition), alone, deadline).newTest(_ -> payload).test(0);
   }

@@ -58,7 +58,7 @@ public final class Formula {
       case Expression.Variable(var name) -> variable(name);
       case Expression.Test(var condition) -> test(condition);
       case Expression.GeoDistance(var origin, var to) -> distance(origin, to);
-      case Expression.Datetime(var text) -> moment(text);
+      case Expression.Datetime(var text) -> datetime(text);
       case Expression.DatetimeKey(var key) -> values.moment(key);
       case Expression.Mult(var factors) -> product(terms(factors));
       case Expression.Sum(var summands) -> folded(terms(summands), Double::sum, 0);
@@ -100,7 +100,7 @@ public final class Formula {
     };
   }
 
-  private static CompiledExpression moment(String text) {
+  private static CompiledExpression datetime(String text) {
     double seconds =
         Datetimes.parseMicros(text)
                 .orElseThrow(

@@ -28,7 +28,7 @@ public final class AppendFile implements AutoCloseable {
   /** One mapping of the entire sealed file, of which the chunks are slices. */
   private volatile MemorySegment whole = MemorySegment.NULL;
 
-  /** Set when the file is sealed. */
+  /** Verifies the checksums of the sealed file; {@code null} while the file still grows. */
   private volatile @Nullable SealedFileVerifier verifier;
 
   private volatile boolean dirty;
@@ -123,7 +123,7 @@ public final class AppendFile implements AutoCloseable {
     verify(0, lengthBytes);
   }
 
-  /** Like {@link #verify()}, for the blocks that overlap a range. */
+  /** Verifies the checksums of the unverified blocks that overlap a byte range. Thread-safe. */
   public void verify(long offsetBytes, long rangeBytes) {
     var sealed = verifier;
     if (sealed != null) {

@@ -15,7 +15,7 @@ final class Checksums {
   static final int CHUNK = 256 << 10;
 
   /** Read-ahead size, small enough to stay in the page cache until it is read. */
-  private static final long FETCHED = 32L << 20;
+  private static final long READ_AHEAD_BYTES = 32L << 20;
 
   private final List<Integer> full = new ArrayList<>();
   private final CRC32C last = new CRC32C();
@@ -28,8 +28,8 @@ final class Checksums {
     var checksums = new Checksums();
     var buffer = ByteBuffer.allocateDirect((int) Math.min(CHUNK, Math.max(length, 1)));
     for (long at = 0; at < length; at += buffer.limit()) {
-      if (at % FETCHED == 0 && length >= LargePages.SIZE) {
-        file.fetch(at, Math.min(FETCHED, length - at));
+      if (at % READ_AHEAD_BYTES == 0 && length >= LargePages.SIZE) {
+        file.fetch(at, Math.min(READ_AHEAD_BYTES, length - at));
       }
       buffer.clear().limit((int) Math.min(buffer.capacity(), length - at));
       file.read(buffer, at);

@@ -14,7 +14,7 @@ final class CommitGroup {
   /** The highest sequence number written in this group commit, per persistence id. */
   final Map<String, Long> highest = new HashMap<>();
 
-  /** The latest deletion of events in this group commit, per persistence id. */
+  /** The latest WAL truncation in this group commit, per persistence id. */
   final Map<String, WalIndexUpdate.Delete> deletions = new HashMap<>();
 
   long freeBytes;

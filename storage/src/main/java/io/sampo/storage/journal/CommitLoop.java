@@ -42,7 +42,7 @@ final class CommitLoop implements Runnable {
   private boolean closing;
   private int commitsSinceStep;
   private long lastForceNanos;
-  private long lookAgainNanos;
+  private long nextDiskCheckNanos;
   private int syncedSegment;
 
   CommitLoop(
@@ -63,7 +63,7 @@ final class CommitLoop implements Runnable {
     this.reclaimer = new LogCleaner(files, settings, log);
     this.appender = new GroupCommitAppender(settings, log, indexes);
     this.lastForceNanos = nanoTime.getAsLong();
-    this.lookAgainNanos = lastForceNanos;
+    this.nextDiskCheckNanos = lastForceNanos;
     this.syncedSegment = log.activeSegment();
   }
 
@@ -121,7 +121,7 @@ final class CommitLoop implements Runnable {
   }
 
   private long nanosUntilCheck() {
-    return lookAgainNanos - nanoTime.getAsLong();
+    return nextDiskCheckNanos - nanoTime.getAsLong();
   }
 
   private long nanosUntilForce() {
@@ -227,7 +227,7 @@ final class CommitLoop implements Runnable {
 
   /** Evicts truncated but readable events, oldest first, until the disk has room for a commit. */
   private void makeRoom() throws IOException {
-    lookAgainNanos = nanoTime.getAsLong() + DISK_CHECK_INTERVAL_NANOS;
+    nextDiskCheckNanos = nanoTime.getAsLong() + DISK_CHECK_INTERVAL_NANOS;
     long needed = settings.reserveBytes() + settings.groupBytes();
     boolean more = reclaimer.oldestEvictableSegment(indexes.current()) != 0;
     while (more && files.usableBytes() < needed) {

@@ -24,7 +24,10 @@ final class LogCleaner {
   /** Live fraction of a segment above which compaction is not worthwhile. */
   private static final double COPIED_SHARE = 0.5;
 
-  /** A dead active segment is replaced from 1/64 of the segment size on: 1 MiB by default. */
+  /**
+   * An active WAL segment without needed events is rolled early, at the segment size divided by
+   * this: 1 MiB by default.
+   */
   private static final int EARLY_ROLL_DIVISOR = 64;
 
   private final LogFiles files;
@@ -32,13 +35,13 @@ final class LogCleaner {
   private final WalWriter log;
 
   /** WAL segments that cleanup skips because they cannot be read or deleted. */
-  private final Set<Integer> kept = new HashSet<>();
+  private final Set<Integer> skipped = new HashSet<>();
 
   /**
    * Cap on the disk space of WAL segments kept only for replica catch-up, as a multiple of the
    * configured retention size. It may be exceeded by one segment.
    */
-  private static final int HELD_SPACE = 2;
+  private static final int MAX_HISTORY_SPACE_FACTOR = 2;
 
   private boolean awake = true;
   private @Nullable Copying copying;
@@ -122,9 +125,10 @@ final class LogCleaner {
     copy(index, copying, changes);
   }
 
-  /** Returns true if the active segment holds only dead events, which an idle log would keep. */
+  /** Returns true if the active WAL segment has no needed events, so rolling it frees its space. */
   private boolean isEarlyRollDue(LogIndex index) throws IOException {
-    return log.hasAppendedEvents() // deletion records alone would be carried forward forever
+    // A segment with only deletion records is not rolled: they would be copied to the next one.
+    return log.hasAppendedEvents()
         && log.end().offset() >= settings.segmentBytes() / EARLY_ROLL_DIVISOR
         && isDead(log.activeSegment(), index)
         && files.usableBytes() >= settings.reserveBytes();
@@ -156,7 +160,8 @@ final class LogCleaner {
       held += held(segment, space);
     }
     boolean enough =
-        rest >= settings.historyBytes() || held >= HELD_SPACE * settings.historyBytes();
+        rest >= settings.historyBytes()
+            || held >= MAX_HISTORY_SPACE_FACTOR * settings.historyBytes();
     return enough ? oldest : 0;
   }
 
@@ -184,14 +189,14 @@ final class LogCleaner {
       }
     } catch (IOException e) {
       LOG.warn("failed to delete WAL segment {}", files.path(dropping), e);
-      kept.add(dropping);
+      skipped.add(dropping);
     }
     dropping = 0;
   }
 
   private int deadSegment(LogIndex index) {
     for (int segment : log.closedSegments().keySet()) {
-      if (isDead(segment, index) && !kept.contains(segment)) {
+      if (isDead(segment, index) && !skipped.contains(segment)) {
         return segment;
       }
     }
@@ -225,7 +230,7 @@ final class LogCleaner {
         log.closedSegments().headMap(youngest, true).entrySet()) {
       int segment = closed.getKey();
       long live = index.space().live(segment);
-      if (!kept.contains(segment) && live > 0 && live <= COPIED_SHARE * closed.getValue()) {
+      if (!skipped.contains(segment) && live > 0 && live <= COPIED_SHARE * closed.getValue()) {
         return segment;
       }
     }
@@ -242,7 +247,7 @@ final class LogCleaner {
             files.path(from.segment),
             at,
             problem);
-        kept.add(from.segment);
+        skipped.add(from.segment);
         endCopying();
         return;
       }

@@ -88,7 +88,7 @@ final class RetainedEventReader {
   private @Nullable LogRecord read(List<LogIndex.Entry> chunk, int at) throws IOException {
     var entry = chunk.get(at);
     var location = entry.location();
-    int length = together(chunk, at);
+    int length = readAheadBytes(chunk, at);
     while (true) {
       try {
         return read(entry.sequenceNumber(), location, length);
@@ -113,7 +113,7 @@ final class RetainedEventReader {
    * Returns how many bytes to read ahead to fetch the WAL event {@code chunk.get(at)} and the next
    * ones at once. Stops at an indexed record's end, as later bytes may still be rolled back.
    */
-  private static int together(List<LogIndex.Entry> chunk, int at) {
+  private static int readAheadBytes(List<LogIndex.Entry> chunk, int at) {
     var first = chunk.get(at).location();
     int end = first.offset() + first.length();
     for (var entry : chunk.subList(at + 1, chunk.size())) {

@@ -53,7 +53,7 @@ final class WalRecovery {
       return follow(openIndex(segments), segments);
     } catch (UnusableIndexException e) {
       try {
-        return follow(anew(e.getMessage()), segments);
+        return follow(recreateIndex(e.getMessage()), segments);
       } catch (UnusableIndexException again) {
         throw new StorageException(
             new StorageFailure.Lost(indexFolder, String.valueOf(again.getMessage())), again);
@@ -130,7 +130,7 @@ final class WalRecovery {
     }
   }
 
-  private LogIndex anew(@Nullable String reason) {
+  private LogIndex recreateIndex(@Nullable String reason) {
     if (reason != null && !reason.isEmpty()) {
       LOG.warn("the index {} {}: it is built anew from the log", indexFolder, reason);
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  * every page. Thread-safe.
  */
 public final class ChildReservation implements Reservation {
-  /** Minimum bytes taken ahead, so that a typical search takes the budget's lock only once. */
+  /** Minimum reservation step, so that a typical search locks the memory budget only once. */
   private static final long MIN_BUFFER_BYTES = 32 << 10;
 
   private static final long MAX_BUFFER_BYTES = 1 << 20;

@@ -48,7 +48,7 @@ final class MemoryLedger {
               ? used(use) + bytes <= limitBytes - sharedBytes() || totalBytes + bytes <= limitBytes
               : totalBytes + bytes <= sharedBytes();
       case BUILD -> used(use) + bytes <= capacity(use, 0) && totalBytes + bytes <= sharedBytes();
-      // An empty backlog accepts a large write: it is on the heap already, pinned by its request.
+      // An empty backlog accepts a write of any size, because the write is on the heap already.
       case WRITE_BACKLOG -> used(use) == 0 || used(use) + bytes <= limitBytes / 4;
       // Index growth never waits: the requests that hold the memory may be waiting for that write.
       case INDEX -> true;

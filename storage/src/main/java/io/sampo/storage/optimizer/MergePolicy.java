@@ -22,7 +22,7 @@ public final class MergePolicy {
 
   private static final int MUCH_LARGER = 2;
 
-  /** What a payload rewrite writes per row besides the payload. */
+  /** Bytes of row metadata that compacting a segment's payloads writes per row. */
   private static final long ROW_BYTES = 72;
 
   private MergePolicy() {}
@@ -67,7 +67,7 @@ public final class MergePolicy {
         && (savesSpace || !segment.appendable());
   }
 
-  /** Plans a payload rewrite, unless the segment is due for a merge that includes one. */
+  /** Plans to compact a segment's payload updates, unless a due merge will do that anyway. */
   private static Optional<MergeTask> payloads(
       List<SegmentMergeStats> segments, MergeThresholds thresholds) {
     long indexingBytes = thresholds.indexingBytes();

@@ -12,7 +12,7 @@ public record MergeTask(Reason why, List<Integer> segments) {
   public enum Reason {
     /** Too many rows or bytes are deleted. */
     VACUUM,
-    /** Many payloads were updated. Vectors and their indexes are not rewritten. */
+    /** Compacts a segment with many payload updates, without rewriting vectors or their indexes. */
     PAYLOADS,
     /** Vectors need a graph index. */
     INDEX,

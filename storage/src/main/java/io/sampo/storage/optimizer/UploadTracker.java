@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Detects a bulk upload, during which indexing waits. Graphs built meanwhile would be merged again
- * and again, and each merge links rows anew. Not thread-safe.
+ * and again, and each merge relinks rows. Not thread-safe.
  */
 public final class UploadTracker {
   /** The write rate is measured over windows of at least this length. */
@@ -15,7 +15,10 @@ public final class UploadTracker {
   private static final long MIN_BYTES_PER_SECOND = 1L << 20;
   private static final Duration MAX_DELAY = Duration.ofMinutes(2);
 
-  /** Searches scan the 1-bit codes of this many unindexed vector bytes in about 2 ms. */
+  /**
+   * Unindexed vector bytes at which indexing starts even during an upload. A quantized scan of this
+   * many takes about 2 ms.
+   */
   private static final long MAX_UNINDEXED_BYTES = 512L << 20;
 
   private Instant windowStart = Instant.EPOCH;
@@ -25,14 +28,14 @@ public final class UploadTracker {
   private int lastSegment = -1;
   private long lastSegmentBytes;
 
-  /** Records the number and size of the appendable segment after a write. */
+  /** Counts a write towards the upload rate, given the appendable segment's number and new size. */
   public void written(int segment, long bytes) {
     windowBytes += segment == lastSegment ? bytes - lastSegmentBytes : bytes;
     lastSegment = segment;
     lastSegmentBytes = bytes;
   }
 
-  /** Updates the write rate if a window has passed. */
+  /** Decides from the write rate whether an upload is running, once per measurement window. */
   public void tick(Instant now) {
     var elapsed = Duration.between(windowStart, now);
     if (elapsed.isNegative() || elapsed.compareTo(WINDOW) >= 0) {
@@ -46,7 +49,7 @@ public final class UploadTracker {
     }
   }
 
-  /** Restarts the maximum delay if the merge indexes the backlog. */
+  /** Resets the time for which indexing has been postponed, if this merge builds an index. */
   public void started(MergeTask task) {
     if (task.why() == MergeTask.Reason.INDEX) {
       delayStart = windowStart;

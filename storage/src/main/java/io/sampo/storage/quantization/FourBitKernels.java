@@ -19,8 +19,8 @@ interface FourBitKernels {
   int dot(short[] query, MemorySegment levels, long offset, int size);
 
   /**
-   * {@linkplain #arrange Arranges} a stored vector as a query, with its levels as the odd numbers
-   * -15 to 15. Padding lanes get arbitrary values.
+   * Unpacks a stored 4-bit vector into the {@linkplain #arrange query layout}, with the odd numbers
+   * -15 to 15 as its values. Padding lanes get arbitrary values.
    */
   void unpack(MemorySegment levels, long offset, int size, short[] arranged);
 
@@ -30,9 +30,9 @@ interface FourBitKernels {
   }
 
   /**
-   * Splits a query (within ±127) into four padded planes. Plane {@code k} is multiplied with {@code
-   * word >>> 4k}. Each plane cancels the higher levels that the previous one has multiplied too,
-   * which saves masking them out.
+   * Converts a query (within ±127) to the kernels' layout: four padded planes, one per nibble of a
+   * 16-bit word. Plane {@code k} is multiplied with the unmasked {@code word >>> 4k}, so each plane
+   * includes a term that cancels the higher nibbles in the previous plane's product.
    */
   static void arrange(short[] query, short[] arranged) {
     int plane = arranged.length / LEVELS_PER_WORD;

@@ -15,7 +15,7 @@ public final class FourBitPairScorer {
   private final float[] rowTerms;
   private final int size;
 
-  /** A query of ones, whose dot product with a row is the sum of its levels. */
+  /** An all-ones query, whose dot product with a row is the sum of the row's quantized values. */
   private final short[] ones;
 
   private final short[][] queries;
@@ -47,7 +47,9 @@ public final class FourBitPairScorer {
     return terms;
   }
 
-  /** Loads a row into a slot, replacing the previous one. */
+  /**
+   * Unpacks a row's 4-bit vector into buffer number {@code slot}, to compare other rows with it.
+   */
   public void load(int slot, int row) {
     FourBitKernels.best().unpack(rows.memory(), levels(row), size, queries[slot]);
     excess[slot] =
@@ -57,7 +59,7 @@ public final class FourBitPairScorer {
     terms[slot] = rowTerms[row];
   }
 
-  /** Returns the estimated similarity of a row to the one in a slot. */
+  /** Estimates the similarity of a row to the vector that was loaded into buffer {@code slot}. */
   public float similarity(int slot, int row) {
     int product = 2 * dot(queries[slot], row) - excess[slot];
     return scales[slot] * product * scale(row) + (terms[slot] + rowTerms[row]);

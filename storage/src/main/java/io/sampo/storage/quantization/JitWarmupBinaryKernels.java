@@ -12,7 +12,7 @@ final class JitWarmupBinaryKernels implements BinaryQuantizedKernels {
   /** During warm-up, one block in this many goes to the SIMD kernel. */
   static final int BLOCKS_PER_PROBE = 32;
 
-  // Compiled kernels stay well below these limits, and interpreted ones far above.
+  // Time limits that detect JIT compilation: interpreted SIMD kernels are far slower.
   private static final long MAX_NANOS_PER_BLOCK = 700;
   private static final long MAX_NANOS_PER_DIMENSION = 6;
 

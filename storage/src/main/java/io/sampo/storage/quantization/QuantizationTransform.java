@@ -16,7 +16,7 @@ public final class QuantizationTransform {
   private final RandomRotation rotation;
   private final Distance distance;
   private final float[] centroid;
-  private final double middleSquared;
+  private final double centroidSquared;
   private final boolean isCentred;
   private final float maxLength;
 
@@ -39,7 +39,7 @@ public final class QuantizationTransform {
     this.centroid = centroid;
     this.isCentred = isCentred;
     this.maxLength = maxLength;
-    middleSquared = VectorSample.squaredLength(centroid);
+    centroidSquared = VectorSample.squaredLength(centroid);
     rotation = new RandomRotation(centroid.length);
     rotatedMiddle = new float[rotation.size()];
     rotation.apply(centroid, rotatedMiddle, new float[rotation.size()]);
@@ -85,7 +85,7 @@ public final class QuantizationTransform {
   }
 
   double middleSquared() {
-    return middleSquared;
+    return centroidSquared;
   }
 
   /** Converts a vector to this space; {@code spare} is a scratch array of the output's length. */

@@ -24,7 +24,10 @@ public final class QuantizedQuery {
   /** Minimum score spread of the top hits, in quantization standard errors, for 0.95 recall. */
   private static final float MIN_SPREAD = 8;
 
-  /** The same for rows with error bounds, of which several times the limit can be rescored. */
+  /**
+   * Minimum score spread of the top hits, in quantization standard errors, if rows have error
+   * bounds. It can be low, because several times the limit can then be rescored.
+   */
   private static final float MIN_RESCORED_SPREAD = 1.5f;
 
   /**
@@ -49,9 +52,9 @@ public final class QuantizedQuery {
   /** The query in the layout of {@link FourBitKernels}; empty for other widths. */
   private final short[] arranged;
 
-  private float middle;
+  private float centroidSimilarity;
   private float weight;
-  private float middleDistance;
+  private float centroidDistance;
 
   /** The quantization step of the query. */
   private float step;
@@ -76,9 +79,9 @@ public final class QuantizedQuery {
 
   /** Quantizes the rotated query for the following scoring calls. */
   public void set(BinaryQuantizedQuery query) {
-    middle = query.centroidSimilarity();
+    centroidSimilarity = query.centroidSimilarity();
     weight = query.weight;
-    middleDistance = query.centroidDistance();
+    centroidDistance = query.centroidDistance();
     float largest = Float.MIN_NORMAL;
     for (float number : query.rotated) {
       largest = Math.max(largest, Math.abs(number));
@@ -140,7 +143,7 @@ public final class QuantizedQuery {
     double best = space.isEuclid() ? 0 : (double) weight * space.maxLength() * space.maxLength();
     double distance = Math.sqrt(Math.max(0, perScore * (best - low)));
     if (rows.bits() < Byte.SIZE) {
-      return !(distance * MAX_CROWDING < middleDistance);
+      return !(distance * MAX_CROWDING < centroidDistance);
     }
     double times =
         rows.memory()
@@ -156,7 +159,7 @@ public final class QuantizedQuery {
       return false;
     }
     double ofQuery = Math.min(shift, ROUNDING_ERROR * step * distance * 2 / perScore);
-    double ofLevels = 2 * ROUNDING_ERROR * times * Math.min(middleDistance, distance);
+    double ofLevels = 2 * ROUNDING_ERROR * times * Math.min(centroidDistance, distance);
     return !(high - low < MIN_SPREAD * Math.sqrt(ofQuery * ofQuery + ofLevels * ofLevels));
   }
 
@@ -169,7 +172,7 @@ public final class QuantizedQuery {
     float residual = rows.memory().get(QuantizedVectorEncoder.FLOAT, at);
     float rowError = rows.memory().get(QuantizedVectorEncoder.FLOAT, at + Float.BYTES);
     float error =
-        middleDistance * rowError / (float) Math.sqrt(numbers.length)
+        centroidDistance * rowError / (float) Math.sqrt(numbers.length)
             + ROUNDING_ERROR * step * residual;
     return rows.space().isEuclid() ? 2 * error : error;
   }
@@ -199,6 +202,6 @@ public final class QuantizedQuery {
     return memory.get(QuantizedVectorEncoder.FLOAT, at + QuantizedVectorEncoder.TIMES)
             * (step * (2 * sum - excess))
         + (memory.get(QuantizedVectorEncoder.FLOAT, at + QuantizedVectorEncoder.ADD) * weight
-            + middle);
+            + centroidSimilarity);
   }
 }

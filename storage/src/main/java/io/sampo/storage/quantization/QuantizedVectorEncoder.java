@@ -32,14 +32,14 @@ final class QuantizedVectorEncoder {
 
   private final int bits;
   private final QuantizationTransform space;
-  private final float[] middle;
+  private final float[] centroid;
   private final int[] levels;
 
   QuantizedVectorEncoder(int bits, QuantizationTransform space) {
     this.bits = bits;
     this.space = space;
-    middle = space.encodedCentroid();
-    levels = new int[middle.length];
+    centroid = space.encodedCentroid();
+    levels = new int[centroid.length];
   }
 
   static long bytes(int size, int bits) {
@@ -59,29 +59,29 @@ final class QuantizedVectorEncoder {
   /** Encodes a rotated vector and returns the scale factor of its levels. */
   float put(MemorySegment memory, long offset, float[] vector) {
     float squares = 0;
-    for (int i = 0; i < middle.length; i++) {
-      float gap = vector[i] - middle[i];
+    for (int i = 0; i < centroid.length; i++) {
+      float gap = vector[i] - centroid[i];
       squares += gap * gap;
     }
-    var perStep = 0.5f / (half(bits) * (float) Math.sqrt(squares / middle.length));
+    var perStep = 0.5f / (half(bits) * (float) Math.sqrt(squares / centroid.length));
     int most = (1 << bits) - 1;
     float base = (most + 1) / 2f;
     float match = 0;
     float ofMiddle = 0;
     float product = 0;
-    for (int i = 0; i < middle.length; i++) {
-      float gap = vector[i] - middle[i];
+    for (int i = 0; i < centroid.length; i++) {
+      float gap = vector[i] - centroid[i];
       int level = squares > 0 ? Math.clamp((long) (gap * perStep + base), 0, most) : 0;
       levels[i] = level;
       int odd = 2 * level - most;
       match += gap * odd;
-      ofMiddle += middle[i] * odd;
-      product += middle[i] * gap;
+      ofMiddle += centroid[i] * odd;
+      product += centroid[i] * gap;
     }
     float times = match > 0 ? squares / match : 0;
     boolean isEuclid = space.isEuclid();
     float add = isEuclid ? -squares - 2 * times * ofMiddle : product - times * ofMiddle;
-    memory.set(FLOAT, offset + ADD, add + space.shift(middle, vector));
+    memory.set(FLOAT, offset + ADD, add + space.shift(centroid, vector));
     memory.set(FLOAT, offset + TIMES, isEuclid ? 2 * times : times);
     QuantizedKernels.pack(bits, levels, memory, offset + LEVELS);
     return times;
@@ -95,8 +95,8 @@ final class QuantizedVectorEncoder {
     int most = (1 << bits) - 1;
     double squares = 0;
     double errors = 0;
-    for (int i = 0; i < middle.length; i++) {
-      float gap = vector[i] - middle[i];
+    for (int i = 0; i < centroid.length; i++) {
+      float gap = vector[i] - centroid[i];
       float error = gap - times * (2 * levels[i] - most);
       squares += gap * gap;
       errors += error * error;

@@ -20,7 +20,7 @@ public final class SimilarityBounds {
   /** Upper bounds on the query's and centroid's lengths, which limit float rounding error. */
   private final float queryLength;
 
-  private final float middleLength;
+  private final float centroidLength;
 
   /**
    * Prepares the bounds for one query.
@@ -39,11 +39,11 @@ public final class SimilarityBounds {
     gap = factor * query.centroidDistance();
     error = factor * this.query.error(query);
     if (space.isEuclid()) {
-      middleLength = length(query.rotated) + length(space.encodedCentroid());
-      queryLength = middleLength;
+      centroidLength = length(query.rotated) + length(space.encodedCentroid());
+      queryLength = centroidLength;
     } else {
-      middleLength = length(space.centroid());
-      queryLength = 4 * (query.length + query.weight * middleLength);
+      centroidLength = length(space.centroid());
+      queryLength = 4 * (query.length + query.weight * centroidLength);
     }
   }
 
@@ -56,7 +56,7 @@ public final class SimilarityBounds {
     long at = rows.gaps(row);
     float far = rows.memory().get(QuantizedVectorEncoder.FLOAT, at);
     float cut = rows.memory().get(QuantizedVectorEncoder.FLOAT, at + Float.BYTES);
-    float rowLength = middleLength + far;
+    float rowLength = centroidLength + far;
     float products = rowLength * (rows.space().isEuclid() ? rowLength : queryLength);
     return query.score(row)
         + gap * cut

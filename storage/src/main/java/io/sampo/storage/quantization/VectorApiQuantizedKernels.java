@@ -13,7 +13,7 @@ import jdk.incubator.vector.VectorSpecies;
 
 /** SIMD quantization kernels, which sum products in 16-bit lanes while these cannot overflow. */
 final class VectorApiQuantizedKernels implements QuantizedKernels {
-  /** 256 bits, or 128 on NEON and SSE: the JVM emulates a species wider than the registers. */
+  /** SIMD width: 256 bits, or 128 on NEON and SSE, where the JVM would emulate wider vectors. */
   private static final int BITS = Math.min(256, ShortVector.SPECIES_PREFERRED.vectorBitSize());
 
   private static final VectorShape SHAPE = VectorShape.forBitSize(BITS);

@@ -20,7 +20,7 @@ public final class VectorApiSignKernels implements BinaryQuantizedKernels {
   private static final VectorSpecies<Byte> BYTES = ByteVector.SPECIES_128;
   private static final VectorSpecies<Short> SHORTS = ShortVector.SPECIES_128;
 
-  /** At most 256 bits, as the blocks are too short for wider registers to help. */
+  /** The SIMD species for floats: at most 256 bits, as wider ones do not help on 32 values. */
   private static final VectorSpecies<Float> FLOATS =
       FloatVector.SPECIES_PREFERRED.length() > 8
           ? FloatVector.SPECIES_256

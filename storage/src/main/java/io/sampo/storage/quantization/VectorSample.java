@@ -11,7 +11,7 @@ public record VectorSample(List<float[]> vectors) {
 
   private static final int MAX_VECTORS = 512;
 
-  /** Limits the heap that a sample of long vectors takes to 4 MiB. */
+  /** Maximum floats in a sample, which limits its heap to 4 MiB. */
   private static final int MAX_NUMBERS = 1 << 20;
 
   public VectorSample {

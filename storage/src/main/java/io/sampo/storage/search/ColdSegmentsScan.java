@@ -30,10 +30,12 @@ final class ColdSegmentsScan implements SegmentSearchStrategy {
   /** The number of rescored candidates doubles up to this multiple while that finds better hits. */
   private static final int MAX_WIDENING = 4;
 
-  /** Minimum number of hits from which the gain of a round is judged. */
+  /** Minimum number of top hits examined to decide whether to rescore more candidates. */
   private static final int MIN_JUDGED_HITS = 10;
 
-  /** Rescoring continues if the worse half of the candidates holds this fraction of the hits. */
+  /**
+   * More candidates are rescored if the lower-ranked half supplied this fraction of the top hits.
+   */
   private static final double MIN_GAIN = 0.2;
 
   /**

@@ -22,23 +22,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Rescores candidate points with a score-boosting formula. Not thread-safe. */
 final class FormulaRescorer {
-  private final ShardRead.EvaluateFormula asked;
+  private final ShardRead.EvaluateFormula request;
   private final Formula formula;
   private final UsageCounter tally;
 
-  FormulaRescorer(ShardRead.EvaluateFormula asked, UsageCounter tally) {
-    this.asked = asked;
+  FormulaRescorer(ShardRead.EvaluateFormula request, UsageCounter tally) {
+    this.request = request;
     this.tally = tally;
-    formula = Formula.of(asked.formula(), asked.defaults());
+    formula = Formula.of(request.formula(), request.defaults());
   }
 
   /** Returns the top-scoring candidates, skipping those that the shard does not have. */
   List<ScoredPoint> of(List<SegmentView> views, Deadline deadline) {
-    deadline.memory().grow(asked.candidates().size() * HeapSizes.RANKED_HIT_BYTES);
+    deadline.memory().grow(request.candidates().size() * HeapSizes.RANKED_HIT_BYTES);
     var rows = new Row[views.size()];
     var points = new ArrayList<ScoredPoint>();
-    var threshold = asked.scoreThreshold();
-    for (var candidate : asked.candidates()) {
+    var threshold = request.scoreThreshold();
+    for (var candidate : request.candidates()) {
       deadline.check();
       for (int i = views.size() - 1; i >= 0; i--) {
         var view = views.get(i);
@@ -58,7 +58,9 @@ final class FormulaRescorer {
     points.sort(
         Comparator.comparingDouble((ScoredPoint hit) -> -hit.score())
             .thenComparing(ScoredPoint::id, Comparator.reverseOrder()));
-    return points.size() <= asked.limit() ? points : List.copyOf(points.subList(0, asked.limit()));
+    return points.size() <= request.limit()
+        ? points
+        : List.copyOf(points.subList(0, request.limit()));
   }
 
   /** The current row of one segment. Its payload is read lazily, at most once. */

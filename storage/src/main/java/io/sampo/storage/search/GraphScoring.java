@@ -68,13 +68,13 @@ public sealed interface GraphScoring {
   /** Scores rows by MaxSim, on a graph built from the points' mean vectors. */
   record Multivectors(MultivectorFieldStorage vectors) implements GraphScoring {
     /** Multiplier for ef, as links between mean vectors guide a MaxSim search less precisely. */
-    private static final int WIDER = 2;
+    private static final int EF_FACTOR = 2;
 
     /** Rows between deadline checks. */
     private static final int CHECK_EVERY = 32;
 
     private static int width(GraphIndex graph, int ef) {
-      return (int) Math.min((long) WIDER * ef, graph.linked());
+      return (int) Math.min((long) EF_FACTOR * ef, graph.linked());
     }
 
     /** Estimates the rows scored. About half of a row's links lead to unvisited rows. */

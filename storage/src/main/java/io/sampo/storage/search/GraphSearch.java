@@ -19,7 +19,7 @@ public final class GraphSearch implements SegmentSearchStrategy {
   private final int segment;
   private final FilterPlan plan;
   private final GraphIndex graph;
-  private final WalkParams way;
+  private final WalkParams params;
   private final SegmentSearchStrategy fallback;
 
   /**
@@ -51,28 +51,28 @@ public final class GraphSearch implements SegmentSearchStrategy {
       int segment,
       FilterPlan plan,
       GraphIndex graph,
-      WalkParams way,
+      WalkParams params,
       SegmentSearchStrategy fallback) {
     this.query = query;
     this.view = view;
     this.segment = segment;
     this.plan = plan;
     this.graph = graph;
-    this.way = way;
+    this.params = params;
     this.fallback = fallback;
   }
 
   /** Returns true if non-matching rows are traversed without scoring (ACORN). */
   boolean skips() {
-    return way.skips();
+    return params.skips();
   }
 
   boolean isTooNarrow(TopHits best) {
-    return way.breadth().isTooNarrow(best.countOf(segment), best.size());
+    return params.breadth().isTooNarrow(best.countOf(segment), best.size());
   }
 
   GraphSearch widest() {
-    return new GraphSearch(query, view, segment, plan, graph, way.widest(), fallback);
+    return new GraphSearch(query, view, segment, plan, graph, params.widest(), fallback);
   }
 
   @Override
@@ -95,16 +95,16 @@ public final class GraphSearch implements SegmentSearchStrategy {
 
   @Override
   public long costNanos() {
-    return way.steering().costNanos(query, graph, way.ef());
+    return params.steering().costNanos(query, graph, params.ef());
   }
 
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
     query.deadline().check();
-    int wanted = way.wanted();
+    int wanted = params.wanted();
     var scope = scope(new MatchingRows(view, plan, tally));
     var found = new Found(Math.min(wanted, graph.linked()));
-    tally.vectorsCompared(way.steering().walk(query, graph, way.ef(), scope, wanted, found));
+    tally.vectorsCompared(params.steering().walk(query, graph, params.ef(), scope, wanted, found));
     if (found.count < Math.min(wanted, view.live())) {
       fallback.search(0, fallback.size(), hits, tally);
       return;
@@ -117,7 +117,7 @@ public final class GraphSearch implements SegmentSearchStrategy {
   }
 
   private GraphSearchFilter scope(MatchingRows matching) {
-    var group = way.group();
+    var group = params.group();
     boolean isWhole =
         view.live() == view.bound()
             && (plan.matchesAll()
@@ -126,7 +126,7 @@ public final class GraphSearch implements SegmentSearchStrategy {
                     && plan.estimate().min() == group.getLongCardinality()));
     @Nullable IntPredicate accepted = isWhole ? null : matching::matches;
     return new GraphSearchFilter(
-        accepted, group == null ? null : spread(group), way.skips() && !isWhole);
+        accepted, group == null ? null : spread(group), params.skips() && !isWhole);
   }
 
   /** Picks evenly spaced graph entry points among the rows in {@code group}. */

@@ -130,7 +130,7 @@ final class OrderedScroll {
         (a, b) -> a.view.segment().rows().compareIds(a.row, b.view.segment().rows(), b.row);
   }
 
-  /** Iterates over the matching rows of one index part in value order. */
+  /** Iterates over the matching rows of one payload index in value order. */
   private final class Cursor {
     private final IndexPart part;
     private final RangeIndexCursor rows;

@@ -25,7 +25,7 @@ final class PrunedExactScan implements SegmentSearchStrategy {
   private final int slot;
   private final FilterPlan plan;
   private final DenseFieldStorage dense;
-  private final ExactScanPruningVectors outlines;
+  private final ExactScanPruningVectors pruningVectors;
 
   PrunedExactScan(
       NearestQuery query,
@@ -34,14 +34,14 @@ final class PrunedExactScan implements SegmentSearchStrategy {
       int slot,
       FilterPlan plan,
       DenseFieldStorage dense,
-      ExactScanPruningVectors outlines) {
+      ExactScanPruningVectors pruningVectors) {
     this.query = query;
     this.view = view;
     this.segment = segment;
     this.slot = slot;
     this.plan = plan;
     this.dense = dense;
-    this.outlines = outlines;
+    this.pruningVectors = pruningVectors;
   }
 
   @Override
@@ -59,14 +59,14 @@ final class PrunedExactScan implements SegmentSearchStrategy {
     return SearchCost.outlines(
         Math.min(plan.estimate().max(), view.bound()),
         query.search().limit(),
-        outlines.strideBytes(),
+        pruningVectors.strideBytes(),
         dense.rows().effortBytes());
   }
 
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
     var matching = new MatchingRows(view, plan, tally);
-    var test = outlines.test(query.dense());
+    var test = pruningVectors.test(query.dense());
     var scorer = dense.scorer(query.vector());
     var candidates = matching.candidates();
     var left =

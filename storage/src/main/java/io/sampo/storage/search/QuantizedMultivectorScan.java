@@ -137,7 +137,7 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
     private final BinaryQuantizedKernels kernels = BinaryQuantizedKernels.forScan();
     private final BinaryQuantizedTable table;
     private final BinaryQuantizedQuery[] parts;
-    private final float[] middles;
+    private final float[] centroidSimilarities;
     private final float[] slacks;
 
     /** The similarity bounds of the current block, per query vector. */
@@ -152,7 +152,7 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
       this.table = table;
       VectorValue.Multi multi = VectorField.multi(query.vector());
       parts = new BinaryQuantizedQuery[multi.rows()];
-      middles = new float[parts.length];
+      centroidSimilarities = new float[parts.length];
       slacks = new float[parts.length];
       bounds = new float[parts.length][BinaryQuantizedBlock.BLOCK];
       highest = new float[parts.length];
@@ -162,7 +162,7 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
         int at = i * multi.dimension();
         parts[i] = new BinaryQuantizedQuery(table.space());
         parts[i].set(Arrays.copyOfRange(multi.flat(), at, at + multi.dimension()));
-        middles[i] = parts[i].centroidSimilarity();
+        centroidSimilarities[i] = parts[i].centroidSimilarity();
         slacks[i] = errors * parts[i].centroidDistance();
       }
     }
@@ -196,7 +196,8 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
       long at = table.offset(block * BinaryQuantizedBlock.BLOCK);
       long errorsAt = at + BinaryQuantizedBlock.bytes(table.space().size());
       for (int part = 0; part < parts.length; part++) {
-        kernels.estimate(parts[part], table.memory(), at, middles[part], Float.POSITIVE_INFINITY);
+        kernels.estimate(
+            parts[part], table.memory(), at, centroidSimilarities[part], Float.POSITIVE_INFINITY);
         kernels.bound(parts[part], table.memory(), errorsAt, slacks[part], bounds[part], 0);
       }
     }

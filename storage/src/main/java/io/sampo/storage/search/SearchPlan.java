@@ -34,7 +34,7 @@ public final class SearchPlan {
   /** Minimum number of rows for which binary quantization pays off. */
   private static final int MIN_ROWS_FOR_CODES = 500;
 
-  /** Minimum candidates per hit that a search of cold segments reads from disk. */
+  /** Minimum oversampling factor for rescoring in segments that are not in the page cache. */
   private static final long MIN_COLD_OVERSAMPLING = 4;
 
   /** Default of ACORN's {@code max_selectivity}. */
@@ -174,8 +174,8 @@ public final class SearchPlan {
   }
 
   /**
-   * Returns the segment's part in a {@link ColdSegmentsScan}, if its graph would be read from disk.
-   * A filter that needs payloads rules that out, as the scan tests thousands of rows.
+   * Plans a scan of the segment's in-memory 1-bit vectors if its graph would be read from disk.
+   * Returns empty if the filter needs payloads, as the scan tests thousands of rows.
    */
   private Optional<ColdSegmentsScan.Target> coldTarget(SegmentSearchStrategy fallback, int limit) {
     var params = query.search().params();
@@ -331,7 +331,7 @@ public final class SearchPlan {
     return limit + Math.max(2, limit / 8);
   }
 
-  /** Returns how many candidates to rescore after ranking by the graph's own vectors. */
+  /** Returns how many candidates to rescore after ranking by the graph's 8-bit or 4-bit vectors. */
   private int widened(QuantizedRows own) {
     return own.bits() == Byte.SIZE ? widened() : (int) Math.min(2L * widened() + 6, view.bound());
   }

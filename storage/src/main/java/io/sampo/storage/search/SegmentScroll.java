@@ -22,7 +22,7 @@ final class SegmentScroll {
   private static final double SELECTIVE = 0.1;
 
   /** Minimum page size assumed when costing an id-order scan, which may have to sort first. */
-  private static final int USUAL_PAGE = 256;
+  private static final int MIN_ASSUMED_PAGE = 256;
 
   private final Deadline deadline;
   private final UsageCounter tally;
@@ -73,7 +73,7 @@ final class SegmentScroll {
    */
   private static boolean areFew(long candidates, int rows, int limit) {
     return candidates <= SELECTIVE * rows
-        && candidates * candidates <= (long) Math.max(limit, USUAL_PAGE) * rows;
+        && candidates * candidates <= (long) Math.max(limit, MIN_ASSUMED_PAGE) * rows;
   }
 
   private List<Integer> lowest(

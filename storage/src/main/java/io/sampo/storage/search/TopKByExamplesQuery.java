@@ -48,7 +48,7 @@ record TopKByExamplesQuery(
 
   @Override
   public List<SegmentSearchStrategy> searchers(List<SegmentView> views) {
-    var one = inOne();
+    var one = asNearestQuery();
     if (one != null) {
       return SearchPlan.of(views, one);
     }
@@ -65,7 +65,7 @@ record TopKByExamplesQuery(
   }
 
   /** Returns an equivalent single-vector query, or {@code null} if the score is not linear. */
-  private @Nullable NearestQuery inOne() {
+  private @Nullable NearestQuery asNearestQuery() {
     var pulls = score.weights();
     if (pulls == null
         || !field.isPlain()

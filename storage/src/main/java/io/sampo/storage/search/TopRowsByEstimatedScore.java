@@ -2,7 +2,7 @@ package io.sampo.storage.search;
 
 /** A bounded list of the rows with the best estimated scores, best first. Not thread-safe. */
 final class TopRowsByEstimatedScore {
-  /** Insertion takes linear time, hence the limit. Scans reach other rows in a second pass. */
+  /** Maximum list size, as insertion takes linear time. Scans reach other rows in a second pass. */
   private static final int MAX_ROWS = 1024;
 
   private final int[] rows;

@@ -22,7 +22,9 @@ final class IndexFileSet {
   private final Map<String, Memory> modes = new ConcurrentHashMap<>();
   private final Set<String> obsolete = ConcurrentHashMap.newKeySet();
 
-  /** The names of the files that were opened. A pending flush may still delete a removed one. */
+  /**
+   * Names of opened files. They are not reused, as a pending flush may still delete such a file.
+   */
   private final Set<String> openedNames = new HashSet<>();
 
   private int nextNumber;

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 record IndexFileWriter(SegmentIo place, BooleanSupplier cancelled) {
   static final long CHUNK_BYTES = 16L << 20;
 
-  /** Temporary files. They are unlinked as soon as they are mapped. */
+  /** Name of the temporary files of an index build, which are unlinked once they are mapped. */
   private static final String SPILL = SegmentIndexFiles.PREFIX + "spill";
 
   private static final String SCRATCH = SegmentIndexFiles.PREFIX + "scratch";

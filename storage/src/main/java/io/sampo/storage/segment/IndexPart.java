@@ -10,21 +10,24 @@ import java.util.function.IntPredicate;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * One part of a field's index in a segment view. Its entries are the rows as they were written, or
- * the payload updates. Each row's current value is in exactly one part.
+ * One of the up to two payload indexes of a field in a segment view: that of the rows' original
+ * payloads, or that of later payload updates. An entry is a row or an update, respectively. Each
+ * row's current value is in exactly one of the two.
  */
 public record IndexPart(SegmentView view, FieldIndexes indexes, Kind kind) {
-  /** What the entries of a part are. */
+  /** Which payloads an index covers. */
   public enum Kind {
-    /** The rows, where no update has changed the field. */
+    /** Indexes the original payloads, which are all current because no update changed the field. */
     ALL_ROWS,
-    /** The rows, of which the updated ones are outdated. */
+    /** Indexes the original payloads. Entries of rows that were updated since must be skipped. */
     ORIGINAL_ROWS,
-    /** The payload updates. */
+    /** Indexes the updated payloads, by update number instead of row. */
     UPDATES
   }
 
-  /** Returns the parts of a field's index, whether or not they are loaded. */
+  /**
+   * Returns a field's main index and, if updates changed it, their index. Either may be unloaded.
+   */
   public static List<IndexPart> of(SegmentView view, JsonPath field) {
     if (!view.payloads().mayHaveChanged(field)) {
       return List.of(new IndexPart(view, view.indexes(), Kind.ALL_ROWS));
@@ -36,8 +39,8 @@ public record IndexPart(SegmentView view, FieldIndexes indexes, Kind kind) {
   }
 
   /**
-   * Returns the parts for a read that requires the index. If one is not loaded, builds a temporary
-   * index from the read's memory reservation.
+   * Returns a field's indexes for a read that requires them. One that is not loaded is built
+   * temporarily, within the read's memory reservation.
    */
   public static List<IndexPart> forRead(
       SegmentView view, JsonPath field, Deadline deadline, UsageCounter tally) {
@@ -61,12 +64,12 @@ public record IndexPart(SegmentView view, FieldIndexes indexes, Kind kind) {
     return new IndexPart(view, own, kind);
   }
 
-  /** Returns the number of entries in the view. */
+  /** Returns the number of index entries, rows or payload updates, that the view covers. */
   public int bound() {
     return kind == Kind.UPDATES ? view.payloads().count() : view.bound();
   }
 
-  /** Returns the row of an entry, or -1 if the entry is outdated or not in the view. */
+  /** Maps an index entry to its row, or to -1 if it is superseded or newer than the view. */
   public int row(int entry) {
     if (entry >= bound()) {
       return -1;
@@ -80,13 +83,13 @@ public record IndexPart(SegmentView view, FieldIndexes indexes, Kind kind) {
     return row < view.bound() ? row : -1;
   }
 
-  /** Returns true if the entry holds the current value of a row that passes the test. */
+  /** Returns true if the index entry is not superseded and its row passes the test. */
   public boolean matches(int entry, IntPredicate rows) {
     int row = row(entry);
     return row >= 0 && rows.test(row);
   }
 
-  /** Returns the entries that hold the current values of these rows. */
+  /** Maps rows to the index entries that hold their current payload values. */
   public RoaringBitmap entriesOf(RoaringBitmap rows) {
     var versions = view.payloads();
     return switch (kind) {

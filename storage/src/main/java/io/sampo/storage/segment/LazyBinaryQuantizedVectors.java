@@ -25,7 +25,7 @@ public final class LazyBinaryQuantizedVectors {
    * Divisor of the search timeout that gives the time limit for quantizing: 60 ms by default. The
    * limit matters before JIT compilation, when quantizing is many times slower.
    */
-  private static final int PARTS_OF_TIME = 1000;
+  private static final int TIMEOUT_DIVISOR = 1000;
 
   private final int dimension;
   private final Distance distance;
@@ -61,7 +61,7 @@ public final class LazyBinaryQuantizedVectors {
       return true;
     }
     long worth = worthNanos / ((long) NANOS_PER_DIMENSION * dimension);
-    long untilNanos = System.nanoTime() + deadline.allowed().toNanos() / PARTS_OF_TIME;
+    long untilNanos = System.nanoTime() + deadline.allowed().toNanos() / TIMEOUT_DIVISOR;
     BooleanSupplier isLate = () -> System.nanoTime() - untilNanos >= 0;
     return extend(bound, Math.clamp(worth, MIN_BATCH, Integer.MAX_VALUE), isLate).count() >= bound;
   }

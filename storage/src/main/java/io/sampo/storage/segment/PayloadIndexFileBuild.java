@@ -21,10 +21,12 @@ import org.jspecify.annotations.Nullable;
  * Deleted rows are included, because older views still see them. Not thread-safe.
  */
 final class PayloadIndexFileBuild {
-  /** Heap of a build if the budget has room. More would only make the spilled parts fewer. */
+  /** Maximum heap of a payload index build. More would only reduce the number of spill files. */
   private static final long MAX_HEAP_BYTES = 64L << 20;
 
-  /** Minimum heap per index. Indexes beyond that take another pass over the payloads. */
+  /**
+   * Minimum heap per index being built. Those that do not fit need another pass over the payloads.
+   */
   private static final long MIN_INDEX_BYTES = 4L << 20;
 
   /** A build takes at most the memory budget divided by this. */
@@ -71,7 +73,10 @@ final class PayloadIndexFileBuild {
     }
   }
 
-  /** Reserves what is free. The minimum overdraws a full budget, since the result frees heap. */
+  /**
+   * Reserves heap for an index build and returns the amount. Takes a minimum even from a full
+   * memory budget, because moving indexes to files frees heap.
+   */
   private static long reserve(Reservation memory, long maxBytes) {
     for (long bytes = Math.min(MAX_HEAP_BYTES, maxBytes); bytes > MIN_INDEX_BYTES; bytes /= 2) {
       if (memory.tryGrow(bytes)) {
@@ -95,7 +100,7 @@ final class PayloadIndexFileBuild {
     }
   }
 
-  /** One index of a pass. Its failure on a value does not stop the others. */
+  /** The build of one payload index. Its failure does not stop the others in the same pass. */
   private final class Build {
     private final JsonPath field;
     private final FieldSchema schema;

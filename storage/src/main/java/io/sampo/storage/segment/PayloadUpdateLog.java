@@ -24,7 +24,7 @@ import java.util.function.IntConsumer;
 record PayloadUpdateLog(AppendFile records, PayloadFile payloads, AppendFile keys) {
   private static final int RECORD_BYTES = 32;
   private static final long CHUNK = 1L << 20;
-  private static final int HAS_CELLS = Integer.MIN_VALUE;
+  private static final int HAS_FIELD_STAMPS = Integer.MIN_VALUE;
   private static final ValueLayout.OfLong LONG =
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final ValueLayout.OfInt INT =
@@ -91,7 +91,7 @@ record PayloadUpdateLog(AppendFile records, PayloadFile payloads, AppendFile key
   StoredPayload payload(int update) {
     int length = intAt(update, 24);
     return new StoredPayload(
-        payloads, longAt(update, 16), length & ~HAS_CELLS, length < 0, longAt(update, 8));
+        payloads, longAt(update, 16), length & ~HAS_FIELD_STAMPS, length < 0, longAt(update, 8));
   }
 
   void forEachKey(IntConsumer hashes) {
@@ -110,7 +110,7 @@ record PayloadUpdateLog(AppendFile records, PayloadFile payloads, AppendFile key
     return records.chunk((int) (at / CHUNK)).get(LONG, at % CHUNK);
   }
 
-  /** Updates that are not in the files yet. */
+  /** A write buffer for payload updates that have not been appended to the log yet. */
   final class Batch {
     private static final int INITIAL_BYTES = 1 << 10;
 
@@ -124,7 +124,7 @@ record PayloadUpdateLog(AppendFile records, PayloadFile payloads, AppendFile key
       newRecords.putInt(previous);
       newRecords.putLong(operation);
       newRecords.putLong(payloads.file().lengthBytes() + newPayloads.position());
-      newRecords.putInt(content.cells().length > 0 ? length | HAS_CELLS : length);
+      newRecords.putInt(content.cells().length > 0 ? length | HAS_FIELD_STAMPS : length);
       newRecords.putInt(replacedLength);
       PayloadFile.put(newPayloads, content.payload(), content.cells());
     }

@@ -49,7 +49,7 @@ public final class PayloadUpdates {
     }
   }
 
-  /** Returns the payloads as of the last {@link #write}. */
+  /** Returns an immutable view of the segment's payloads, with all updates written so far. */
   public PayloadVersions current() {
     return current;
   }
@@ -88,7 +88,7 @@ public final class PayloadUpdates {
     index();
   }
 
-  /** Indexes the written updates, which the next filter would do otherwise. Thread-safe. */
+  /** Indexes the payload updates now, so that the next filtered read need not. Thread-safe. */
   public void index() {
     if (current.count() > 0) {
       indexes.covering(current);
@@ -116,7 +116,7 @@ public final class PayloadUpdates {
             segment, written.count(), rows, changedKeys.clone(), addedBytes, replacedBytes);
   }
 
-  /** Returns the last of the first {@code count} updates for a row that has one among them. */
+  /** Returns the number of the row's newest payload update below {@code count}. One must exist. */
   int lastOf(int row, int count) {
     int update = newest.get(row);
     VarHandle.acquireFence();

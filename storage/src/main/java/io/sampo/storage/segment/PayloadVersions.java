@@ -28,17 +28,17 @@ public record PayloadVersions(
     return segment.updates().log().payload(update);
   }
 
-  /** Returns the update that holds the row's current payload, or -1. */
+  /** Returns the number of the row's latest payload update, or -1 if it has none. */
   int updateOf(int row) {
     return count > 0 && updatedRows.contains(row) ? segment.updates().lastOf(row, count) : -1;
   }
 
-  /** Returns the row that an update was written for. */
+  /** Returns the row that a payload update applies to, even if the update is superseded. */
   public int targetOf(int update) {
     return segment.updates().log().row(update);
   }
 
-  /** Returns the row of an update, or -1 if a later update has replaced it. */
+  /** Returns the row that a payload update applies to, or -1 if the update is superseded. */
   public int rowOf(int update) {
     int row = targetOf(update);
     return segment.updates().lastOf(row, count) == update ? row : -1;

@@ -24,10 +24,10 @@ import java.util.stream.IntStream;
  */
 record PointIdFile(Path path, RowFile rows, Longs slots, Ints olderRows, MemorySegment byId)
     implements PointIdIndex {
-  /** "SID1" in a little-endian file. */
+  /** The magic number of an id index file: "SID1" in little-endian order. */
   private static final int FORMAT = 0x31444953;
 
-  /** Opens the file, of which it reads only the end. */
+  /** Opens an id index file, reading only the section directory at its end. */
   static PointIdFile open(AppendFile file, RowFile rows) {
     var in = new SectionReader(file.whole(), FORMAT);
     var ids = new PointIdFile(file.path(), rows, in.nextLongs(), in.nextInts(), in.next());

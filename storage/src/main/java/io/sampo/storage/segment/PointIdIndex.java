@@ -12,13 +12,13 @@ public sealed interface PointIdIndex permits PointIdToRowTable, PointIdFile {
     };
   }
 
-  /** Like {@link #newest(PointId)}, for an id in the form of {@link RowFile}. */
+  /** Returns the newest row with the id given by its high and low 64 bits, or -1. */
   int newest(long high, long low, boolean uuid);
 
   /** Returns the previous row with the same id as {@code row}, or -1. */
   int older(int row);
 
-  /** Estimates the memory that no file backs. Thread-safe. */
+  /** Estimates the RAM that the id index takes, excluding mapped files. Thread-safe. */
   default long anonymousBytes() {
     return 0;
   }

@@ -28,7 +28,7 @@ public final class RowFile {
   private static final int ROWS_PER_CHUNK = 1 << SHIFT;
   private static final int MASK = ROWS_PER_CHUNK - 1;
   private static final int FLAGS = 64;
-  private static final int HAS_CELLS = Integer.MIN_VALUE;
+  private static final int HAS_FIELD_STAMPS = Integer.MIN_VALUE;
   private static final ValueLayout.OfLong LONG =
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final ValueLayout.OfInt INT =
@@ -117,7 +117,7 @@ public final class RowFile {
     batch.putLong(stamp.tick());
     batch.putLong(stamp.peer().value());
     batch.putLong(payloadOffset);
-    batch.putInt(hasCells ? payloadLength | HAS_CELLS : payloadLength);
+    batch.putInt(hasCells ? payloadLength | HAS_FIELD_STAMPS : payloadLength);
     batch.putInt(stamp.clock());
     for (int word = 0; word < flagWords; word++) {
       batch.putLong(flags[word]);
@@ -182,7 +182,7 @@ public final class RowFile {
   }
 
   public int payloadLength(int row) {
-    return chunk(row).get(INT, at(row) + 56) & ~HAS_CELLS;
+    return chunk(row).get(INT, at(row) + 56) & ~HAS_FIELD_STAMPS;
   }
 
   /** Returns true if {@link FieldWriteTimestamps} follow the row's payload. */

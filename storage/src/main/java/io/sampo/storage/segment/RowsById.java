@@ -43,7 +43,7 @@ public final class RowsById {
     return order.count() >= bound ? order : extend(bound);
   }
 
-  /** Replaces the order in memory with the stored order of all rows. */
+  /** Switches from the in-memory id order to the one in the sealed segment's id index file. */
   synchronized void use(Sorted stored) {
     known = stored;
   }

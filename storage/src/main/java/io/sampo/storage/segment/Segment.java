@@ -183,7 +183,7 @@ public final class Segment {
   /** Opens those of the wanted payload indexes that are on disk, and leaves the others unloaded. */
   public void readIndexes(Map<JsonPath, FieldSchema> wanted, UsageCounter tally) {
     indexes = FieldIndexes.empty(memory);
-    // Declare all first: their order decides which field has per-value graphs.
+    // Register all indexes first, as their order selects the field for the payload_m graph.
     var pending = new FieldIndexes.Failure(new IllegalStateException("not loaded yet"), 0);
     wanted.forEach((field, schema) -> indexes.unload(field, schema, pending));
     indexFiles.load(wanted, tally);
@@ -263,7 +263,7 @@ public final class Segment {
     }
   }
 
-  /** Returns the vector count of each slot. Writer thread only. */
+  /** Returns, for each vector field, how many rows have that vector. Writer thread only. */
   public List<Manifest.VectorCount> vectorCounts() {
     return vectors.stream().map(VectorFieldStorage::vectorCount).toList();
   }
@@ -330,7 +330,7 @@ public final class Segment {
     return files.values().stream().mapToLong(AppendFile::lengthBytes).sum();
   }
 
-  /** Returns the payload that the row was written with, which {@link #indexes} cover. */
+  /** Returns the row's original payload, ignoring later payload updates, as {@link #indexes} do. */
   Payload payload(int row, UsageCounter tally) {
     return originalPayload(row).read(tally).payload();
   }

@@ -81,7 +81,7 @@ public final class SegmentIndexFiles {
     return ids == null ? null : parse(ids, () -> PointIdFile.open(ids, segment.rows()));
   }
 
-  /** Serves the wanted payload indexes from the opened files, and removes the other files. */
+  /** Loads the wanted payload indexes from their files, and discards files that match none. */
   void load(Map<JsonPath, FieldSchema> wanted, UsageCounter tally) {
     var missing = new LinkedHashMap<>(wanted);
     files
@@ -117,10 +117,7 @@ public final class SegmentIndexFiles {
     }
   }
 
-  /**
-   * Reads all of each opened file that would serve ids or these indexes, and throws if it is
-   * malformed.
-   */
+  /** Reads the id index and these payload index files in full, and throws if one is malformed. */
   public void validate(Map<JsonPath, FieldSchema> schemas) {
     files.resetModes();
     if (segment.ids() instanceof PointIdFile ids) {
@@ -193,7 +190,8 @@ public final class SegmentIndexFiles {
   }
 
   /**
-   * Gives a sealed segment the id index and exactly these payload indexes, all as files.
+   * Writes the missing files of a sealed segment's id index and of the given payload indexes, and
+   * drops all other payload indexes.
    *
    * @throws CancellationException if {@code cancelled} returns true
    */
@@ -271,7 +269,7 @@ public final class SegmentIndexFiles {
     }
   }
 
-  /** Returns true if {@link #applyMemoryModes} has nothing to do. */
+  /** Returns true if all index files are already cold, cached or pinned as configured. */
   public boolean hasMemoryModes(@Nullable Memory ofIds) {
     return memoryModes(ofIds).entrySet().stream()
         .allMatch(file -> files.hasMode(file.getKey(), file.getValue()));

@@ -10,12 +10,12 @@ import java.util.Arrays;
  * writer thread; readers see at least the values set before their view was published.
  */
 final class SparseLongColumn {
-  /** A page holds the values of 8 rows, one cache line. */
+  /** Log2 of the rows per page: 8 values, which fill one cache line. */
   private static final int PAGE_SHIFT = 3;
 
   private static final int PAGE_MASK = (1 << PAGE_SHIFT) - 1;
 
-  /** Values are allocated in chunks of 32 KiB. */
+  /** Log2 of the values per allocation, which takes 32 KiB. */
   private static final int CHUNK_SHIFT = 12;
 
   private static final int CHUNK_MASK = (1 << CHUNK_SHIFT) - 1;
@@ -25,7 +25,7 @@ final class SparseLongColumn {
 
   private volatile MemorySegment[] chunks = {};
 
-  /** The number of pages that {@link #pages} covers. */
+  /** The number of entries in the page table. */
   private volatile int pageCount;
 
   private int usedValues;

@@ -9,9 +9,11 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.shard.Deadline;
 import org.roaringbitmap.RoaringBitmap;
 
-/** Evaluates conditions on the payload updates of a view. To the filter, each update is a row. */
+/** Presents a segment's payload updates as the rows of a segment, so filters can run on them. */
 record UpdatedPayloadFilter(SegmentView view, FieldIndexes indexes) implements FilterableSegment {
-  /** Implements {@link FilterableSegment#withUpdates}. */
+  /**
+   * Corrects an index's matches by evaluating the condition again on rows with updated payloads.
+   */
   static RoaringBitmap correct(
       SegmentView view, Condition condition, RoaringBitmap original, Deadline deadline) {
     var versions = view.payloads();

@@ -24,7 +24,10 @@ final class UpdatedPayloadIndexes {
     this.segment = segment;
   }
 
-  /** Returns indexes of at least these updates. One that was denied memory is unloaded. */
+  /**
+   * Returns payload indexes that cover at least these updates. An index that does not fit in memory
+   * is left unloaded.
+   */
   FieldIndexes covering(PayloadVersions versions) {
     var known = indexes;
     return known != null && indexed >= versions.count() && known.schemas().equals(wanted(versions))

@@ -60,7 +60,7 @@ public abstract sealed class VectorFieldStorage
     return field;
   }
 
-  /** Adds to the vector count; {@code missing} is the first row that lacks one, or MAX_VALUE. */
+  /** Counts appended vectors; {@code missing} is the first row without one, or MAX_VALUE. */
   final void added(int vectors, int missing) {
     count.addAndGet(vectors);
     firstMissing = Math.min(firstMissing, missing);

@@ -73,7 +73,7 @@ public record VectorIndexPolicy(CollectionConfig config, FieldIndexes payloads) 
         (int) Math.min(m, Integer.MAX_VALUE / 2),
         Math.clamp(orZero(hnsw.efConstruct()), 1, 1 << 20),
         isCoded,
-        // inline codes double as quantization
+        // A graph with inline quantized vectors needs no separate quantized copy.
         isCoded ? 0 : QuantizationPolicy.bits(field, quantization(field)),
         group);
   }
@@ -98,7 +98,7 @@ public record VectorIndexPolicy(CollectionConfig config, FieldIndexes payloads) 
         && (quantization(field) != null || field.size() >= HnswConfig.MIN_INLINE_DIMENSION);
   }
 
-  /** Returns true if a graph is on disk, and its 1-bit codes are kept in memory to be scanned. */
+  /** Returns true if searches may scan in-memory 1-bit vectors instead of this on-disk graph. */
   public boolean scansWhileCold(VectorField field, GraphSettings graph) {
     var hnsw = hnsw(field);
     boolean isCold =

@@ -113,13 +113,13 @@ public final class WritableSegmentSet {
 
   private @Nullable Location find(long high, long low, boolean uuid) {
     if (appender != null) {
-      var row = living(appender.segment(), high, low, uuid);
+      var row = liveRow(appender.segment(), high, low, uuid);
       if (row >= 0) {
         return new Location(appender.segment(), row);
       }
     }
     for (int i = sealed.size() - 1; i >= 0; i--) {
-      var row = living(sealed.get(i), high, low, uuid);
+      var row = liveRow(sealed.get(i), high, low, uuid);
       if (row >= 0) {
         return new Location(sealed.get(i), row);
       }
@@ -127,7 +127,7 @@ public final class WritableSegmentSet {
     return null;
   }
 
-  private static int living(Segment segment, long high, long low, boolean uuid) {
+  private static int liveRow(Segment segment, long high, long low, boolean uuid) {
     var row = segment.ids().newest(high, low, uuid);
     return row >= 0 && segment.deleted().deletedBy(row) == 0 ? row : -1;
   }

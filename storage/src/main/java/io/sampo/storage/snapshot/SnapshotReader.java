@@ -88,10 +88,10 @@ public final class SnapshotReader {
     } catch (IOException e) {
       throw StorageException.of(folder, e);
     }
-    throw cutShort();
+    throw truncated();
   }
 
-  private static BadSnapshotException cutShort() {
+  private static BadSnapshotException truncated() {
     return new BadSnapshotException("it is cut short");
   }
 
@@ -147,7 +147,7 @@ public final class SnapshotReader {
   private String copy(Tar.Entry entry, OutputStream out) throws IOException, BadSnapshotException {
     var digest = Sha256.digest();
     if (chunks.move(in, entry.lengthBytes(), out, digest) > 0) {
-      throw cutShort();
+      throw truncated();
     }
     in.readNBytes(entry.padding());
     return Sha256.hex(digest);
@@ -160,7 +160,7 @@ public final class SnapshotReader {
 
   private static Tar.@Nullable Entry entry(byte[] header) throws BadSnapshotException {
     if (header.length < Tar.BLOCK) {
-      throw cutShort();
+      throw truncated();
     }
     return Tar.isEnd(header) ? null : Tar.entry(header);
   }

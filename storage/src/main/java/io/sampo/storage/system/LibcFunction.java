@@ -19,7 +19,7 @@ public final class LibcFunction {
   private final String name;
   private final FunctionDescriptor type;
   private final Linker.Option[] options;
-  private boolean sought;
+  private boolean lookedUp;
   private @Nullable MethodHandle found;
 
   private LibcFunction(String name, FunctionDescriptor type, Linker.Option[] options) {
@@ -35,8 +35,8 @@ public final class LibcFunction {
 
   @SuppressWarnings("restricted") // callers pass the signatures from the man pages
   private synchronized @Nullable MethodHandle handle() {
-    if (!sought) {
-      sought = true;
+    if (!lookedUp) {
+      lookedUp = true;
       try {
         var linker = Linker.nativeLinker();
         found =

@@ -52,10 +52,10 @@ public enum ThreadPriority {
           FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, ADDRESS, JAVA_LONG, JAVA_LONG),
           Linker.Option.firstVariadicArg(1));
 
-  private final int nicer;
+  private final int niceIncrement;
 
-  ThreadPriority(int nicer) {
-    this.nicer = nicer;
+  ThreadPriority(int niceIncrement) {
+    this.niceIncrement = niceIncrement;
   }
 
   /**
@@ -79,7 +79,7 @@ public enum ThreadPriority {
           && attributes.get(JAVA_INT, POLICY_AT) == SCHED_OTHER) {
         attributes.set(JAVA_LONG, FLAGS_AT, RESET_ON_FORK);
         attributes.set(
-            JAVA_INT, NICE_AT, Math.min(NICEST, attributes.get(JAVA_INT, NICE_AT) + nicer));
+            JAVA_INT, NICE_AT, Math.min(NICEST, attributes.get(JAVA_INT, NICE_AT) + niceIncrement));
         attributes.set(JAVA_LONG, RUNTIME_AT, SLICE_NANOS);
         var _ = SYSCALL.call(SCHED_SETATTR, thread, attributes, 0L, 0L);
       }

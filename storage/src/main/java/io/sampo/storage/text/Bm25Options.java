@@ -48,7 +48,7 @@ record Bm25Options(Map<String, @Nullable Object> options) {
         : Arrays.stream(Tokenizer.values())
             .filter(tokenizer -> tokenizer.name().equalsIgnoreCase(name))
             .findFirst()
-            .orElseThrow(() -> wrong("tokenizer"));
+            .orElseThrow(() -> invalidOption("tokenizer"));
   }
 
   private Stopwords stopwords(String language) {
@@ -62,7 +62,7 @@ record Bm25Options(Map<String, @Nullable Object> options) {
               false,
               names(words(set.get("languages")), TextIndexLanguages.STOPWORDS),
               words(set.get("custom")));
-      default -> throw wrong("stopwords");
+      default -> throw invalidOption("stopwords");
     };
   }
 
@@ -72,7 +72,7 @@ record Bm25Options(Map<String, @Nullable Object> options) {
           case null -> language;
           case Map<?, ?> stemmer when stemmer.get("language") instanceof String name -> name;
           case Map<?, ?> _ -> "";
-          default -> throw wrong("stemmer");
+          default -> throw invalidOption("stemmer");
         };
     return names(List.of(wanted), TextIndexLanguages.SNOWBALL).stream()
         .findFirst()
@@ -105,12 +105,12 @@ record Bm25Options(Map<String, @Nullable Object> options) {
   private <T> @Nullable T option(String name, Class<T> type) {
     var value = options.get(name);
     if (value != null && !type.isInstance(value)) {
-      throw wrong(name);
+      throw invalidOption(name);
     }
     return type.cast(value);
   }
 
-  private RejectedException wrong(String name) {
+  private RejectedException invalidOption(String name) {
     return new RejectedException(
         new Rejection.BadInput("BM25 " + name + " cannot be " + options.get(name)));
   }

@@ -26,7 +26,7 @@ import org.tartarus.snowball.ext.TurkishStemmer;
 
 /** The Snowball stemmers by English language name. A stemmer instance is not thread-safe. */
 final class Stemmers {
-  private static final Map<String, Supplier<SnowballStemmer>> MAKERS =
+  private static final Map<String, Supplier<SnowballStemmer>> FACTORIES =
       Map.ofEntries(
           Map.entry("arabic", ArabicStemmer::new),
           Map.entry("armenian", ArmenianStemmer::new),
@@ -52,6 +52,6 @@ final class Stemmers {
 
   /** Returns a stemmer factory, or empty if the language has none. */
   static Optional<Supplier<SnowballStemmer>> of(String language) {
-    return Optional.ofNullable(MAKERS.get(language));
+    return Optional.ofNullable(FACTORIES.get(language));
   }
 }

@@ -27,8 +27,8 @@ public final class TextAnalysis {
   static final int MAX_PREFIX_LENGTH = 256;
 
   private final Tokenizer tokenizer;
-  private final long shortest;
-  private final long longest;
+  private final long minTokenLength;
+  private final long maxTokenLength;
   private final boolean lowers;
   private final boolean folds;
   private final Set<String> stopwords = new HashSet<>();
@@ -36,9 +36,9 @@ public final class TextAnalysis {
 
   public TextAnalysis(TextParams params) {
     tokenizer = Objects.requireNonNullElse(params.tokenizer(), Tokenizer.WORD);
-    shortest = Objects.requireNonNullElse(params.minTokenLen(), 0L);
+    minTokenLength = Objects.requireNonNullElse(params.minTokenLen(), 0L);
     long most = tokenizer == Tokenizer.PREFIX ? MAX_PREFIX_LENGTH : Long.MAX_VALUE;
-    longest = Math.min(most, Objects.requireNonNullElse(params.maxTokenLen(), most));
+    maxTokenLength = Math.min(most, Objects.requireNonNullElse(params.maxTokenLen(), most));
     lowers = !Objects.equals(params.lowercase(), false);
     folds = Objects.equals(params.asciiFolding(), true);
     stemmer = stemmer(params.stemmer());
@@ -78,7 +78,8 @@ public final class TextAnalysis {
           cut(text, word -> chain.pass(word, token -> tokens.take(token, true)));
       case PREFIX -> WordTokenizer.cut(text, word -> prefixes(word, chain, tokens));
       case CODE ->
-          CodeTokenizer.document(text, (word, isPart) -> takeOfCode(word, isPart, chain, tokens));
+          CodeTokenizer.document(
+              text, (word, isPart) -> emitCodeToken(word, isPart, chain, tokens));
     }
   }
 
@@ -112,7 +113,7 @@ public final class TextAnalysis {
     }
   }
 
-  private void takeOfCode(String word, boolean isPart, Chain chain, Document tokens) {
+  private void emitCodeToken(String word, boolean isPart, Chain chain, Document tokens) {
     if (isPart || lowers) {
       chain.pass(word, token -> tokens.take(token, isPart));
     }
@@ -124,9 +125,9 @@ public final class TextAnalysis {
         word,
         whole -> {
           int end = 0;
-          for (long length = 1; end < whole.length() && length <= longest; length++) {
+          for (long length = 1; end < whole.length() && length <= maxTokenLength; length++) {
             end += Character.charCount(whole.codePointAt(end));
-            if (length >= shortest) {
+            if (length >= minTokenLength) {
               tokens.take(whole.substring(0, end), true);
             }
           }
@@ -137,11 +138,11 @@ public final class TextAnalysis {
   private void addPrefix(String word, List<String> tokens) {
     var whole = lowered(folded(word));
     int length = whole.codePointCount(0, whole.length());
-    if (length >= shortest) {
+    if (length >= minTokenLength) {
       tokens.add(
-          length <= longest
+          length <= maxTokenLength
               ? whole
-              : whole.substring(0, whole.offsetByCodePoints(0, (int) longest)));
+              : whole.substring(0, whole.offsetByCodePoints(0, (int) maxTokenLength)));
     }
   }
 
@@ -169,7 +170,7 @@ public final class TextAnalysis {
           word,
           token -> {
             int length = token.codePointCount(0, token.length());
-            if (length >= shortest && length <= longest) {
+            if (length >= minTokenLength && length <= maxTokenLength) {
               tokens.take(token);
             }
           });

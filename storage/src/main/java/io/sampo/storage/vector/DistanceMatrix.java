@@ -50,7 +50,7 @@ public final class DistanceMatrix {
   }
 
   /**
-   * Removes all columns.
+   * Removes all column vectors, to start a new matrix.
    *
    * @param nearbyRow subtracted from all vectors, so that distances stay precise far from the
    *     origin
@@ -60,7 +60,9 @@ public final class DistanceMatrix {
     read(nearbyRow, origin);
   }
 
-  /** Replaces the block by the vectors of {@code rows[0..count)}. */
+  /**
+   * Loads the vectors of {@code rows[0..count)} as the current block, to compare or add as columns.
+   */
   public void load(int[] rows, int count) {
     blockSize = count;
     for (int i = 0; i < count; i++) {
@@ -86,7 +88,7 @@ public final class DistanceMatrix {
     }
   }
 
-  /** Appends the block to the columns. Only the last block may be partial. */
+  /** Adds the loaded block of vectors as matrix columns. Only the last block may be partial. */
   public void addColumns() {
     for (int i = 0; i < blockSize; i += TILE_ROWS) {
       int column = columns + i;
@@ -113,7 +115,7 @@ public final class DistanceMatrix {
     }
   }
 
-  /** Compares the block with all columns. */
+  /** Computes the dot products of the loaded block of vectors with all column vectors. */
   public void multiply() {
     for (int column = 0; column < columns; column += TILE_COLUMNS) {
       var panel = panels.get(column / TILE_COLUMNS);
@@ -124,8 +126,8 @@ public final class DistanceMatrix {
   }
 
   /**
-   * Fills {@code nearest} with the columns below {@code bound} that are nearest to one vector of
-   * the multiplied block, nearest first. Returns their count.
+   * Fills {@code nearest} with the columns below {@code bound} that are closest to loaded vector
+   * {@code index}, closest first, and returns their count. Call {@link #multiply} first.
    */
   public int nearest(int index, int bound, int[] nearest) {
     int end = padded(bound);

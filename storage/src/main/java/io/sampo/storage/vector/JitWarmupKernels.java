@@ -75,7 +75,7 @@ final class JitWarmupKernels implements DistanceKernels {
   }
 
   /** Marks the SIMD kernel as JIT-compiled if the call timed from {@code startNanos} was fast. */
-  @SuppressWarnings("EnumOrdinal") // the index that isFast reads
+  @SuppressWarnings("EnumOrdinal") // isFast is indexed by ordinal
   private void noteSpeed(Distance distance, float[] query, int rows, long startNanos) {
     long most = rows * (MAX_NANOS_PER_ROW + MAX_NANOS_PER_DIMENSION * query.length);
     if (nanoTime.getAsLong() - startNanos < most) {

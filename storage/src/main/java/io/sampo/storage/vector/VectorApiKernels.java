@@ -30,12 +30,12 @@ public final class VectorApiKernels implements DistanceKernels {
   private static final long LANE_BYTES = (long) LANES * Float.BYTES;
   private static final ValueLayout.OfFloat FLOAT =
       ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-  private static final VectorShuffle<Float> BY_8 = turnedBy(8);
-  private static final VectorShuffle<Float> BY_4 = turnedBy(4);
-  private static final VectorShuffle<Float> BY_2 = turnedBy(2);
-  private static final VectorShuffle<Float> BY_1 = turnedBy(1);
+  private static final VectorShuffle<Float> BY_8 = rotatedBy(8);
+  private static final VectorShuffle<Float> BY_4 = rotatedBy(4);
+  private static final VectorShuffle<Float> BY_2 = rotatedBy(2);
+  private static final VectorShuffle<Float> BY_1 = rotatedBy(1);
 
-  private static VectorShuffle<Float> turnedBy(int lanes) {
+  private static VectorShuffle<Float> rotatedBy(int lanes) {
     return VectorShuffle.fromOp(SPECIES, lane -> (lane + lanes) % LANES);
   }
 

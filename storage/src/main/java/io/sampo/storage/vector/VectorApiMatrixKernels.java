@@ -15,11 +15,11 @@ final class VectorApiMatrixKernels {
   private static final VectorSpecies<Integer> INTS = FLOATS.withLanes(int.class);
   static final int LANES = FLOATS.length();
 
-  // A tile takes eight accumulators, which fit in the registers of every supported processor.
+  // Tile size of the matrix product: eight accumulators, which fit in registers on every CPU.
   static final int TILE_ROWS = 4;
   static final int TILE_COLUMNS = 2 * LANES;
 
-  /** The bits of a sort key that hold the column. */
+  /** The low bits of a packed (distance, column) sort key, which hold the column. */
   static final int COLUMN_MASK = DistanceMatrix.MAX_COLUMNS - 1;
 
   private static final int[] COLUMNS = IntStream.range(0, DistanceMatrix.MAX_COLUMNS).toArray();
@@ -105,7 +105,7 @@ final class VectorApiMatrixKernels {
   static int ceiling(int[] keys, int end, int least) {
     var min = IntVector.broadcast(INTS, Integer.MAX_VALUE);
     for (int i = 0; i != end; i += LANES) {
-      // Smaller keys wrap around and become the largest.
+      // Keys below `least` wrap around to the largest values, so the minimum ignores them.
       min = min.min(IntVector.fromArray(INTS, keys, i).sub(least).and(Integer.MAX_VALUE));
     }
     return least + min.reduceLanes(VectorOperators.MIN);

@@ -54,7 +54,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Applies random operations to a shard and to a map. A second shard receives the map's points only
- * as upserts, so it has no payload updates, and both shards must answer all reads alike.
+ * as upserts, so it has no payload updates, and both shards must return the same results for all
+ * reads.
  */
 class PayloadUpdateModelTest {
   private static final int IDS = 120;

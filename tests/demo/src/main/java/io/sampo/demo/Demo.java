@@ -24,9 +24,8 @@ import net.sf.extjwnl.data.Word;
 import net.sf.extjwnl.dictionary.Dictionary;
 
 /**
- * What an application does with a vector database: embeds the glosses that WordNet gives for
- * mammals, stores them over gRPC, and finds animals by what is said of them. It is written against
- * LangChain4j's store for Qdrant and does not know Sampo.
+ * A sample application: embeds WordNet's definitions of mammals, stores them over gRPC, and finds
+ * animals by description. It uses LangChain4j's Qdrant store and has no code specific to Sampo.
  */
 public final class Demo {
   private static final String COLLECTION = "animals";
@@ -54,8 +53,7 @@ public final class Demo {
               COLLECTION,
               VectorParams.newBuilder().setSize(DIMENSION).setDistance(Distance.Cosine).build())
           .get();
-      var store =
-          QdrantEmbeddingStore.builder().client(client).collectionName(COLLECTION).build();
+      var store = QdrantEmbeddingStore.builder().client(client).collectionName(COLLECTION).build();
       var model = new AllMiniLmL6V2EmbeddingModel();
       store(glosses(), model, store);
       System.out.printf(
@@ -78,8 +76,7 @@ public final class Demo {
               .map(key -> UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8)).toString())
               .toList();
       store.addAll(ids, model.embedAll(batch).content(), batch);
-      System.out.printf(
-          "\rembedding and storing %,5d of %,d", from + batch.size(), glosses.size());
+      System.out.printf("\rembedding and storing %,5d of %,d", from + batch.size(), glosses.size());
       System.out.flush();
     }
     System.out.printf(", %.0f s%n", (System.nanoTime() - start) / 1e9);
@@ -105,10 +102,10 @@ public final class Demo {
     return text.length() <= 90 ? text : text.substring(0, 89) + "…";
   }
 
-  /** The gloss of every kind of mammal, found by walking down from the word. */
+  /** Returns the definition of every mammal, by walking WordNet's hyponyms of "mammal". */
   private static List<TextSegment> glosses() throws JWNLException {
     var dictionary = Dictionary.getDefaultResourceInstance();
-    // get(0) and not getFirst(): the library's list is loaded by the former alone.
+    // The library's list loads lazily, which get(0) triggers and getFirst() does not.
     var mammal = dictionary.getIndexWord(POS.NOUN, "mammal").getSenses().get(0);
     var seen = new LinkedHashSet<Synset>(List.of(mammal));
     var open = new ArrayDeque<>(seen);

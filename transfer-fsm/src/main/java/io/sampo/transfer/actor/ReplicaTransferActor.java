@@ -36,7 +36,7 @@ public abstract sealed class ReplicaTransferActor extends TransferActor
     return switch (transfer.method()) {
       case WAL_DELTA -> new WalDeltaActor(transfer, targetState, port);
       case SNAPSHOT -> new SnapshotActor(transfer, targetState, port);
-      // A resharding spawns its own transfers. Without one, both methods copy all points.
+      // Outside of a resharding, which spawns its own actors, both methods copy all points.
       case STREAM_RECORDS, RESHARDING_STREAM_RECORDS ->
           new StreamRecordsActor(transfer, targetState, port);
     };

@@ -50,7 +50,7 @@ public final class ReplicaFileCopier {
   private final Executor executor;
   private final Map<ReplicaId, Progress> progress = new ConcurrentHashMap<>();
   private final Map<ReplicaId, ReportedProgress> reported = new ConcurrentHashMap<>();
-  private final PerKeyTaskQueue<ReplicaId> turns = new PerKeyTaskQueue<>();
+  private final PerKeyTaskQueue<ReplicaId> taskQueue = new PerKeyTaskQueue<>();
 
   private record ReportedProgress(long transfer, FileProgress progress) {}
 
@@ -84,7 +84,7 @@ public final class ReplicaFileCopier {
    * @return true once the replica has opened with the copied files; false if it needs another call
    */
   public CompletionStage<Boolean> from(PeerId source, ReplicaId id, long transfer) {
-    return turns.take(
+    return taskQueue.take(
         id,
         () ->
             CompletableFuture.supplyAsync(() -> new Step(source, id, transfer).run(), executor)
@@ -122,7 +122,7 @@ public final class ReplicaFileCopier {
   /** Deletes the files downloaded for a replica if it was removed or has become active. */
   public void deleteObsoleteDownloads(ReplicaId id) {
     if (isOver(id)) {
-      turns.take(id, () -> CompletableFuture.runAsync(() -> remove(id), executor));
+      taskQueue.take(id, () -> CompletableFuture.runAsync(() -> remove(id), executor));
     }
   }
 

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 /** Sends a local replica's points that match a filter to another shard's replica. Thread-safe. */
 public final class FilteredPointSender {
   private final ReplicaPointStreamer feed;
-  private final MergeClient line;
+  private final MergeClient client;
 
   /** Client for the target replicas. */
   @FunctionalInterface
@@ -30,9 +30,9 @@ public final class FilteredPointSender {
   /** The replica that receives the points. */
   public record Target(ReplicaId replica, PeerId peer) {}
 
-  public FilteredPointSender(ReplicaPointStreamer feed, MergeClient line) {
+  public FilteredPointSender(ReplicaPointStreamer feed, MergeClient client) {
     this.feed = feed;
-    this.line = line;
+    this.client = client;
   }
 
   /**
@@ -66,7 +66,7 @@ public final class FilteredPointSender {
                       .toList();
               return chosen.isEmpty()
                   ? CompletableFuture.completedFuture(null)
-                  : line.merge(target.peer(), target.replica(), chosen);
+                  : client.merge(target.peer(), target.replica(), chosen);
             });
   }
 }

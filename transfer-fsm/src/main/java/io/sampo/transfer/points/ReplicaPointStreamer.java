@@ -58,7 +58,7 @@ public final class ReplicaPointStreamer {
   private final Executor reads;
 
   private final Map<ReplicaId, Progress> progress = new ConcurrentHashMap<>();
-  private final PerKeyTaskQueue<ReplicaId> turns = new PerKeyTaskQueue<>();
+  private final PerKeyTaskQueue<ReplicaId> taskQueue = new PerKeyTaskQueue<>();
 
   /** The receiver of streamed points and tombstones. */
   @FunctionalInterface
@@ -109,7 +109,7 @@ public final class ReplicaPointStreamer {
         .entrySet()
         .removeIf(
             one -> replicas.find(one.getKey()).filter(one.getValue().source()::equals).isEmpty());
-    return turns.take(
+    return taskQueue.take(
         source, () -> new Step(source, open(source), among, targetShards, sink).run(feed));
   }
 
@@ -239,7 +239,7 @@ public final class ReplicaPointStreamer {
               .toList();
       var given = source.settled();
       for (var ids : touched) {
-        given = given.thenCompose(_ -> give(ids));
+        given = given.thenCompose(_ -> sendByIds(ids));
       }
       var next = before.followed(before.logged() + portion.operations().size());
       return given.thenCompose(
@@ -249,7 +249,7 @@ public final class ReplicaPointStreamer {
           });
     }
 
-    private CompletionStage<Void> give(List<PointId> ids) {
+    private CompletionStage<Void> sendByIds(List<PointId> ids) {
       var chosen = Filter.must(new Condition.HasId(new HashSet<>(ids)));
       return read(
               id,

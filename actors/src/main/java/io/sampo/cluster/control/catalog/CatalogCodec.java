@@ -77,7 +77,7 @@ public final class CatalogCodec {
    */
   private static JsonFactory factory() {
     return JsonFactory.builder()
-        // older releases use the byte parser
+        // Older releases cannot parse an escaped surrogate pair in a field name.
         .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
         .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
         .streamReadConstraints(

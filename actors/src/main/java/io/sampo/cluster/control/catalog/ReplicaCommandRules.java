@@ -39,7 +39,8 @@ final class ReplicaCommandRules {
         continue;
       }
       if (set.to() == ReplicaState.ACTIVE && entry.isFilled(shard, set.peer())) {
-        continue; // only its transfer may activate it
+        // A transfer's target becomes Active only when that transfer finishes.
+        continue;
       }
       if (!set.to().isActive()
           && ReplicaSetRules.isLastSource(TransferRules.set(entry, shard), set.peer())) {
@@ -51,7 +52,8 @@ final class ReplicaCommandRules {
       if (set.to() == ReplicaState.DEAD) {
         TransferRules.abortAll(state, entry, shard, set.peer(), events);
         if (isReplacement(entry, shard, set.peer())) {
-          continue; // aborting its move has removed it
+          // Aborting the shard move has already removed this replica.
+          continue;
         }
       }
       events.add(

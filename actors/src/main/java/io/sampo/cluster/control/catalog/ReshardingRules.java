@@ -142,7 +142,7 @@ public final class ReshardingRules {
                     && known(entry).stage().mayBecome(advance.to()))
         .map(
             entry ->
-                hasTaker(entry)
+                hasActiveTarget(entry)
                     ? CatalogDecision.accept(
                         true, new ReshardingAdvanced(state.index() + 1, entry.name(), advance.to()))
                     : TransferRules.reject(
@@ -151,7 +151,7 @@ public final class ReshardingRules {
   }
 
   /** Returns false if a shard being added has no active replica to receive points. */
-  private static boolean hasTaker(CollectionEntry entry) {
+  private static boolean hasActiveTarget(CollectionEntry entry) {
     var now = known(entry);
     return !now.up() || entry.hasActive(new ShardId(now.shard()));
   }

@@ -288,7 +288,7 @@ final class TransferRules {
       return now;
     }
     if (transfer.toShard() != null) {
-      // Back to its initial state: requests use the fallback key, and the copy can be retried.
+      // Reset the target to Partial: requests use the fallback shard key until a retry succeeds.
       return now.withReplica(transfer.target(), transfer.to(), ReplicaState.PARTIAL);
     }
     return transfer.sync()

@@ -11,18 +11,18 @@ final class MicroRaftClock extends Clock {
   private static final long FIRST_MILLIS = 1_000_000_000_000L;
 
   private final RaftThread thread;
-  private final RaftTiming pace;
+  private final RaftTiming timing;
   private final long beginNanos;
 
-  MicroRaftClock(RaftThread thread, RaftTiming pace) {
+  MicroRaftClock(RaftThread thread, RaftTiming timing) {
     this.thread = thread;
-    this.pace = pace;
+    this.timing = timing;
     this.beginNanos = thread.nanoTime();
   }
 
   @Override
   public long millis() {
-    return FIRST_MILLIS + pace.libraryMillis(thread.nanoTime() - beginNanos);
+    return FIRST_MILLIS + timing.libraryMillis(thread.nanoTime() - beginNanos);
   }
 
   @Override

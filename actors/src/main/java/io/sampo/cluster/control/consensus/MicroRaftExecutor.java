@@ -17,9 +17,9 @@ final class MicroRaftExecutor implements RaftNodeExecutor {
   private static final long MILLI_NANOS = 1_000_000;
 
   private final RaftThread thread;
-  private final RaftTiming pace;
+  private final RaftTiming timing;
   private final RandomGenerator random;
-  private final TaskRunner turns;
+  private final TaskRunner runner;
   private boolean beating;
 
   /** The MicroRaft node's owner, which wraps each task to catch failures and publish status. */
@@ -31,17 +31,18 @@ final class MicroRaftExecutor implements RaftNodeExecutor {
     boolean within();
   }
 
-  MicroRaftExecutor(RaftThread thread, RaftTiming pace, RandomGenerator random, TaskRunner turns) {
+  MicroRaftExecutor(
+      RaftThread thread, RaftTiming timing, RandomGenerator random, TaskRunner runner) {
     this.thread = thread;
-    this.pace = pace;
+    this.timing = timing;
     this.random = random;
-    this.turns = turns;
+    this.runner = runner;
   }
 
   /** Runs the task inline if called from another Raft task, and queues it otherwise. */
   @Override
   public void execute(Runnable task) {
-    if (turns.within()) {
+    if (runner.within()) {
       task.run();
     } else {
       submit(task);
@@ -50,12 +51,12 @@ final class MicroRaftExecutor implements RaftNodeExecutor {
 
   @Override
   public void submit(Runnable task) {
-    thread.execute(() -> turns.run(task));
+    thread.execute(() -> runner.run(task));
   }
 
   @Override
   public void schedule(Runnable task, long delay, TimeUnit unit) {
-    thread.schedule(() -> turns.run(task), delayNanos(task, delay, unit));
+    thread.schedule(() -> runner.run(task), delayNanos(task, delay, unit));
   }
 
   private long delayNanos(Runnable task, long delay, TimeUnit unit) {
@@ -70,7 +71,7 @@ final class MicroRaftExecutor implements RaftNodeExecutor {
       return nanos + random.nextLong(Math.max(1, nanos * 2 / 3 / MILLI_NANOS)) * MILLI_NANOS;
     }
     return unit == TimeUnit.SECONDS || task instanceof LeaderBackoffResetTask
-        ? pace.realNanos(nanos)
+        ? timing.realNanos(nanos)
         : nanos;
   }
 }

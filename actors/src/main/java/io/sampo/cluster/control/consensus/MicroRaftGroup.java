@@ -60,7 +60,7 @@ public final class MicroRaftGroup implements RaftGroup {
   private final TreeMap<Long, List<PendingRequest<?>>> awaiting = new TreeMap<>();
   private ReadIndexBatcher<PendingRequest<Long>> confirmations;
   private int attempts;
-  private long begunNanos;
+  private long startedNanos;
 
   private MicroRaftGroup(
       RaftStartMode start,
@@ -129,15 +129,15 @@ public final class MicroRaftGroup implements RaftGroup {
       disk = environment.disk().get();
       run =
           new MicroRaftInstance(
-              start, settings, disk, environment, guards, counters, this::afterTurn);
+              start, settings, disk, environment, guards, counters, this::afterTask);
     } catch (RuntimeException | Error e) {
       close(disk);
       failed(e);
       return;
     }
-    // Once the store holds the member, a restart must never accept an empty store.
+    // The member is now persisted, so a later restart must fail if it finds the store empty.
     start = new RaftStartMode.Restored(start.self(), start.cluster());
-    begunNanos = thread.nanoTime();
+    startedNanos = thread.nanoTime();
     turn(MicroRaftInstance::start);
   }
 
@@ -166,10 +166,10 @@ public final class MicroRaftGroup implements RaftGroup {
   }
 
   /** Publishes the Raft status before completing futures, so callers see their own effects. */
-  private void afterTurn(MicroRaftInstance of) {
+  private void afterTask(MicroRaftInstance of) {
     var failure = of.failure();
     if (failure != null) {
-      if (thread.nanoTime() - begunNanos >= HEALTHY_NANOS) {
+      if (thread.nanoTime() - startedNanos >= HEALTHY_NANOS) {
         attempts = 0;
       }
       of.doAfterwards();
@@ -184,7 +184,7 @@ public final class MicroRaftGroup implements RaftGroup {
       leave();
       begin();
     } else {
-      show(of.view(new RaftMemberStatus.Condition.Working()));
+      publishStatus(of.view(new RaftMemberStatus.Condition.Working()));
       of.doAfterwards();
     }
   }
@@ -208,7 +208,7 @@ public final class MicroRaftGroup implements RaftGroup {
         "%s; restarting consensus thread (attempt %d, next attempt in %d sec)"
             .formatted(cause.getMessage(), attempts, pauseSeconds);
     LOG.error("Raft failed on peer {}: {}", published.view().self(), reason, cause);
-    show(idle(new RaftMemberStatus.Condition.Failed(reason)));
+    publishStatus(idle(new RaftMemberStatus.Condition.Failed(reason)));
     thread.schedule(this::begin, TimeUnit.SECONDS.toNanos(pauseSeconds));
   }
 
@@ -236,7 +236,7 @@ public final class MicroRaftGroup implements RaftGroup {
     }
     stopped = true;
     leave();
-    show(last);
+    publishStatus(last);
     requests.close();
     thread.end();
     ended.complete(null);
@@ -244,7 +244,7 @@ public final class MicroRaftGroup implements RaftGroup {
 
   // --- views
 
-  private void show(RaftMemberStatus next) {
+  private void publishStatus(RaftMemberStatus next) {
     published.publish(next);
     var ready = awaiting.headMap(next.applied(), true);
     if (!ready.isEmpty()) {
@@ -389,13 +389,13 @@ public final class MicroRaftGroup implements RaftGroup {
             requests.complete(request, null);
           } else {
             awaiting.computeIfAbsent(index, _ -> new ArrayList<>()).add(request);
-            thread.schedule(() -> giveUp(index, request, limit), limit.toNanos());
+            thread.schedule(() -> timeOut(index, request, limit), limit.toNanos());
           }
         });
     return request.response().minimalCompletionStage();
   }
 
-  private void giveUp(long index, PendingRequest<?> request, Duration limit) {
+  private void timeOut(long index, PendingRequest<?> request, Duration limit) {
     awaiting.computeIfPresent(
         index,
         (_, waiting) -> {

@@ -101,7 +101,7 @@ final class MicroRaftInstance implements MicroRaftExecutor.TaskRunner {
         new MicroRaftStore(
             disk, guards, counters, environment.listener(), thread::nanoTime, this::fail);
     var restored = store.load();
-    var pace = settings.timing();
+    var timing = settings.timing();
     var snapshot = restored.getSnapshotEntry();
     var wanted =
         settings.compactEntries() == 0
@@ -111,8 +111,8 @@ final class MicroRaftInstance implements MicroRaftExecutor.TaskRunner {
         guards.contains(MicroRaftWorkaround.CLOSE_SNAPSHOTS)
             ? SnapshotInterval.after(snapshot == null ? 0 : snapshot.getIndex(), wanted)
             : wanted;
-    this.clock = new MicroRaftClock(thread, pace);
-    this.steady = new StableFollowerTracker(pace.heartbeats());
+    this.clock = new MicroRaftClock(thread, timing);
+    this.steady = new StableFollowerTracker(timing.heartbeats());
     this.bridge =
         new StateMachineAdapter(
             environment.state().apply(disk),
@@ -123,8 +123,8 @@ final class MicroRaftInstance implements MicroRaftExecutor.TaskRunner {
             RaftNode.newBuilder()
                 .setGroupId(RaftCodec.GROUP)
                 .setRestoredState(restored)
-                .setConfig(config(interval, pace, restored))
-                .setExecutor(new MicroRaftExecutor(thread, pace, environment.random(), this))
+                .setConfig(config(interval, timing, restored))
+                .setExecutor(new MicroRaftExecutor(thread, timing, environment.random(), this))
                 .setClock(clock)
                 .setRandom(environment.random())
                 .setTransport(
@@ -144,16 +144,16 @@ final class MicroRaftInstance implements MicroRaftExecutor.TaskRunner {
     this.changes = new MembershipChanger(node, self, followers, guards, counters);
   }
 
-  private static RaftConfig config(int interval, RaftTiming pace, RestoredRaftState restored) {
+  private static RaftConfig config(int interval, RaftTiming timing, RestoredRaftState restored) {
     return RaftConfig.newBuilder()
         .setLeaderHeartbeatPeriodSecs(1)
-        .setLeaderHeartbeatTimeoutSecs(pace.heartbeats())
-        .setLeaderElectionTimeoutMillis(pace.electionMillis())
+        .setLeaderHeartbeatTimeoutSecs(timing.heartbeats())
+        .setLeaderElectionTimeoutMillis(timing.electionMillis())
         .setAppendEntriesRequestBatchSize(ENTRIES_IN_MESSAGE)
         .setCommitCountToTakeSnapshot(interval)
         // MicroRaft sizes its in-memory log from this and drops restored entries that do not fit.
         .setMaxPendingLogEntryCount(2 * MAX_PENDING_ENTRIES + restored.getLogEntries().size())
-        // A follower's snapshot chunks would not match the leader's.
+        // Only the leader sends snapshots, because each member chunks its snapshot differently.
         .setTransferSnapshotsFromFollowersEnabled(false)
         .setRaftNodeReportPublishPeriodSecs(NEVER_SECONDS)
         .build();

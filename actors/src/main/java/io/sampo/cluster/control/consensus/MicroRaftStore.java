@@ -205,7 +205,7 @@ final class MicroRaftStore implements RaftStore {
               .formatted(first, snapshotIndex));
     }
     if (last < snapshotIndex) {
-      // The snapshot covers all these entries, and keeping them would leave a gap before the next.
+      // Drop the log: the snapshot covers it, and it would leave a gap before the next entry.
       truncate(first, last);
       first = snapshotIndex + 1;
       last = snapshotIndex;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Tracks the group's pending requests so that a restart or shutdown can fail them. Thread-safe. */
 final class PendingRaftRequests {
   private final Set<PendingRequest<?>> open = new ConcurrentSkipListSet<>();
-  private final AtomicLong asked = new AtomicLong();
+  private final AtomicLong submitted = new AtomicLong();
   private volatile boolean closed;
 
   /** A Raft request, numbered in submission order; {@code begun} means it may take effect. */
@@ -30,7 +30,7 @@ final class PendingRaftRequests {
   <T> PendingRequest<T> ask() {
     var request =
         new PendingRequest<T>(
-            asked.incrementAndGet(), new CompletableFuture<>(), new AtomicBoolean());
+            submitted.incrementAndGet(), new CompletableFuture<>(), new AtomicBoolean());
     open.add(request);
     if (closed) {
       fail(request, stopped());

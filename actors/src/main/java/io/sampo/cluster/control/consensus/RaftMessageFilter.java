@@ -33,7 +33,7 @@ final class RaftMessageFilter {
   private final MicroRaftStore store;
   private final Set<MicroRaftWorkaround> guards;
   private final RaftCounters counters;
-  private final MajorityQuorumEnforcer gate;
+  private final MajorityQuorumEnforcer quorumEnforcer;
 
   /** Term of the leader whose snapshot chunks are being received. */
   private int snapshotLeaderTerm;
@@ -48,7 +48,7 @@ final class RaftMessageFilter {
     this.store = store;
     this.guards = guards;
     this.counters = counters;
-    this.gate = new MajorityQuorumEnforcer(node);
+    this.quorumEnforcer = new MajorityQuorumEnforcer(node);
   }
 
   void handle(RaftMessage message) throws IOException {
@@ -80,7 +80,7 @@ final class RaftMessageFilter {
     }
     if (guards.contains(MicroRaftWorkaround.MAJORITY)
         && response instanceof AppendEntriesSuccessResponse appended) {
-      if (gate.pass(appended)) {
+      if (quorumEnforcer.pass(appended)) {
         counters.hit(MicroRaftWorkaround.MAJORITY);
       }
     } else {
@@ -204,7 +204,7 @@ final class RaftMessageFilter {
       return request;
     }
     var prepared = state.effectiveGroupMembers().getLogIndex();
-    // If the previous entry matches, an earlier pending membership change matches too.
+    // Find the membership change before the newest one, in the request or in the local log.
     var committed =
         changes.size() > 1
             ? changes.get(changes.size() - 2)

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 final class ReadIndexBatcher<T> {
   private final Consumer<List<T>> ask;
   private List<T> waiting = new ArrayList<>();
-  private boolean asking;
+  private boolean roundInFlight;
 
   /**
    * Creates an empty batcher.
@@ -26,20 +26,20 @@ final class ReadIndexBatcher<T> {
 
   /** Queues a request and returns true if it must wait for the round in flight. */
   boolean add(T request) {
-    var waits = asking;
+    var waits = roundInFlight;
     waiting.add(request);
     next();
     return waits;
   }
 
   void roundCompleted() {
-    asking = false;
+    roundInFlight = false;
     next();
   }
 
   private void next() {
-    if (!asking && !waiting.isEmpty()) {
-      asking = true;
+    if (!roundInFlight && !waiting.isEmpty()) {
+      roundInFlight = true;
       var now = waiting;
       waiting = new ArrayList<>();
       ask.accept(now);

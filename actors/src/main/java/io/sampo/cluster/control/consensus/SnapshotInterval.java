@@ -21,19 +21,19 @@ final class SnapshotInterval {
 
   /** Returns true if the next automatic snapshot is at least a tenth of an interval away. */
   static boolean leavesNoGap(int interval, long snapshotIndex) {
-    return next(interval, snapshotIndex) - kept(interval) >= snapshotIndex;
+    return next(interval, snapshotIndex) - retainedEntries(interval) >= snapshotIndex;
   }
 
   /** Returns true if log index {@code another} is far enough from both adjacent snapshots. */
   static boolean allows(int interval, long snapshotIndex, long another) {
-    return another - kept(interval) >= snapshotIndex && leavesNoGap(interval, another);
+    return another - retainedEntries(interval) >= snapshotIndex && leavesNoGap(interval, another);
   }
 
   private static long next(int interval, long index) {
     return index - index % interval + interval;
   }
 
-  private static int kept(int interval) {
+  private static int retainedEntries(int interval) {
     return RaftLog.getMaxLogEntryCountToKeepAfterSnapshot(interval);
   }
 }

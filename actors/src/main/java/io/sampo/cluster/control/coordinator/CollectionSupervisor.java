@@ -102,7 +102,7 @@ public final class CollectionSupervisor {
   private Behavior<Command> handle(Command command) {
     switch (command) {
       case Command.Wake(var index, var replyTo) -> {
-        // A peer whose catalog lags stays silent, so that it never acts on an old stage.
+        // Wait for the local catalog first, so that the supervisor never acts on stale metadata.
         var self = context.getSelf();
         dependencies
             .catalog()

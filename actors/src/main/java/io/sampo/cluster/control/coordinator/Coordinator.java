@@ -64,7 +64,7 @@ public final class Coordinator
     TEND
   }
 
-  private static final Duration TEND_PERIOD = Duration.ofMillis(300);
+  private static final Duration RECONCILE_INTERVAL = Duration.ofMillis(300);
 
   private static final BackoffSupervisorStrategy RESTART =
       SupervisorStrategy.restartWithBackoff(Duration.ofMillis(100), Duration.ofSeconds(1), 0.2);
@@ -161,7 +161,7 @@ public final class Coordinator
   private void begin(CatalogState state) {
     context.getLog().info("Coordinator started on this peer at catalog index {}", state.index());
     if (transfers.isPresent()) {
-      timers.startTimerWithFixedDelay(Tend.TEND, TEND_PERIOD);
+      timers.startTimerWithFixedDelay(Tend.TEND, RECONCILE_INTERVAL);
     }
   }
 
@@ -170,7 +170,7 @@ public final class Coordinator
     return newCommandHandlerBuilder()
         .forAnyState()
         .onCommand(Command.Execute.class, this::execute)
-        .onCommand(Tend.class, (state, _) -> tend(state))
+        .onCommand(Tend.class, (state, _) -> reconcile(state))
         .build();
   }
 
@@ -209,7 +209,7 @@ public final class Coordinator
     supervisors.ifPresent(entities -> entities.follow(state));
   }
 
-  private Effect<CatalogChange, CatalogState> tend(CatalogState state) {
+  private Effect<CatalogChange, CatalogState> reconcile(CatalogState state) {
     follow(state);
     return Effect().none();
   }

@@ -84,7 +84,7 @@ final class MetadataChangeLimits {
                                         + " not been reached yet: it contains an integer above"
                                         + " 2^63 - 1 or a very long key. Upgrade or start that"
                                         + " peer, and try again")
-                                    .formatted(what(command), peer))));
+                                    .formatted(errorSubject(command), peer))));
   }
 
   /** Decodes and applies the change as every peer will. */
@@ -117,16 +117,16 @@ final class MetadataChangeLimits {
   }
 
   private static Rejection invalid(CatalogCommand command, String fault) {
-    return new Rejection.BadRequest("%s invalid: %s".formatted(what(command), fault));
+    return new Rejection.BadRequest("%s invalid: %s".formatted(errorSubject(command), fault));
   }
 
   private static Rejection tooLarge(CatalogCommand command, String size, int bytes, int most) {
     return new Rejection.BadRequest(
         "%s too large: %s, and no more than %d are kept"
-            .formatted(what(command), size.formatted(bytes), most));
+            .formatted(errorSubject(command), size.formatted(bytes), most));
   }
 
-  private static String what(CatalogCommand command) {
+  private static String errorSubject(CatalogCommand command) {
     return switch (command) {
       case CatalogCommand.CreateCollection create ->
           "The definition of collection `" + create.name() + "`, with its metadata, is";

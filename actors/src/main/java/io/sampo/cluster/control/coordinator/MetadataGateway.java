@@ -105,7 +105,7 @@ public final class MetadataGateway {
     private final long deadlineNanos;
     private final Instant deadline;
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();
-    private boolean asked;
+    private boolean sent;
 
     Call(UUID id, CatalogCommand command, Duration allowed) {
       this.id = id;
@@ -125,7 +125,7 @@ public final class MetadataGateway {
         later(LEADER_POLL);
         return;
       }
-      asked = true;
+      sent = true;
       var limit = left.compareTo(ATTEMPT_TIMEOUT) < 0 ? left : ATTEMPT_TIMEOUT;
       coordinator
           .ask(new CoordinatorRequest(id, command, self, deadline), limit)
@@ -163,7 +163,7 @@ public final class MetadataGateway {
     }
 
     private Rejection timedOut() {
-      return asked
+      return sent
           ? commitFailed("Whether it was done is unknown; it is not begun any more")
           : new Rejection.Internal(
               "Failed to propose operation: leader is not established within "

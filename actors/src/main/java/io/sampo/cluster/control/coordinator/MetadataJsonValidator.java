@@ -15,7 +15,7 @@ final class MetadataJsonValidator {
   private static final int MAX_DEPTH = Payloads.MAX_DEPTH + 16;
 
   /** A parser factory with the limits under which older releases read the log. */
-  private static final JsonFactory EARLIER = new JsonFactory();
+  private static final JsonFactory LEGACY_PARSERS = new JsonFactory();
 
   private static final JsonFactory CURRENT =
       Payloads.JSON
@@ -50,7 +50,7 @@ final class MetadataJsonValidator {
 
   /** Returns whether peers of the oldest supported release can read the JSON. */
   static boolean isReadByEarlierBuilds(byte[] json) {
-    try (var parser = EARLIER.createParser(json)) {
+    try (var parser = LEGACY_PARSERS.createParser(json)) {
       for (var token = parser.nextToken(); token != null; token = parser.nextToken()) {
         if (token == JsonToken.VALUE_NUMBER_INT
             && parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER

@@ -6,12 +6,12 @@ import java.util.concurrent.CompletionStage;
 
 /** Commits decisions about the Pekko cluster that hosts the coordinator through Raft. */
 public interface ControlClusterLog {
-  /** Returns how often the Pekko cluster has been formed, as far as this peer knows. */
+  /** Returns the Pekko cluster's latest known generation. Each bootstrap increments it. */
   long latest();
 
   /**
-   * Commits that the Pekko cluster is formed anew as generation {@code number}. Completes with
-   * false if another peer did so first.
+   * Commits a new bootstrap of the Pekko cluster as generation {@code number}. Completes with false
+   * if another peer did so first.
    */
   CompletionStage<Boolean> form(long number, Duration limit);
 

@@ -294,7 +294,7 @@ public final class ControlPlane<T> implements AutoCloseable {
   private void join(Incarnation<T> now, long number, @Nullable MemberId member, Address address) {
     now.formation = number;
     now.joinedAt = member;
-    // Unlike joinSeedNodes, this does not compare configurations, which differ from efaf6ca's.
+    // Unlike joinSeedNodes, join skips Pekko's config check, which older releases would fail.
     now.cluster.join(address);
   }
 

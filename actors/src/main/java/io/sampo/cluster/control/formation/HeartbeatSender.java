@@ -26,9 +26,9 @@ public final class HeartbeatSender implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofMillis(250);
 
   /** The delay that coalesces several early heartbeat requests into one. */
-  private static final Duration GATHER = Duration.ofMillis(10);
+  private static final Duration COALESCE_DELAY = Duration.ofMillis(10);
 
-  private final Semaphore news = new Semaphore(0);
+  private final Semaphore earlyRequests = new Semaphore(0);
   private final Thread thread;
 
   /**
@@ -76,7 +76,7 @@ public final class HeartbeatSender implements AutoCloseable {
 
   /** Sends a heartbeat early, to spread a new catalog index. Thread-safe and non-blocking. */
   public void soon() {
-    news.release();
+    earlyRequests.release();
   }
 
   private void run(Runnable beat) {
@@ -87,9 +87,9 @@ public final class HeartbeatSender implements AutoCloseable {
         LOG.error("Failed to send heartbeats; retrying", e);
       }
       try {
-        if (news.tryAcquire(PERIOD.toMillis(), TimeUnit.MILLISECONDS)) {
-          Thread.sleep(GATHER);
-          news.drainPermits();
+        if (earlyRequests.tryAcquire(PERIOD.toMillis(), TimeUnit.MILLISECONDS)) {
+          Thread.sleep(COALESCE_DELAY);
+          earlyRequests.drainPermits();
         }
       } catch (InterruptedException e) {
         return;

@@ -23,13 +23,13 @@ public final class PeerLivenessTracker {
   private static final Duration GRACE = Duration.ofMillis(700);
 
   /** How long after a start or pause this peer awaits heartbeats before assuming a partition. */
-  private static final Duration WAKING = Duration.ofSeconds(3);
+  private static final Duration WAKE_UP_GRACE = Duration.ofSeconds(3);
 
   /** A peer whose Raft thread has not run for this long is declared failed. */
-  private static final Duration WEDGED = Duration.ofSeconds(8);
+  private static final Duration RAFT_STALL_TIMEOUT = Duration.ofSeconds(8);
 
   /** A peer without a Raft leader for this many failure timeouts is declared failed. */
-  private static final int ELECTIONS = 3;
+  private static final int MAX_LEADERLESS_TIMEOUTS = 3;
 
   /** The window for estimating clock offsets. A clock change takes effect after two windows. */
   private static final Duration CLOCK_WINDOW = Duration.ofSeconds(5);
@@ -145,7 +145,7 @@ public final class PeerLivenessTracker {
 
   /** Returns true within 3 seconds after this process started or resumed from a pause. */
   public boolean hasJustWoken(long nowNanos) {
-    return !beats || !isAwake(nowNanos) || nowNanos - wokeNanos < WAKING.toNanos();
+    return !beats || !isAwake(nowNanos) || nowNanos - wokeNanos < WAKE_UP_GRACE.toNanos();
   }
 
   /**
@@ -194,8 +194,8 @@ public final class PeerLivenessTracker {
       return false;
     }
     return nowNanos - known.nanos >= failureTimeout.toNanos()
-        || nowNanos - known.ledNanos >= ELECTIONS * failureTimeout.toNanos()
-        || known.heartbeat.logAgeMillis() >= WEDGED.toMillis();
+        || nowNanos - known.ledNanos >= MAX_LEADERLESS_TIMEOUTS * failureTimeout.toNanos()
+        || known.heartbeat.logAgeMillis() >= RAFT_STALL_TIMEOUT.toMillis();
   }
 
   /** Returns true if the member's last heartbeat is within the failure timeout. */

@@ -16,7 +16,7 @@ final class RemotingShutdown {
   private static final Logger LOG = LoggerFactory.getLogger(RemotingShutdown.class);
 
   /** The grace period for termination, which normally takes 1 to 1.5 seconds to flush messages. */
-  private static final Duration ORDERLY = Duration.ofSeconds(3);
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(3);
 
   private RemotingShutdown() {}
 
@@ -28,7 +28,7 @@ final class RemotingShutdown {
   static CompletionStage<Done> end(ActorSystem<?> system) {
     system.terminate();
     var ended = system.getWhenTerminated();
-    CompletableFuture.delayedExecutor(ORDERLY.toMillis(), TimeUnit.MILLISECONDS)
+    CompletableFuture.delayedExecutor(GRACE_PERIOD.toMillis(), TimeUnit.MILLISECONDS)
         .execute(
             () -> {
               if (!ended.toCompletableFuture().isDone()) {

@@ -193,7 +193,7 @@ public final class MembershipService implements AutoCloseable {
     }
     if (peers.of(peer).isEmpty()
         && Balancer.draining(dependencies.metadata().catalog().state()).contains(peer)) {
-      // The peer rejoins before the balancer has cleaned up, and would be drained again.
+      // Clear the drain flag left from the peer's removal, or it would be drained again.
       await(dependencies.gateway().execute(Balancer.endOfDrain(peer), STEP_TIMEOUT), STEP_TIMEOUT);
     }
     await(

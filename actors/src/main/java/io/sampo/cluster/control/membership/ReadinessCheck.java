@@ -49,7 +49,7 @@ public final class ReadinessCheck {
 
   public static ReadinessCheck start(Dependencies dependencies) {
     var readiness = new ReadinessCheck(dependencies);
-    readiness.look();
+    readiness.poll();
     return readiness;
   }
 
@@ -77,7 +77,7 @@ public final class ReadinessCheck {
         && !dependencies.metadata().state().peers().wasRemoved(dependencies.group().view().self());
   }
 
-  private void look() {
+  private void poll() {
     check()
         .whenComplete(
             (good, failure) -> {
@@ -85,7 +85,7 @@ public final class ReadinessCheck {
                 ready.complete(null);
               } else {
                 CompletableFuture.delayedExecutor(PERIOD.toMillis(), TimeUnit.MILLISECONDS)
-                    .execute(this::look);
+                    .execute(this::poll);
               }
             });
   }

@@ -24,7 +24,7 @@ public final class SelfRemovalDetector {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
   /** After this long without a Raft leader, this peer asks the others whether it was removed. */
-  private static final Duration WITHOUT_LEADER = Duration.ofSeconds(4);
+  private static final Duration LEADERLESS_TIMEOUT = Duration.ofSeconds(4);
 
   /** The grace period in which a removed leader can still commit its own removal. */
   private static final Duration REMOVAL_GRACE_PERIOD = Duration.ofSeconds(3);
@@ -82,7 +82,7 @@ public final class SelfRemovalDetector {
       }
     } else if (view.leader().isPresent()) {
       leaderSeenNanos = now;
-    } else if (now - leaderSeenNanos > WITHOUT_LEADER.toNanos()) {
+    } else if (now - leaderSeenNanos > LEADERLESS_TIMEOUT.toNanos()) {
       askOthers(view.self());
     }
     later();

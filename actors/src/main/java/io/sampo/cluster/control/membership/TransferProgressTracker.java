@@ -39,7 +39,7 @@ public final class TransferProgressTracker {
   private final PeerId self;
   private final FileClient files;
   private final LongSupplier nanoTime;
-  private final Map<Long, Long> begunNanos = new ConcurrentHashMap<>();
+  private final Map<Long, Long> startNanos = new ConcurrentHashMap<>();
 
   public TransferProgressTracker(
       Catalog catalog,
@@ -64,8 +64,8 @@ public final class TransferProgressTracker {
         .collections()
         .values()
         .forEach(entry -> entry.transfers().forEach(transfer -> going.add(transfer.number())));
-    going.forEach(number -> begunNanos.putIfAbsent(number, nanoTime.getAsLong()));
-    begunNanos.keySet().retainAll(going);
+    going.forEach(number -> startNanos.putIfAbsent(number, nanoTime.getAsLong()));
+    startNanos.keySet().retainAll(going);
   }
 
   /** Returns a collection's transfer progress by number; empty for an unknown collection. */
@@ -95,7 +95,7 @@ public final class TransferProgressTracker {
     var shard = new ShardId(transfer.shard());
     var state = entry.stateAt(to, new ShardId(transfer.target())).orElse(ReplicaState.DEAD);
     long now = nanoTime.getAsLong();
-    var took = Duration.ofNanos(now - begunNanos.getOrDefault(transfer.number(), now));
+    var took = Duration.ofNanos(now - startNanos.getOrDefault(transfer.number(), now));
     if (transfer.method() == TransferMethod.SNAPSHOT) {
       return fileProgress(to, entry.replica(shard))
           .thenApply(fileProgress -> TransferProgress.ofFiles(state, took, fileProgress));

@@ -34,7 +34,7 @@ public sealed interface RaftLogOperation {
   record Announce(PeerRegistry.Peer peer) implements RaftLogOperation {}
 
   /**
-   * Records that the coordinator's Pekko cluster is formed anew; rejected unless next in number.
+   * Starts a new generation of the coordinator's Pekko cluster. Generations must be consecutive.
    */
   record Form(ControlClusterGeneration formation) implements RaftLogOperation {}
 

@@ -5,7 +5,7 @@ public sealed interface RaftLogResult {
   /** The operation was applied. */
   record Done() implements RaftLogResult {}
 
-  /** The caller owns the journal, and has all of it once this entry is applied locally. */
+  /** The caller is now the journal's only writer, with {@code epoch} as its fencing token. */
   record Acquired(long epoch, long sequence) implements RaftLogResult {}
 
   /** The append was rejected: a coordinator with a newer epoch now writes the catalog. */

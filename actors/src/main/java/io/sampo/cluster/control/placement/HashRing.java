@@ -44,7 +44,7 @@ public final class HashRing {
     return owners[at == owners.length ? 0 : at];
   }
 
-  /** Returns a condition that matches the shard's points, for code without the ring. */
+  /** Returns a filter condition that matches the points in the shard's hash ranges. */
   public Condition.HashIn owns(ShardId shard) {
     var bounds = new long[owners.length + 1];
     int count = 0;

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public record AuditQuery(Instant from, Instant to, Map<String, String> filters, int limit) {
   public static final int MAX_LIMIT = 10_000;
 
-  /** Bounds a result whose entries are unusually long; a typical one has 100 characters. */
+  /** Size limit of an audit search result. A typical entry has 100 characters. */
   private static final int MAX_RESULT_CHARACTERS = 2 << 20;
 
   public boolean matches(AuditEntry entry) {

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletionStage;
 /** Verifies HS256 JWTs signed with a full-access API key; they may restrict access. Thread-safe. */
 final class JwtAuthenticator {
   private static final int LEEWAY_SECONDS = 30;
-  private static final long FOR_EVER_SECONDS = 1L << 40;
-  private static final String NOT_MET = "Invalid JWT, stateful validation failed";
+  private static final long UNLIMITED_LEEWAY_SECONDS = 1L << 40;
+  private static final String VALUE_EXISTS_FAILED = "Invalid JWT, stateful validation failed";
 
   private final List<JWTVerifier> verifiers;
 
@@ -33,7 +33,7 @@ final class JwtAuthenticator {
   private static JWTVerifier verifier(String key) {
     return JWT.require(Algorithm.HMAC256(key))
         .acceptLeeway(LEEWAY_SECONDS)
-        .acceptNotBefore(FOR_EVER_SECONDS)
+        .acceptNotBefore(UNLIMITED_LEEWAY_SECONDS)
         .ignoreIssuedAt()
         .build();
   }
@@ -61,12 +61,12 @@ final class JwtAuthenticator {
                   (isThere, failure) -> {
                     if (failure != null) {
                       return isMissingCollection(failure)
-                          ? new AuthResult.Rejected(NOT_MET)
+                          ? new AuthResult.Rejected(VALUE_EXISTS_FAILED)
                           : new AuthResult.LookupFailed(failure);
                     }
                     return isThere
                         ? new AuthResult.Authenticated(rights)
-                        : new AuthResult.Unauthenticated(NOT_MET);
+                        : new AuthResult.Unauthenticated(VALUE_EXISTS_FAILED);
                   });
     };
   }

@@ -54,7 +54,9 @@ record RateLimitCharger(PointsApi points, RateLimits rates) {
     return dense == null || dense.multivector();
   }
 
-  /** Fetches a vector by point id; returns its rate limit cost beyond the one token prepaid. */
+  /**
+   * Looks up a query's input vector, and returns its rate limit tokens minus the one already paid.
+   */
   private CompletionStage<Long> extra(
       CollectionEntry entry, StoredVector vector, QueryRequest query, ReadOptions options) {
     var lookup =

@@ -57,11 +57,11 @@ final class RoutingPointsApi implements PointsApi {
   private final RoutingTable routes;
   private final WriteBacklog backlog;
   private final ShardUpdateDispatcher updates;
-  private final ReshardingReadRetrier divided;
+  private final ReshardingReadRetrier reshardingRetrier;
   private final RetrieveAndScrollExecutor records;
   private final QueryExecutor queries;
   private final GroupQueryExecutor grouped;
-  private final FacetAndMatrixExecutor gatherings;
+  private final FacetAndMatrixExecutor aggregations;
   private final Duration searchTimeout;
 
   /**
@@ -80,11 +80,11 @@ final class RoutingPointsApi implements PointsApi {
     this.routes = routes;
     this.backlog = backlog;
     this.updates = new ShardUpdateDispatcher(routes, SystemScheduler.INSTANCE);
-    this.divided = new ReshardingReadRetrier(routes, peers, SystemScheduler.INSTANCE);
-    this.records = new RetrieveAndScrollExecutor(routes, divided);
+    this.reshardingRetrier = new ReshardingReadRetrier(routes, peers, SystemScheduler.INSTANCE);
+    this.records = new RetrieveAndScrollExecutor(routes, reshardingRetrier);
     this.queries = new QueryExecutor(routes, seeds, reads);
     this.grouped = new GroupQueryExecutor(queries, records);
-    this.gatherings = new FacetAndMatrixExecutor(routes, seeds, reads);
+    this.aggregations = new FacetAndMatrixExecutor(routes, seeds, reads);
     this.searchTimeout = searchTimeout;
   }
 
@@ -96,12 +96,13 @@ final class RoutingPointsApi implements PointsApi {
 
   /** Applies backpressure once per request, so that a rejected batch has written nothing. */
   private CompletionStage<Void> admit(String collection, WriteOptions options) {
-    return refusable(() -> backlog.admit(routes.of(collection).entry().uuid(), options.timeout()));
+    return catchingRejection(
+        () -> backlog.admit(routes.of(collection).entry().uuid(), options.timeout()));
   }
 
   private CompletionStage<UpdateResult> write(
       String collection, UpdateRequest request, WriteOptions options) {
-    return refusable(
+    return catchingRejection(
         () -> {
           var target = routes.of(collection);
           var rings = target.writers(request.shardKey());
@@ -169,7 +170,7 @@ final class RoutingPointsApi implements PointsApi {
   @Override
   public CompletionStage<Long> count(
       String collection, ReadRequest.Count request, ReadOptions options) {
-    return divided.read(
+    return reshardingRetrier.read(
         collection,
         () ->
             ScatterGather.over(routes.of(collection).readers(request.shardKey(), options), options)
@@ -184,7 +185,7 @@ final class RoutingPointsApi implements PointsApi {
   public CompletionStage<List<ScoredPoint>> query(
       String collection, QueryRequest request, ReadOptions options) {
     var read = begin("Query", options);
-    return divided.read(
+    return reshardingRetrier.read(
         collection,
         () ->
             queries
@@ -202,7 +203,7 @@ final class RoutingPointsApi implements PointsApi {
   public CompletionStage<List<PointGroup>> queryGroups(
       String collection, GroupRequest request, ReadOptions options) {
     var read = begin("Query", options);
-    return divided.read(
+    return reshardingRetrier.read(
         collection,
         () ->
             grouped
@@ -220,18 +221,18 @@ final class RoutingPointsApi implements PointsApi {
   public CompletionStage<List<FacetHit>> facet(
       String collection, FacetRequest request, ReadOptions options) {
     var read = begin("Facet", options);
-    return divided.read(
-        collection, () -> gatherings.facet(collection, request, options, read.deadline()));
+    return reshardingRetrier.read(
+        collection, () -> aggregations.facet(collection, request, options, read.deadline()));
   }
 
   @Override
   public CompletionStage<DistanceMatrix> matrix(
       String collection, MatrixRequest request, ReadOptions options) {
     var read = begin("Query", options);
-    return divided.read(
+    return reshardingRetrier.read(
         collection,
         () ->
-            gatherings
+            aggregations
                 .matrix(collection, request, options, read)
                 .thenCompose(page -> ResultPageJoiner.matrix(page, options.memory())));
   }
@@ -240,14 +241,14 @@ final class RoutingPointsApi implements PointsApi {
   public CompletionStage<ResultPage<DistanceMatrix>> matrixPages(
       String collection, MatrixRequest request, ReadOptions options) {
     return stream(
-        collection, options, read -> gatherings.matrix(collection, request, options, read));
+        collection, options, read -> aggregations.matrix(collection, request, options, read));
   }
 
   @Override
   public CompletionStage<List<List<ScoredPoint>>> queryBatch(
       String collection, List<QueryRequest> requests, ReadOptions options) {
     var read = begin("Query", options);
-    return divided.read(
+    return reshardingRetrier.read(
         collection,
         () ->
             queries
@@ -266,7 +267,7 @@ final class RoutingPointsApi implements PointsApi {
       ReadOptions options,
       Function<PagedRead, CompletionStage<ResultPage<T>>> query) {
     var read = begin("Query", options);
-    return divided.pages(collection, () -> query.apply(read)).thenCompose(read::stream);
+    return reshardingRetrier.pages(collection, () -> query.apply(read)).thenCompose(read::stream);
   }
 
   private PagedRead begin(String operation, ReadOptions options) {
@@ -283,7 +284,7 @@ final class RoutingPointsApi implements PointsApi {
     return filter == null ? Filter.ALL : filter;
   }
 
-  private static <T> CompletionStage<T> refusable(Supplier<CompletionStage<T>> work) {
+  private static <T> CompletionStage<T> catchingRejection(Supplier<CompletionStage<T>> work) {
     try {
       return work.get();
     } catch (RejectedException e) {

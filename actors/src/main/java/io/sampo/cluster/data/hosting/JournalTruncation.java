@@ -14,17 +14,18 @@ import org.apache.pekko.persistence.Persistence;
  */
 public final class JournalTruncation implements LogTruncation {
   private final ActorRef journal;
-  private final ActorRef nobody;
+  private final ActorRef ignoredReplies;
 
   public JournalTruncation(ActorSystem<?> system) {
     var classic = Adapter.toClassic(system);
     this.journal = Persistence.get(classic).journalFor("", ConfigFactory.empty());
-    this.nobody = Adapter.toClassic(system.ignoreRef());
+    this.ignoredReplies = Adapter.toClassic(system.ignoreRef());
   }
 
   @Override
   public void truncate(String persistenceId, long toSequenceNumber) {
     journal.tell(
-        new JournalProtocol.DeleteMessagesTo(persistenceId, toSequenceNumber, nobody), nobody);
+        new JournalProtocol.DeleteMessagesTo(persistenceId, toSequenceNumber, ignoredReplies),
+        ignoredReplies);
   }
 }

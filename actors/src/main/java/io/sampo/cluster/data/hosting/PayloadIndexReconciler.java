@@ -87,7 +87,7 @@ public final class PayloadIndexReconciler {
                 repair(id, new UpdateOperation.CreateFieldIndex(path, schema));
               }
             });
-    // Read after the replica, since an index enters the catalog before it reaches any shard.
+    // Read the catalog again, or an index that was created meanwhile would be dropped.
     var wanted = catalog.state().collection(entry.uuid()).orElse(entry).indexes().keySet();
     for (var field : made) {
       if (wanted.stream().map(JsonPath::of).noneMatch(field::equals)) {

@@ -52,7 +52,7 @@ public final class RemovedReplicaDrainer {
   private static final int MAX_ATTEMPTS = 1200;
 
   private final ReplicaRegistry replicas;
-  private final ReplicaClient line;
+  private final ReplicaClient client;
   private final ClusterMembershipView peers;
   private final PeerId self;
   private final Scheduler scheduler;
@@ -75,13 +75,13 @@ public final class RemovedReplicaDrainer {
   /** Creates the tracker; {@code executor} sends removed replicas' writes to other peers. */
   public RemovedReplicaDrainer(
       ReplicaRegistry replicas,
-      ReplicaClient line,
+      ReplicaClient client,
       ClusterMembershipView peers,
       PeerId self,
       Scheduler scheduler,
       Executor executor) {
     this.replicas = replicas;
-    this.line = line;
+    this.client = client;
     this.peers = peers;
     this.self = self;
     this.scheduler = scheduler;
@@ -131,10 +131,10 @@ public final class RemovedReplicaDrainer {
   }
 
   private void later(ReplicaId id, int attempt, Runnable over) {
-    scheduler.later(POLL, executor, () -> handOn(id, attempt, over));
+    scheduler.later(POLL, executor, () -> attemptDrain(id, attempt, over));
   }
 
-  private void handOn(ReplicaId id, int attempt, Runnable over) {
+  private void attemptDrain(ReplicaId id, int attempt, Runnable over) {
     var leaves = leaving(id);
     if (leaves == null) {
       return;
@@ -149,7 +149,8 @@ public final class RemovedReplicaDrainer {
       return;
     }
     if (here.isEmpty() || here.get().state() != ReplicaState.DEAD) {
-      later(id, attempt + 1, over); // it is still opening, or may still accept a write
+      // Wait: the replica is still opening, or may still accept a write.
+      later(id, attempt + 1, over);
       return;
     }
     here.get()
@@ -158,7 +159,7 @@ public final class RemovedReplicaDrainer {
             (now, failure) -> {
               if (failure != null) {
                 later(id, attempt + 1, over);
-              } else if (leaves.found() && isPast(now)) {
+              } else if (leaves.found() && isTooOldToSync(now)) {
                 end(id, over);
               } else {
                 handOver(leaves, attempt, over);
@@ -166,7 +167,7 @@ public final class RemovedReplicaDrainer {
             });
   }
 
-  private boolean isPast(ReplicaFsmState now) {
+  private boolean isTooOldToSync(ReplicaFsmState now) {
     var time = peers.bounded(peers.now());
     long shiftMillis = HlcPhysicalClock.shiftMillis(now.latestHlt(), time.toEpochMilli());
     var last = Instant.ofEpochMilli((now.latestHlt() >> COUNTER_BITS) - shiftMillis);
@@ -197,18 +198,19 @@ public final class RemovedReplicaDrainer {
   /** Syncs a removed replica to a peer, by WAL or else by points; yields true if complete. */
   private CompletionStage<Boolean> handOver(Leaving leaves, PeerId to) {
     var id = leaves.replica().id();
-    return line.requestCatchUp(to, id, REQUEST_TIMEOUT)
+    return client
+        .requestCatchUp(to, id, REQUEST_TIMEOUT)
         .thenCompose(
             all ->
                 all
                     ? CompletableFuture.completedFuture(true)
-                    : line.join(to, id, leaves.since(), MERGE_TIMEOUT))
+                    : client.join(to, id, leaves.since(), MERGE_TIMEOUT))
         .thenCompose(all -> all ? clean(id, to) : CompletableFuture.completedFuture(false));
   }
 
   /**
-   * Has the receiver delete points that belong to other shards, which it may have accepted during
-   * resharding or on an older release. Waits for a running resharding first.
+   * Asks peer {@code at} to delete any points of other shards that it got from the removed replica.
+   * Yields false if the caller must retry, as it must during resharding.
    */
   private CompletionStage<Boolean> clean(ReplicaId id, PeerId at) {
     var entry = entry(id).orElse(null);
@@ -217,7 +219,7 @@ public final class RemovedReplicaDrainer {
     }
     return entry == null || entry.ring() == 0
         ? CompletableFuture.completedFuture(true)
-        : line.clean(at, id, MERGE_TIMEOUT);
+        : client.clean(at, id, MERGE_TIMEOUT);
   }
 
   private synchronized Optional<CollectionEntry> entry(ReplicaId id) {

@@ -51,7 +51,8 @@ public final class ResponseMemoryReleaser {
             .completeOnTimeout(false, START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     started.thenAcceptAsync(
         inTime -> {
-          if (!inTime) { // not closed: a response may start late behind another on its connection
+          // Leave the reservation open: a pipelined response may still start later.
+          if (!inTime) {
             memory.shrink(Long.MAX_VALUE);
           }
         });

@@ -12,7 +12,9 @@ import java.util.function.LongUnaryOperator;
 public record DataSize(long points, long vectorBytes, long payloadBytes) {
   public static final DataSize NONE = new DataSize(0, 0, 0);
 
-  /** Stands for the unknown bytes that a payload update by filter adds; exceeds any limit. */
+  /**
+   * Size estimate for a payload update by filter, whose point count is unknown; above any limit.
+   */
   private static final long ANY_NUMBER = 1L << 50;
 
   public DataSize plus(DataSize other) {

@@ -80,16 +80,16 @@ record PayloadIndexRequirement(List<Kind> kinds) {
 
     private final String label;
     private final FieldType type;
-    private final Predicate<FieldSchema> able;
+    private final Predicate<FieldSchema> capability;
 
-    Kind(String label, FieldType type, Predicate<FieldSchema> able) {
+    Kind(String label, FieldType type, Predicate<FieldSchema> capability) {
       this.label = label;
       this.type = type;
-      this.able = able;
+      this.capability = capability;
     }
 
     boolean is(FieldSchema schema) {
-      return schema.type() == type && able.test(schema);
+      return schema.type() == type && capability.test(schema);
     }
   }
 

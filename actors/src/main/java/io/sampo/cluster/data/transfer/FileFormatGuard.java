@@ -34,7 +34,7 @@ public record FileFormatGuard(
 
   /** Completes if the files may be sent. Fails if the transfer has been replaced instead. */
   public CompletionStage<Void> check(ReplicaId id, long transfer) {
-    // A source knows its transfer: the target asks for files only after the PREPARING stage.
+    // The transfer is in the local catalog, because its PREPARING stage has waited for that.
     return catalog.state().collection(id.collection()).stream()
         .flatMap(entry -> entry.transfers().stream())
         .filter(entry -> entry.number() == transfer)

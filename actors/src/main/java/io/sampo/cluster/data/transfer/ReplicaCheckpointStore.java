@@ -45,7 +45,7 @@ public final class ReplicaCheckpointStore {
   private final Executor executor;
   private final LongSupplier nanoTime;
   private final Map<Long, Frozen> frozen = new ConcurrentHashMap<>();
-  private final PerKeyTaskQueue<Long> turns = new PerKeyTaskQueue<>();
+  private final PerKeyTaskQueue<Long> taskQueue = new PerKeyTaskQueue<>();
 
   /** A point-in-time copy of a replica's files. Each is memory-mapped on its first read. */
   private record Frozen(
@@ -71,14 +71,17 @@ public final class ReplicaCheckpointStore {
     catalog.listen(state -> releaseAll(over(state)));
   }
 
-  /** Freezes a replica's files, replacing any copy with this id, and returns their manifest. */
+  /**
+   * Takes a point-in-time copy of a replica's files for a transfer, replacing any earlier one, and
+   * returns its manifest.
+   */
   public CompletionStage<byte[]> freeze(ReplicaId id, long transfer) {
-    return turns.take(
+    return taskQueue.take(
         transfer,
         () ->
             CompletableFuture.runAsync(() -> remove(transfer), executor)
                 .thenCompose(_ -> freezeNow(id, transfer))
-                .thenApplyAsync(files -> keep(transfer, files), executor));
+                .thenApplyAsync(files -> register(transfer, files), executor));
   }
 
   private CompletionStage<ShardSnapshotFiles> freezeNow(ReplicaId id, long transfer) {
@@ -93,7 +96,7 @@ public final class ReplicaCheckpointStore {
                         "no complete replica of shard " + id.shard() + " is here")));
   }
 
-  private byte[] keep(long transfer, ShardSnapshotFiles files) {
+  private byte[] register(long transfer, ShardSnapshotFiles files) {
     frozen.put(transfer, new Frozen(files, nanoTime.getAsLong(), new ConcurrentHashMap<>()));
     if (over(catalog.state()).contains(transfer)) {
       remove(transfer);
@@ -126,7 +129,8 @@ public final class ReplicaCheckpointStore {
 
   /** Deletes the point-in-time copy of replica files that has the id {@code transfer}. */
   public CompletionStage<Void> release(long transfer) {
-    return turns.take(transfer, () -> CompletableFuture.runAsync(() -> remove(transfer), executor));
+    return taskQueue.take(
+        transfer, () -> CompletableFuture.runAsync(() -> remove(transfer), executor));
   }
 
   /** Returns the ids of checkpoints that have expired or whose transfer is known to have ended. */

@@ -35,7 +35,7 @@ public final class ReshardingPointMigrator {
 
   private final Catalog catalog;
   private final ReplicaPointStreamer feed;
-  private final ShardMergeClient line;
+  private final ShardMergeClient client;
   private final LongSupplier nanoTime;
 
   /** Writes to all replicas of a shard. */
@@ -50,10 +50,10 @@ public final class ReshardingPointMigrator {
   }
 
   public ReshardingPointMigrator(
-      Catalog catalog, ReplicaPointStreamer feed, ShardMergeClient line, LongSupplier nanoTime) {
+      Catalog catalog, ReplicaPointStreamer feed, ShardMergeClient client, LongSupplier nanoTime) {
     this.catalog = catalog;
     this.feed = feed;
-    this.line = line;
+    this.client = client;
     this.nanoTime = nanoTime;
   }
 
@@ -93,7 +93,8 @@ public final class ReshardingPointMigrator {
         byShard.entrySet().stream()
             .map(
                 part ->
-                    line.merge(
+                    client
+                        .merge(
                             new ReplicaId(source.collection(), part.getKey()),
                             number,
                             part.getValue())
@@ -133,14 +134,14 @@ public final class ReshardingPointMigrator {
   private final class Cleanup {
     private final ReplicaId shard;
     private final long untilNanos;
-    private final CollectionEntry begun;
+    private final CollectionEntry initialEntry;
     private final Filter foreign;
 
     Cleanup(ReplicaId shard, long untilNanos) {
       this.shard = shard;
       this.untilNanos = untilNanos;
-      begun = entry(shard);
-      foreign = foreign(begun, shard.shard());
+      initialEntry = entry(shard);
+      foreign = foreign(initialEntry, shard.shard());
     }
 
     CompletionStage<Boolean> forget(@Nullable PointId after) {
@@ -149,8 +150,9 @@ public final class ReshardingPointMigrator {
     }
 
     private CompletionStage<Boolean> mark(List<ReplicatedPoint> page) {
-      if (!begun.isDividedLike(entry(shard))) {
-        return CompletableFuture.completedFuture(false); // the shard may own these points now
+      if (!initialEntry.isDividedLike(entry(shard))) {
+        // The hash ring has changed, so the shard may own these points now.
+        return CompletableFuture.completedFuture(false);
       }
       if (page.isEmpty()) {
         return CompletableFuture.completedFuture(true);
@@ -162,9 +164,11 @@ public final class ReshardingPointMigrator {
               .map(MigratedPointStamps::forgotten)
               .toList();
       if (marks.isEmpty()) {
-        return forget(last); // ending the step here would make no progress
+        // Ignore the time limit until a point is deleted: the next call starts from the first id.
+        return forget(last);
       }
-      return line.merge(shard, 0, marks)
+      return client
+          .merge(shard, 0, marks)
           .thenCompose(
               _ ->
                   nanoTime.getAsLong() - untilNanos < 0

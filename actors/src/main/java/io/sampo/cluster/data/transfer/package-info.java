@@ -1,4 +1,7 @@
-/** Catalog-dependent transfer code: frozen source files, and point migration for resharding. */
+/**
+ * The parts of shard transfers that need the catalog: point-in-time copies of the source's files,
+ * and point migration for resharding.
+ */
 @NullMarked
 package io.sampo.cluster.data.transfer;
 

@@ -49,7 +49,7 @@ public final class Balancer {
   private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
-  /** Shard sizes change slowly, and fetching them makes every peer scan its shards. */
+  /** How long shard sizes are cached. Fetching them makes every peer scan its shards. */
   private static final Duration SIZE_CACHE_TTL = Duration.ofSeconds(30);
 
   private static final Duration POLL = Duration.ofMillis(100);
@@ -60,7 +60,7 @@ public final class Balancer {
   private static final int MAX_PLANNED_STEPS = 50;
 
   private final Dependencies dependencies;
-  private final PeerUptimeTracker presence;
+  private final PeerUptimeTracker uptime;
 
   /** New replication factors by collection, until they are stored in the cluster metadata. */
   private final Map<UUID, Integer> changed = new ConcurrentHashMap<>();
@@ -98,7 +98,7 @@ public final class Balancer {
 
   public Balancer(Dependencies dependencies) {
     this.dependencies = dependencies;
-    this.presence = new PeerUptimeTracker(dependencies.nanoTime());
+    this.uptime = new PeerUptimeTracker(dependencies.nanoTime());
     this.last = dependencies.metadata().catalog().state();
     this.sizedNanos = dependencies.nanoTime().getAsLong() - SIZE_CACHE_TTL.toNanos();
     dependencies.metadata().catalog().listen(this::follow);
@@ -146,14 +146,14 @@ public final class Balancer {
         .forEach(replicas -> replicas.keySet().forEach(peer -> mentioned.add(new PeerId(peer))));
     var here = known.stream().filter(dependencies.isAvailable()).collect(Collectors.toSet());
     mentioned.removeAll(here);
-    presence.follow(known, here, mentioned);
+    uptime.follow(known, here, mentioned);
     return new ClusterObservation(
         state.catalog(),
         BalancerState.of(state.catalog().keys()),
         known,
         here,
-        presence.steady(),
-        replaces() ? presence.lost(dependencies.settings().grace()) : Set.of(),
+        uptime.steady(),
+        replaces() ? uptime.lost(dependencies.settings().grace()) : Set.of(),
         weights);
   }
 
@@ -182,7 +182,7 @@ public final class Balancer {
     if (now.equals(idle)) {
       return CompletableFuture.completedStage(null);
     }
-    var orders = orders(now);
+    var orders = replicaTargetCommands(now);
     if (!orders.isEmpty()) {
       return all(orders.stream().map(order -> propose(order, "update replica targets")).toList());
     }
@@ -198,7 +198,7 @@ public final class Balancer {
   }
 
   /** Returns commands that persist target replica counts, so they survive a failover. */
-  private List<CatalogCommand> orders(ClusterObservation now) {
+  private List<CatalogCommand> replicaTargetCommands(ClusterObservation now) {
     var commands = new ArrayList<CatalogCommand>(now.balancerState().staleKeys(now.known()));
     now.completedTargets().forEach(name -> commands.add(BalancerState.order(name, Map.of())));
     for (var entry : now.catalog().collections().values()) {

@@ -37,9 +37,9 @@ record BalancerState(
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private static final String AUTO = "sampo/balance";
-  private static final String TRAITS = "sampo/peer/";
+  private static final String PEER_ATTRIBUTES_PREFIX = "sampo/peer/";
   private static final String DRAINING = "sampo/drain/";
-  private static final String ORDERS = "sampo/replicas/";
+  private static final String REPLICA_TARGETS_PREFIX = "sampo/replicas/";
 
   /** A peer's published placement attributes. A listener receives writes but serves no reads. */
   record PeerAttributes(String zone, boolean listener) {
@@ -49,16 +49,16 @@ record BalancerState(
   /** Returns true if the metadata key belongs to the balancer. */
   static boolean isOwn(String key) {
     return key.equals(AUTO)
-        || key.startsWith(TRAITS)
+        || key.startsWith(PEER_ATTRIBUTES_PREFIX)
         || key.startsWith(DRAINING)
-        || key.startsWith(ORDERS);
+        || key.startsWith(REPLICA_TARGETS_PREFIX);
   }
 
   static BalancerState of(SortedMap<String, String> keys) {
     var traits = new HashMap<PeerId, PeerAttributes>();
     var draining = new HashSet<PeerId>();
     var replicaTargets = new TreeMap<String, Map<ReplicaId, Integer>>();
-    below(keys, TRAITS)
+    below(keys, PEER_ATTRIBUTES_PREFIX)
         .forEach(
             (name, value) ->
                 peer(name)
@@ -70,7 +70,8 @@ record BalancerState(
                                     value.path("zone").asText(""),
                                     value.path("listener").asBoolean()))));
     below(keys, DRAINING).forEach((name, _) -> peer(name).ifPresent(draining::add));
-    below(keys, ORDERS).forEach((name, value) -> replicaTargets.put(name, order(value)));
+    below(keys, REPLICA_TARGETS_PREFIX)
+        .forEach((name, value) -> replicaTargets.put(name, order(value)));
     return new BalancerState(
         Optional.ofNullable(keys.get(AUTO)).flatMap(text -> BalanceMode.of(read(text).asText())),
         Map.copyOf(traits),
@@ -133,7 +134,7 @@ record BalancerState(
 
   /** Returns true if target replica counts are stored for a collection UUID or peer id. */
   static boolean isOrdered(Map<String, String> keys, String name) {
-    return keys.containsKey(ORDERS + name);
+    return keys.containsKey(REPLICA_TARGETS_PREFIX + name);
   }
 
   PeerAttributes traits(PeerId peer) {
@@ -147,7 +148,7 @@ record BalancerState(
 
   static SetKey set(PeerId peer, PeerAttributes traits) {
     return new SetKey(
-        TRAITS + peer,
+        PEER_ATTRIBUTES_PREFIX + peer,
         traits.equals(PeerAttributes.NONE)
             ? null
             : JSON.createObjectNode()
@@ -170,7 +171,7 @@ record BalancerState(
         (shard, number) ->
             json.withObjectProperty(shard.collection().toString())
                 .put(shard.shard().toString(), number));
-    return new SetKey(ORDERS + name, replicas.isEmpty() ? null : json.toString());
+    return new SetKey(REPLICA_TARGETS_PREFIX + name, replicas.isEmpty() ? null : json.toString());
   }
 
   /** Returns the commands that delete the keys of removed peers. */

@@ -47,7 +47,7 @@ record ClusterObservation(
    *     current replica count
    */
   ClusterLayout layout(boolean strict) {
-    var sites = known.stream().sorted(ReplicaSet.BY_ID).map(this::site).toList();
+    var sites = known.stream().sorted(ReplicaSet.BY_ID).map(this::placementPeer).toList();
     var shards = new ArrayList<ShardPlacement>();
     for (var entry : catalog.collections().values()) {
       entry.shardIds().forEach(shard -> shards.add(placed(entry, shard, strict)));
@@ -55,7 +55,7 @@ record ClusterObservation(
     return new ClusterLayout(sites, shards);
   }
 
-  private PlacementPeer site(PeerId peer) {
+  private PlacementPeer placementPeer(PeerId peer) {
     var traits = balancerState.traits(peer);
     boolean leaves = balancerState.draining().contains(peer);
     boolean mayTake = !leaves && !traits.listener();

@@ -10,12 +10,12 @@ import java.util.function.LongSupplier;
 /** Tracks how long each peer has been reachable or unreachable. Not thread-safe. */
 final class PeerUptimeTracker {
   /** How long a peer must be reachable before it gets replicas, in case its startup fails. */
-  private static final Duration STEADY = Duration.ofSeconds(2);
+  private static final Duration MIN_UPTIME = Duration.ofSeconds(2);
 
   /** Placement pause after a membership change, since a removed peer may be about to rejoin. */
-  private static final Duration REJOINING = Duration.ofSeconds(5);
+  private static final Duration REJOIN_GRACE = Duration.ofSeconds(5);
 
-  private final ConditionDurationTracker<PeerId> heard;
+  private final ConditionDurationTracker<PeerId> uptimes;
   private final ConditionDurationTracker<PeerId> silent;
   private final ConditionDurationTracker<Set<PeerId>> members;
 
@@ -28,7 +28,7 @@ final class PeerUptimeTracker {
   private boolean hasNewcomer;
 
   PeerUptimeTracker(LongSupplier nanoTime) {
-    heard = new ConditionDurationTracker<>(nanoTime);
+    uptimes = new ConditionDurationTracker<>(nanoTime);
     silent = new ConditionDurationTracker<>(nanoTime);
     members = new ConditionDurationTracker<>(nanoTime);
   }
@@ -47,15 +47,15 @@ final class PeerUptimeTracker {
       everKnown.addAll(all);
     }
     members.follow(List.of(all));
-    heard.follow(here);
+    uptimes.follow(here);
     silent.follow(away);
   }
 
   /** Returns the peers that may receive replicas; empty while a joining peer is expected. */
   Set<PeerId> steady() {
-    var steady = heard.lasting(STEADY);
+    var steady = uptimes.lasting(MIN_UPTIME);
     boolean isComplete = hasNewcomer && steady.equals(known);
-    return isComplete || members.lasting(REJOINING).contains(known) ? steady : Set.of();
+    return isComplete || members.lasting(REJOIN_GRACE).contains(known) ? steady : Set.of();
   }
 
   /** Returns the peers whose replicas must be rebuilt elsewhere. */

@@ -24,7 +24,10 @@ record ShardLoadStats(
   /** The period over which search load is averaged; long, so that bursts move no shards. */
   private static final Duration AVERAGED_OVER = Duration.ofMinutes(10);
 
-  /** Returns the weights after new reports. A new or reopened replica's load counts from now. */
+  /**
+   * Returns the statistics updated with new load reports. The search load of a new or reopened
+   * replica is measured from this report on.
+   */
   ShardLoadStats next(List<ReplicaLoadReport> told, long nowNanos) {
     double seconds = Math.max(1, nowNanos - atNanos) / 1e9;
     double kept = Math.exp(-seconds / AVERAGED_OVER.toSeconds());

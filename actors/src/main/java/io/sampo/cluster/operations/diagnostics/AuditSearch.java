@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** Searches the audit logs of all peers and merges the entries, newest first. Thread-safe. */
 public final class AuditSearch {
-  /** A search holds a few megabytes per peer and may read whole files. */
+  /** Limit on concurrent audit searches. Each holds megabytes per peer and may read whole files. */
   private static final int MAX_CONCURRENT_SEARCHES = 2;
 
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(10);

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * @param byPrefix levels by prefix of the logger's name; the longest match wins
  */
 public record LogFilter(Level level, SortedMap<String, Level> byPrefix) {
-  /** Bounds the prefixes, which are compared for every log event. */
+  /** Maximum length of a log filter, whose prefixes are compared for every log event. */
   private static final int MAX_LENGTH = 1024;
 
   /** The levels, from the most verbose. */

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public final class MemoryReporter {
   private static final Duration PEER_TIMEOUT = Duration.ofSeconds(30);
 
-  /** A report probes every page of the collection's files, so few may run at once. */
+  /** Limit on concurrent memory reports. Each probes every page of a collection's files. */
   private static final int MAX_CONCURRENT_REPORTS = 4;
 
   private static final PeerQueries.Type<Request, Response> QUERY =

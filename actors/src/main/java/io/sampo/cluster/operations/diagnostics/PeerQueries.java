@@ -11,7 +11,7 @@ import java.util.function.Function;
 
 /** Sends a read-only request to all other peers and collects the responses that arrive in time. */
 public interface PeerQueries {
-  /** The queries of a standalone node, which has no other peers. */
+  /** The implementation for a standalone node, which has no other peers to query. */
   PeerQueries STANDALONE =
       new PeerQueries() {
         @Override

@@ -26,8 +26,9 @@ final class DeadReplicaTracker {
   }
 
   /**
-   * Returns true if the peer's last heartbeat, {@code silence} ago, came after its replica was seen
-   * Dead.
+   * Returns true if the peer has sent a heartbeat since its replica was first seen Dead.
+   *
+   * @param silence the time since its last heartbeat
    */
   boolean wasSeenBefore(PeerId peer, Duration silence) {
     var since = sinceNanos.get(peer);

@@ -28,7 +28,7 @@ public final class RecoveryScheduler {
   private final Dependencies dependencies;
   private final Map<ShardId, ShardRecovery> shards = new HashMap<>();
 
-  /** Transfer limits apply per collection, so at most one proposal is in flight. */
+  /** True while a recovery command is in flight. A collection submits one at a time. */
   private boolean proposing;
 
   /**

@@ -34,7 +34,7 @@ public final class ReshardingDriver {
   private final ReshardingPort port;
   private final Owner owner;
   private CollectionEntry entry;
-  private ReshardingHashRings division;
+  private ReshardingHashRings rings;
   private int failures;
 
   /** This stage's last logged failure, to suppress repeats. The last stage may retry for hours. */
@@ -45,13 +45,13 @@ public final class ReshardingDriver {
     this.port = port;
     this.owner = owner;
     this.entry = entry;
-    this.division = ReshardingHashRings.of(entry).orElseThrow();
+    this.rings = ReshardingHashRings.of(entry).orElseThrow();
     work();
   }
 
   /** Reacts to an event: starts a newly committed stage, spawns a transfer, retries or aborts. */
   public void handle(ReshardingEvent event) {
-    long current = division.change().since();
+    long current = rings.change().since();
     switch (event) {
       case ReshardingEvent.CatalogUpdated(var next) -> follow(next);
       case ReshardingEvent.TransferRequested(var transfer) -> owner.spawn(transfer);
@@ -62,14 +62,14 @@ public final class ReshardingDriver {
   }
 
   private void follow(CollectionEntry next) {
-    long before = division.change().since();
+    long before = rings.change().since();
     entry = next;
-    division = ReshardingHashRings.of(entry).orElseThrow();
-    if (division.change().since() == before) {
+    rings = ReshardingHashRings.of(entry).orElseThrow();
+    if (rings.change().since() == before) {
       return;
     }
     loggedFailure = null;
-    var stage = division.change().stage();
+    var stage = rings.change().stage();
     if (stage.readsUseNewRing()) {
       failures = 0;
     }
@@ -83,24 +83,24 @@ public final class ReshardingDriver {
 
   private void work() {
     if (loggedFailure == null) {
-      LOG.info("resharding of {}: {}", entry.name(), division.change().stage().label());
+      LOG.info("resharding of {}: {}", entry.name(), rings.change().stage().label());
     }
     watch(
         new ReshardingStageRunner(
                 entry,
-                division,
+                rings,
                 port,
                 transfer -> owner.tell(new ReshardingEvent.TransferRequested(transfer)))
             .run());
   }
 
   private void workAfter(Duration pause) {
-    owner.tellAfter(pause, new ReshardingEvent.RetryDue(division.change().since()));
+    owner.tellAfter(pause, new ReshardingEvent.RetryDue(rings.change().since()));
   }
 
   /** Reports failed work to the owner. Success shows up as the next stage in the catalog. */
   private void watch(CompletionStage<Void> work) {
-    long since = division.change().since();
+    long since = rings.change().since();
     work.exceptionally(
         failure -> {
           owner.tell(new ReshardingEvent.StageFailed(since, Failures.cause(failure)));
@@ -109,7 +109,7 @@ public final class ReshardingDriver {
   }
 
   private void failed(Throwable why) {
-    var change = division.change();
+    var change = rings.change();
     var next = StageFailureAction.of(change.stage(), ++failures);
     if (!why.toString().equals(loggedFailure) || next instanceof StageFailureAction.Abort) {
       loggedFailure = why.toString();

@@ -61,10 +61,10 @@ public final class ReshardingHashRings {
 
   /** Returns the shards of the current write ring. */
   public List<ShardId> writers() {
-    return writesAnew() ? after : before;
+    return writesUseNewRing() ? after : before;
   }
 
-  private boolean writesAnew() {
+  private boolean writesUseNewRing() {
     return change.stage().readsUseNewRing() && !change.stage().holdsWrites();
   }
 

@@ -33,49 +33,50 @@ final class ReshardingStageRunner {
   private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(4);
 
   private final CollectionEntry entry;
-  private final ReshardingHashRings division;
+  private final ReshardingHashRings rings;
   private final ReshardingPort port;
   private final Consumer<TransferActor> spawner;
   private final Map<ShardId, PeerId> sources = new ConcurrentHashMap<>();
 
   ReshardingStageRunner(
       CollectionEntry entry,
-      ReshardingHashRings division,
+      ReshardingHashRings rings,
       ReshardingPort port,
       Consumer<TransferActor> spawner) {
     this.entry = entry;
-    this.division = division;
+    this.rings = rings;
     this.port = port;
     this.spawner = spawner;
   }
 
   /** Runs the current resharding stage and commits the next one. Idempotent. */
   CompletionStage<Void> run() {
-    return switch (division.change().stage()) {
+    return switch (rings.change().stage()) {
       case MIGRATING_POINTS -> migrate();
       case HANDING_OVER -> handOver();
       case READ_HASH_RING_COMMITTED ->
-          allKnow().thenCompose(_ -> advance(ReshardingStage.WRITE_HASH_RING_COMMITTED));
+          awaitStageOnAllPeers()
+              .thenCompose(_ -> advance(ReshardingStage.WRITE_HASH_RING_COMMITTED));
       case WRITE_HASH_RING_COMMITTED -> finish();
       case ABORTING ->
-          allKnow()
-              .thenCompose(_ -> each(division.targetShards(), this::gatherAll))
-              .thenCompose(_ -> each(division.targetShards(), this::clean))
+          awaitStageOnAllPeers()
+              .thenCompose(_ -> each(rings.targetShards(), this::gatherAll))
+              .thenCompose(_ -> each(rings.targetShards(), this::clean))
               .thenCompose(_ -> end());
     };
   }
 
   private CompletionStage<Void> migrate() {
     var opened =
-        division.change().up()
-            ? open(division.targetShards().getFirst())
+        rings.change().up()
+            ? open(rings.targetShards().getFirst())
             : CompletableFuture.<Void>completedFuture(null);
     return opened
-        // From then on tombstones are retained, so a repeated step misses no deletion.
-        .thenCompose(_ -> allKnow())
-        .thenCompose(_ -> byPeer(division.sourceShards(), this::give))
+        // Peers that know of the resharding retain tombstones, so a retry misses no deletion.
+        .thenCompose(_ -> awaitStageOnAllPeers())
+        .thenCompose(_ -> byPeer(rings.sourceShards(), this::migrateFrom))
         .thenCompose(_ -> indexed())
-        .thenCompose(_ -> byPeer(division.sourceShards(), this::give))
+        .thenCompose(_ -> byPeer(rings.sourceShards(), this::migrateFrom))
         .thenCompose(_ -> advance(ReshardingStage.HANDING_OVER));
   }
 
@@ -83,7 +84,7 @@ final class ReshardingStageRunner {
   private CompletionStage<Void> indexed() {
     LOG.info("resharding of {}: Indexing", entry.name());
     return each(
-        division.targetShards(),
+        rings.targetShards(),
         shard ->
             each(
                 holders(shard, ReplicaState::getsWrites),
@@ -96,9 +97,9 @@ final class ReshardingStageRunner {
     if (fresh.isEmpty() && !entry.hasActive(shard)) {
       return port.commit(
           new CatalogCommand.AbortResharding(
-              entry.uuid(), division.change().number(), "no peer has the new shard"));
+              entry.uuid(), rings.change().number(), "no peer has the new shard"));
     }
-    return together(
+    return concurrently(
             fresh.stream().filter(peer -> !entry.isFilled(shard, peer)).toList(),
             peer -> open(shard, peer))
         .thenCompose(_ -> port.index(entry, shard));
@@ -111,14 +112,14 @@ final class ReshardingStageRunner {
         .exceptionallyCompose(_ -> become(shard, peer, ReplicaState.PARTIAL, ReplicaState.DEAD));
   }
 
-  private CompletionStage<Void> give(ShardId giver) {
-    var source = source(giver);
+  private CompletionStage<Void> migrateFrom(ShardId sourceShard) {
+    var source = source(sourceShard);
     var transfer =
         new ReshardingStreamRecordsActor(
             entry.name(),
-            giver,
+            sourceShard,
             source,
-            () -> port.migratePoints(source, entry.replica(giver), division.change().number()));
+            () -> port.migratePoints(source, entry.replica(sourceShard), rings.change().number()));
     spawner.accept(transfer);
     return transfer.result();
   }
@@ -139,18 +140,19 @@ final class ReshardingStageRunner {
   }
 
   /**
-   * Migrates the last writes. Once all live peers block writes, each source replica collects what
-   * only its sibling replicas have and forwards it. All shards do so concurrently, because little
-   * is left and writes are waiting.
+   * Migrates the last writes, once all live peers block new ones. Each source replica fetches the
+   * operations that only other replicas of its shard have, and sends their points to the new
+   * shards. All shards do so concurrently, because little is left and clients are waiting.
    */
   private CompletionStage<Void> handOver() {
     var given =
-        allKnow()
+        awaitStageOnAllPeers()
             .thenCompose(
                 _ ->
-                    together(
-                        division.sourceShards(),
-                        giver -> gather(giver).thenCompose(_ -> give(giver))));
+                    concurrently(
+                        rings.sourceShards(),
+                        sourceShard ->
+                            gather(sourceShard).thenCompose(_ -> migrateFrom(sourceShard))));
     return port.within(HAND_OVER_TIMEOUT, given)
         .thenCompose(_ -> advance(ReshardingStage.READ_HASH_RING_COMMITTED));
   }
@@ -159,8 +161,9 @@ final class ReshardingStageRunner {
    * Makes the replica that migrates a shard's points pull the other replicas' writes. An
    * unreachable replica is marked Dead, because it might still accept writes.
    */
-  private CompletionStage<Void> gather(ShardId giver) {
-    return gather(giver, peer -> become(giver, peer, ReplicaState.ACTIVE, ReplicaState.DEAD));
+  private CompletionStage<Void> gather(ShardId sourceShard) {
+    return gather(
+        sourceShard, peer -> become(sourceShard, peer, ReplicaState.ACTIVE, ReplicaState.DEAD));
   }
 
   /** Makes the source pull all writes that other in-sync replicas accepted before this stage. */
@@ -202,35 +205,35 @@ final class ReshardingStageRunner {
    * arrived, since reads miss it until then.
    */
   private CompletionStage<Void> finish() {
-    return allKnow()
-        .thenCompose(_ -> byPeer(division.sourceShards(), this::give))
-        .thenCompose(_ -> each(division.sourceShards(), this::gatherAll))
-        .thenCompose(_ -> byPeer(division.sourceShards(), this::give))
+    return awaitStageOnAllPeers()
+        .thenCompose(_ -> byPeer(rings.sourceShards(), this::migrateFrom))
+        .thenCompose(_ -> each(rings.sourceShards(), this::gatherAll))
+        .thenCompose(_ -> byPeer(rings.sourceShards(), this::migrateFrom))
         .thenCompose(
             _ ->
-                division.change().up()
-                    ? each(division.sourceShards(), this::clean)
+                rings.change().up()
+                    ? each(rings.sourceShards(), this::clean)
                     : CompletableFuture.<Void>completedFuture(null))
         .thenCompose(_ -> end());
   }
 
   private long since() {
-    return division.change().since();
+    return rings.change().since();
   }
 
   /** Waits until all live peers know the current stage. */
-  private CompletionStage<Void> allKnow() {
+  private CompletionStage<Void> awaitStageOnAllPeers() {
     return port.awaitCatalogOnAll(since());
   }
 
   private CompletionStage<Void> advance(ReshardingStage next) {
-    var change = division.change();
+    var change = rings.change();
     return port.commit(
         new CatalogCommand.AdvanceResharding(entry.uuid(), change.number(), change.since(), next));
   }
 
   private CompletionStage<Void> end() {
-    return port.commit(new CatalogCommand.EndResharding(entry.uuid(), division.change().number()));
+    return port.commit(new CatalogCommand.EndResharding(entry.uuid(), rings.change().number()));
   }
 
   private CompletionStage<Void> become(
@@ -265,12 +268,12 @@ final class ReshardingStageRunner {
    */
   private CompletionStage<Void> byPeer(
       List<ShardId> shards, Function<ShardId, CompletionStage<Void>> work) {
-    return together(
+    return concurrently(
         shards.stream().collect(Collectors.groupingBy(this::source)).values(),
         own -> each(own, work));
   }
 
-  private static <T> CompletionStage<Void> together(
+  private static <T> CompletionStage<Void> concurrently(
       Collection<T> all, Function<T, CompletionStage<Void>> work) {
     return CompletableFuture.allOf(
         all.stream()

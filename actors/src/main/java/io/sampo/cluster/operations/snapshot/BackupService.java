@@ -211,7 +211,7 @@ final class BackupService implements BackupsApi {
         for (var file : ShardSnapshotFileEntry.of(manifest)) {
           size += file.extent().lengthBytes();
           if (known.add(file.key())) {
-            keep(shard, file);
+            storeFile(shard, file);
             added += file.extent().lengthBytes();
           }
         }
@@ -222,7 +222,7 @@ final class BackupService implements BackupsApi {
     }
   }
 
-  private void keep(PinnedShard shard, ShardSnapshotFileEntry file) {
+  private void storeFile(PinnedShard shard, ShardSnapshotFileEntry file) {
     var copy = dependencies.temporary().get();
     try {
       shard.files().fetch(file, copy);

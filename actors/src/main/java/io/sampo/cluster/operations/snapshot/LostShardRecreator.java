@@ -59,7 +59,11 @@ public record LostShardRecreator(
         new CatalogCommand.SetReplicaStates(
             entry.uuid(), List.of(shard), self, ReplicaState.PARTIAL, ReplicaState.ACTIVE));
     await(id, "its new replica does not serve", OPEN_TIMEOUT, () -> is(id, ReplicaHandle::leads));
-    await(id, "its Dead replicas are not back yet", RECOVERY_TIMEOUT, () -> areOthersBack(id));
+    await(
+        id,
+        "its Dead replicas are not back yet",
+        RECOVERY_TIMEOUT,
+        () -> areLiveReplicasRecovered(id));
   }
 
   private boolean isLost(CollectionEntry entry, ShardId shard) {
@@ -76,7 +80,7 @@ public record LostShardRecreator(
     return replicas.find(id).filter(what).isPresent();
   }
 
-  private boolean areOthersBack(ReplicaId id) {
+  private boolean areLiveReplicasRecovered(ReplicaId id) {
     return catalog.state().collection(id.collection()).stream()
         .flatMap(
             entry ->

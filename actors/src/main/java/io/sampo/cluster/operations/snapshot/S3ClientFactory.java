@@ -25,7 +25,7 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 final class S3ClientFactory {
   static final Duration FIRST_BACKOFF = Duration.ofMillis(250);
 
-  /** With {@link #FIRST_BACKOFF} and jitter, a request's retries span 1.5 to 3 minutes. */
+  /** Attempts per S3 request. With backoff and jitter they span 1.5 to 3 minutes. */
   static final int MAX_ATTEMPTS = 13;
 
   private static final int MAX_BACKOFF_FACTOR = 120;

@@ -29,7 +29,7 @@ import software.amazon.awssdk.utils.Md5Utils;
 
 /** A snapshot store in an S3 bucket. Large files are streamed from disk as multipart uploads. */
 record S3SnapshotStore(S3BucketSettings settings, S3Client client) implements SnapshotStore {
-  /** A failed part is resent whole, and S3 requires 5 MiB for all parts but the last. */
+  /** Minimum part size of a multipart upload: above S3's 5 MiB, yet cheap to resend. */
   private static final long MIN_PART_BYTES = 16L << 20;
 
   private static final int MAX_PARTS = 10_000;

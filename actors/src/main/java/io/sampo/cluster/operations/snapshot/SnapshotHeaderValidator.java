@@ -21,9 +21,9 @@ final class SnapshotHeaderValidator {
   private SnapshotHeaderValidator() {}
 
   static void check(SnapshotHeader header) throws BadSnapshotException {
-    var outline = new SnapshotHeaderValidator();
-    outline.outline(header);
-    outline.enforce("its header is invalid: ");
+    var structure = new SnapshotHeaderValidator();
+    structure.checkStructure(header);
+    structure.enforce("its header is invalid: ");
     for (var content : header.collections()) {
       var collection = new SnapshotHeaderValidator();
       collection.content(content);
@@ -37,7 +37,7 @@ final class SnapshotHeaderValidator {
     }
   }
 
-  private void outline(SnapshotHeader header) {
+  private void checkStructure(SnapshotHeader header) {
     rules.present("kind", header.kind());
     var names = new HashSet<String>();
     if (rules.present("collections", header.collections())) {

@@ -81,7 +81,7 @@ public final class SnapshotService implements SnapshotsApi {
   private final Dependencies dependencies;
   private final SnapshotStore store;
   private final SnapshotNames names;
-  private final SnapshotCreator maker;
+  private final SnapshotCreator creator;
   private final SnapshotRestorer restorer;
   private final SnapshotDownload download;
   private final PartialSnapshotSync partial;
@@ -102,7 +102,7 @@ public final class SnapshotService implements SnapshotsApi {
             .orElseGet(() -> FolderSnapshotStore.open(dependencies.settings().folder()));
     this.names = new SnapshotNames(dependencies.self(), bucket.isPresent());
     this.download = new SnapshotDownload(DOWNLOAD_TIMEOUT);
-    this.maker = new SnapshotCreator(dependencies.replicas(), frozen);
+    this.creator = new SnapshotCreator(dependencies.replicas(), frozen);
     this.restorer =
         new SnapshotRestorer(
             dependencies.self(),
@@ -151,14 +151,14 @@ public final class SnapshotService implements SnapshotsApi {
 
   @Override
   public CompletionStage<List<SnapshotEntry>> list(SnapshotScope scope) {
-    return look(() -> shelf(scope).list());
+    return runShortTask(() -> directory(scope).list());
   }
 
   @Override
   public CompletionStage<Download> file(SnapshotScope scope, String name) {
-    return look(
+    return runShortTask(
         () -> {
-          var file = shelf(scope).file(name);
+          var file = directory(scope).file(name);
           return new Download(
               name,
               file.sizeBytes(),
@@ -170,18 +170,18 @@ public final class SnapshotService implements SnapshotsApi {
 
   @Override
   public CompletionStage<Boolean> delete(SnapshotScope scope, String name) {
-    return look(
+    return runShortTask(
         () -> {
-          shelf(scope).remove(name);
+          directory(scope).remove(name);
           return true;
         });
   }
 
-  private <T> CompletionStage<T> look(Supplier<T> work) {
+  private <T> CompletionStage<T> runShortTask(Supplier<T> work) {
     return CompletableFuture.supplyAsync(work, dependencies.shortTasks());
   }
 
-  private SnapshotDirectory shelf(SnapshotScope scope) {
+  private SnapshotDirectory directory(SnapshotScope scope) {
     return new SnapshotDirectory(
         store,
         SnapshotNames.folder(SnapshotCatalogLookup.known(dependencies.catalog().state(), scope)));
@@ -242,7 +242,7 @@ public final class SnapshotService implements SnapshotsApi {
           var state = dependencies.catalog().state();
           return temporaryDownload(
               SnapshotCatalogLookup.known(state, shard),
-              file -> maker.writePartial(shard, state, known, file));
+              file -> creator.writePartial(shard, state, known, file));
         },
         dependencies.longTasks());
   }
@@ -260,7 +260,7 @@ public final class SnapshotService implements SnapshotsApi {
 
   private SnapshotWriter.WrittenSnapshot written(
       SnapshotScope scope, CatalogState state, Path file) {
-    return counted(scope, () -> maker.write(scope, state, file));
+    return counted(scope, () -> creator.write(scope, state, file));
   }
 
   private <T> T counted(SnapshotScope scope, Supplier<T> make) {
@@ -270,7 +270,7 @@ public final class SnapshotService implements SnapshotsApi {
   private SnapshotEntry make(SnapshotScope scope, CatalogState state, Path file) {
     var shelf = new SnapshotDirectory(store, SnapshotNames.folder(scope));
     if (dependencies.settings().linked()) {
-      var unpacked = counted(scope, () -> maker.link(scope, state, file));
+      var unpacked = counted(scope, () -> creator.link(scope, state, file));
       return named(shelf, scope, name -> shelf.add(unpacked, name));
     }
     var written = written(scope, state, file);
@@ -295,7 +295,7 @@ public final class SnapshotService implements SnapshotsApi {
       SnapshotScope scope, SnapshotSource source, RestoreOptions recovery) {
     return switch (source) {
       case SnapshotSource.Upload(var write) ->
-          look(this::temporary)
+          runShortTask(this::temporary)
               .thenCompose(
                   file ->
                       write

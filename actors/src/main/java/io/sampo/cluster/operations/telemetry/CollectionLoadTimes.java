@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 
 /** Measures how long each collection took to open its first local replica. Thread-safe. */
 public final class CollectionLoadTimes {
-  private final Map<UUID, Long> begun = new ConcurrentHashMap<>();
+  private final Map<UUID, Long> startNanos = new ConcurrentHashMap<>();
   private final Map<UUID, Long> opened = new ConcurrentHashMap<>();
   private final LongSupplier nanoTime;
 
@@ -26,22 +26,22 @@ public final class CollectionLoadTimes {
     var there = new HashSet<UUID>();
     for (CollectionEntry entry : state.collections().values()) {
       there.add(entry.uuid());
-      begun.computeIfAbsent(entry.uuid(), _ -> nanoTime.getAsLong());
+      startNanos.computeIfAbsent(entry.uuid(), _ -> nanoTime.getAsLong());
     }
-    begun.keySet().retainAll(there);
+    startNanos.keySet().retainAll(there);
     opened.keySet().retainAll(there);
   }
 
   /** Records that a replica has opened. Only the first replica of a collection counts. */
   public void opened(ReplicaId replica) {
-    if (begun.containsKey(replica.collection())) {
+    if (startNanos.containsKey(replica.collection())) {
       opened.computeIfAbsent(replica.collection(), _ -> nanoTime.getAsLong());
     }
   }
 
   /** Returns the time from learning of the collection to opening its first replica. */
   public Optional<Duration> of(UUID collection) {
-    var from = begun.get(collection);
+    var from = startNanos.get(collection);
     var to = opened.get(collection);
     return from == null || to == null
         ? Optional.empty()

@@ -24,12 +24,12 @@ public final class RequestSummarizer {
   /** The approximate length of a number, or of the punctuation around another value. */
   private static final int VALUE_CHARACTERS = 8;
 
-  /** Stored user data, and inference options, which may hold the key of a provider. */
+  /** Fields that are never logged: payloads, and inference options, which may hold an API key. */
   private static final Set<String> PRIVATE_FIELDS = Set.of("payload", "payloads", "options");
 
   private int remaining = MAX_CHARACTERS;
 
-  /** Charges one value of the named field, and returns false if it must be omitted. */
+  /** Counts a field's value against the summary's size limit; false if it must be omitted. */
   public boolean admits(String field, int depth) {
     remaining -= VALUE_CHARACTERS;
     return hasRoom() && depth < MAX_DEPTH && !PRIVATE_FIELDS.contains(field);
@@ -39,7 +39,7 @@ public final class RequestSummarizer {
     return remaining > 0;
   }
 
-  /** Abbreviates and charges a string or a field name. */
+  /** Abbreviates a string or field name, and counts it against the summary's size limit. */
   public String text(String text) {
     var shown = ErrorTextTruncator.abbreviate(text, MAX_TEXT_BYTES);
     remaining -= shown.length();

@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * comparison. Thread-safe.
  */
 public final class SlowRequestLog {
-  /** The same as Qdrant's. */
+  /** Default latency from which a request counts as slow, the same as in Qdrant. */
   public static final Duration DEFAULT_THRESHOLD = Duration.ofMillis(50);
 
   static final int MAX_ENTRIES_PER_KIND = 32;
 
-  /** Entries expire, so that one incident does not hide all later requests. */
+  /** How long a slow request stays in the log, so that one incident does not hide later ones. */
   static final Duration RETENTION = Duration.ofHours(24);
 
   private static final int MAX_COLLECTION_BYTES = 1024;
@@ -39,9 +39,9 @@ public final class SlowRequestLog {
   public record Shape(RequestKind kind, String endpoint, String collection, String body) {}
 
   /**
-   * The slowest request of a shape.
+   * The slowest of a group of similar requests.
    *
-   * @param count the requests of this shape that were slow enough for the log
+   * @param count how many of them were slow enough for the log
    */
   public record Entry(Shape shape, Duration duration, Instant finished, long count) {
     private Entry merge(Entry other) {

@@ -88,7 +88,7 @@ public final class NodeQuotaEnforcer {
   /** Returns the quota configuration and this node's current usage. */
   public synchronized Status status() {
     var config = config();
-    var now = judge(config);
+    var now = refreshState(config);
     return new Status(
         config,
         now,
@@ -125,7 +125,7 @@ public final class NodeQuotaEnforcer {
     if (!config.enabled() && ofCollection == null) {
       return Optional.empty();
     }
-    var now = judge(config);
+    var now = refreshState(config);
     int margin = config.margin();
     return ResourceQuotaState.ofCollection(now.memory(), ofCollection)
         .or(() -> memory.rejection(now.memory(), config.maxResidentMemoryPercent(), margin))
@@ -141,7 +141,7 @@ public final class NodeQuotaEnforcer {
             });
   }
 
-  private ResourceUsage judge(QuotaConfig config) {
+  private ResourceUsage refreshState(QuotaConfig config) {
     long time = nanoTime.getAsLong();
     var now = usage;
     if (now == null || time - measuredAt >= FRESH_NANOS) {

@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
 public final class DiagnosticsReader {
   private static final long DEFAULT_AUDIT_LIMIT = 100;
 
-  /** No logged value is longer, and the query is sent to every peer. */
+  /** Maximum length of an audit query's filter value. No logged value is longer. */
   private static final int MAX_FILTER_LENGTH = 1024;
 
   private DiagnosticsReader() {}

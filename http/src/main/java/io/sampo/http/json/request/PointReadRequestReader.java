@@ -44,7 +44,7 @@ public final class PointReadRequestReader {
         QueryReader.shardKey(fields));
   }
 
-  /** Reads the shard whose points a local scroll or count selects, or {@code null} for all. */
+  /** Reads {@code hash_ring_filter}, which selects one shard's points; {@code null} if absent. */
   public static @Nullable ShardId hashRingFilter(Json json) {
     return JsonObjectAccessor.of(json, "WithFilter")
         .optional(

@@ -16,11 +16,11 @@ import java.util.Map;
  * one body, and sizes each array like the previous dense vector.
  */
 final class PointVectorReader {
-  private static final int FIRST_GUESS = 128;
+  private static final int INITIAL_CAPACITY = 128;
   private static final VectorValue NOTHING = new VectorValue.Dense(new float[0]);
 
   private final JsonReader in;
-  private int expectedLength = FIRST_GUESS;
+  private int expectedLength = INITIAL_CAPACITY;
 
   PointVectorReader(JsonReader in) {
     this.in = in;

@@ -41,10 +41,10 @@ public final class UpdateReader {
     UPDATE_VECTORS(UpdateReader::updateVectors),
     DELETE_VECTORS(UpdateReader::deleteVectors);
 
-    private final Parser form;
+    private final Parser parser;
 
-    Operation(Parser form) {
-      this.form = form;
+    Operation(Parser parser) {
+      this.parser = parser;
     }
 
     static @Nullable Operation named(String key) {
@@ -171,7 +171,7 @@ public final class UpdateReader {
           continue;
         }
         try {
-          request = operation.form.read(in, at.member(name));
+          request = operation.parser.read(in, at.member(name));
         } catch (JsonFormatException e) {
           throw e.inMember(name);
         }

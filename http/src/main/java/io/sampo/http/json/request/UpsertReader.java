@@ -229,7 +229,7 @@ final class UpsertReader {
       parser.nextToken();
       var payload = Payloads.fromJson(parser);
       int after = start + (int) parser.currentLocation().getByteOffset();
-      if (hasFillers(in.source(), start, after)) {
+      if (hasPaddingByte(in.source(), start, after)) {
         in.reset(mark);
         return slowPayload();
       }
@@ -248,7 +248,7 @@ final class UpsertReader {
    * Returns true if the range contains the byte 0xFF, which is invalid in UTF-8. Jackson's field
    * name cache uses that byte as padding, so such input could match the wrong cached name.
    */
-  private static boolean hasFillers(byte[] text, int from, int to) {
+  private static boolean hasPaddingByte(byte[] text, int from, int to) {
     for (int i = from; i < to; i++) {
       if (text[i] == -1) {
         return true;

@@ -55,7 +55,7 @@ public final class DiagnosticsWriter {
       out.writeStringField("endpoint", entry.shape().endpoint());
       out.writeNumberField("approx_count", entry.count());
       out.writeFieldName("request_body");
-      // The round trip replaces unpaired surrogates, which a raw value must not contain.
+      // Encoding to UTF-8 and back replaces unpaired surrogates, which raw JSON must not contain.
       out.writeRawValue(
           new String(
               entry.shape().body().getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8));

@@ -8,7 +8,7 @@ import java.lang.foreign.ValueLayout;
  * end of the file. A malformed file causes a {@link RuntimeException}. Not thread-safe.
  */
 public final class SectionReader {
-  /** More sections than any format has. */
+  /** Sanity limit on a file's section count, more than any format uses. */
   private static final int MAX_SECTIONS = 64;
 
   private final MemorySegment content;

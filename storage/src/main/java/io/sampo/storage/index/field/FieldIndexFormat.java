@@ -21,12 +21,12 @@ import java.util.UUID;
  * {@link RuntimeException}.
  */
 public final class FieldIndexFormat {
-  /** "SPI1" in a little-endian file. */
+  /** The magic number of a payload index file: "SPI1" in little-endian order. */
   private static final int FORMAT = 0x31495053;
 
   private FieldIndexFormat() {}
 
-  /** Returns true if the file serves this index. Reads only the end of the file. */
+  /** Returns true if the file indexes this field with this schema. Reads only the file's end. */
   public static boolean matches(MemorySegment file, JsonPath field, FieldSchema schema) {
     var stored = new SectionReader(file, FORMAT).last();
     byte[] wanted = definition(field, schema);
@@ -64,7 +64,7 @@ public final class FieldIndexFormat {
         elements, values, RowBitmap.open(in), RowBitmap.open(in), ValuesCountIndex.open(in));
   }
 
-  /** Merges parts into one file. The base of each part is its first row. */
+  /** Merges partial indexes, each covering a range of rows, into one index file. */
   static void write(
       JsonPath field, FieldSchema schema, List<Part<FieldIndex>> byRow, SectionWriter out) {
     var parts = byRow;
@@ -87,7 +87,7 @@ public final class FieldIndexFormat {
     out.finish(FORMAT);
   }
 
-  /** Returns the parts of a nested index with their first element as the base. */
+  /** Rebases partial nested indexes from their first row to their first array element. */
   private static List<Part<FieldIndex>> byElement(List<Part<FieldIndex>> byRow) {
     var parts = new ArrayList<Part<FieldIndex>>();
     int elements = 0;

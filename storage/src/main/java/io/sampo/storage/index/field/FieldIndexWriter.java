@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * the heap, spills each full part to a temporary file, and merges the parts. Not thread-safe.
  */
 public final class FieldIndexWriter implements AutoCloseable {
-  /** A part's peak heap as a multiple of its size: an array that doubles exists in both sizes. */
+  /** Peak heap of a partial index as a multiple of its size, reached while an array is doubled. */
   private static final int PEAK_FACTOR = 3;
 
   private final JsonPath field;

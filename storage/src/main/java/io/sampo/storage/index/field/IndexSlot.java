@@ -10,18 +10,21 @@ import org.jspecify.annotations.Nullable;
 sealed interface IndexSlot {
   FieldSchema schema();
 
-  /** On the heap, built from the segment's payloads. */
+  /** A payload index on the heap, built from the segment's payloads. */
   record Growing(FieldSchema schema, GrowingFieldIndex index) implements IndexSlot {}
 
-  /** On the heap, loaded from the file of an earlier release. */
+  /** A payload index on the heap, loaded from the file of an earlier release. */
   record Legacy(FieldSchema schema, FieldIndex index, IndexHeapAccounting memory)
       implements IndexSlot {}
 
-  /** In a mapped file. {@code damaged} turns a query's exception into the error for that file. */
+  /**
+   * A payload index in a mapped file. {@code damaged} converts a query's exception to a corruption
+   * error for that file.
+   */
   record Mapped(FieldSchema schema, FieldIndex index, UnaryOperator<RuntimeException> damaged)
       implements IndexSlot {}
 
-  /** Declared, but not available. */
+  /** A payload index that is defined but not loaded, with the reason. */
   record Unloaded(FieldSchema schema, FieldIndexes.Failure failure) implements IndexSlot {}
 
   /** Runs a query, or returns {@code null} if the index is unloaded. */

@@ -32,7 +32,7 @@ record KeyRowPairs(List<Run> runs) {
     return new KeyRowPairs(List.of(new Run(in.nextLongs(), in.nextInts())));
   }
 
-  /** Merges all runs of the parts into one. */
+  /** Merges the sorted runs of all partial indexes, and writes them as one run. */
   static void write(List<Part<KeyRowPairs>> parts, SectionWriter out) {
     var queue = new PriorityQueue<Cursor>(Cursor::compare);
     long size = 0;
@@ -77,7 +77,7 @@ record KeyRowPairs(List<Run> runs) {
     }
   }
 
-  /** Iterates over one run of a merge. */
+  /** Iterates over one sorted run during a k-way merge. */
   private static final class Cursor {
     private final Run run;
     private final int base;

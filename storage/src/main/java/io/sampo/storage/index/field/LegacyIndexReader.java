@@ -79,7 +79,8 @@ public final class LegacyIndexReader {
         || !array.equals(Objects.requireNonNullElse(schema.params().nested(), ""))
         || (type == FieldType.TEXT && !analysis.equals(TextAnalysis.fingerprint(schema.text())))
         || (type == FieldType.DATETIME && format == FIRST_FORMAT)) {
-      readIndex(FieldSchema.of(type, array)); // the stream has no lengths to skip by
+      // Read and discard the index, because the format has no length by which to skip it.
+      readIndex(FieldSchema.of(type, array));
       return false;
     }
     var index = readIndex(schema);

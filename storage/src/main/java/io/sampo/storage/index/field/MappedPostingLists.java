@@ -35,7 +35,9 @@ record MappedPostingLists(MemorySegment lists, Longs entries) implements TermRow
     out.putSection(entries);
   }
 
-  /** Writes a term's rows and returns its entry. */
+  /**
+   * Writes a posting list and returns its offset. A single row is returned inline as {@code ~row}.
+   */
   private static long writeList(RoaringBitmap rows, SectionWriter out) {
     int count = rows.getCardinality();
     if (count == 1) {

@@ -72,7 +72,7 @@ record MappedTerms(MemorySegment bytes, Longs starts, Ints slots) implements Ter
     out.putSection(slots);
   }
 
-  /** Part of the file format. */
+  /** Hashes a term for the on-disk hash table. The function is part of the file format. */
   private static int hash(byte[] term) {
     var crc = new CRC32C();
     crc.update(term);

@@ -36,7 +36,7 @@ record NestedElementRowMap(Ints rows) {
     return among == null ? found.getCardinality() : RoaringBitmap.andCardinality(found, among);
   }
 
-  /** Writes one section. The base of each part is its first row. */
+  /** Concatenates the element-to-row maps of partial indexes into one file section. */
   static void write(List<Part<NestedElementRowMap>> parts, SectionWriter out) {
     for (var part : parts) {
       var rows = part.data().rows;
@@ -51,7 +51,7 @@ record NestedElementRowMap(Ints rows) {
     require(rows.isSorted() && rows.isWithin(0, bound), "the rows of array elements are invalid");
   }
 
-  /** A growing map on the heap. Rows must be added in ascending order. */
+  /** Builds the element-to-row map on the heap. Rows must be added in ascending order. */
   static final class Builder {
     private final PathReader array;
     private final IndexHeapAccounting memory;

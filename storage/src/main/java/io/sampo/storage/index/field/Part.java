@@ -10,7 +10,7 @@ import java.util.function.Function;
  * @param base the number of the part's first document in the whole index
  */
 record Part<T>(T data, int base) {
-  /** Selects one component of each part. */
+  /** Maps the data of each partial index, preserving its base document number. */
   static <T, U> List<Part<U>> map(List<Part<T>> parts, Function<T, U> component) {
     return parts.stream().map(part -> new Part<>(component.apply(part.data), part.base)).toList();
   }

@@ -126,7 +126,7 @@ record PhraseTokenSequences(Ints tokens, Ints starts) {
       starts[rows]++;
     }
 
-    /** Adds empty rows until {@code row} is the last. */
+    /** Appends empty token sequences for all missing rows up to and including {@code row}. */
     private void endBefore(int row) {
       while (rows <= row) {
         if (rows + 2 > starts.length) {

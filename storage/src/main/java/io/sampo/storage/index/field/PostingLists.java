@@ -167,7 +167,7 @@ final class PostingLists implements TermRows {
     }
   }
 
-  /** Reads the layout of {@link LegacyIndexReader}. */
+  /** Reads posting lists in the format of earlier releases; see {@link LegacyIndexReader}. */
   static PostingLists readLegacy(DataInput in, IndexHeapAccounting memory) throws IOException {
     var lists = new PostingLists(memory);
     lists.terms = in.readInt();

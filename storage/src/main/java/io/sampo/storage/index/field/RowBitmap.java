@@ -26,7 +26,7 @@ interface RowBitmap {
     return () -> decode(section);
   }
 
-  /** Writes the union of the parts as one section. */
+  /** Writes the union of the partial indexes' bitmaps as one file section. */
   static void write(List<Part<RowBitmap>> parts, SectionWriter out) {
     var all = new RoaringBitmap();
     parts.forEach(part -> addShifted(all, part.data().copy(), part.base()));
@@ -59,7 +59,7 @@ interface RowBitmap {
     return rows;
   }
 
-  /** Checks that the bitmap is well-formed, which decoding does not, and below the bound. */
+  /** Checks that the bitmap is well-formed and all its rows are below {@code bound}. */
   default void validate(int bound) {
     var rows = copy();
     int previous = -1;

@@ -76,7 +76,7 @@ record TermFrequencies(IntFunction<Ints> pairs, Ints lengths) {
     }
   }
 
-  /** Growing frequencies on the heap. Each term's rows must be added in ascending order. */
+  /** Collects term frequencies on the heap. Each term's rows must be added in ascending order. */
   static final class Builder {
     private final IndexHeapAccounting memory;
 

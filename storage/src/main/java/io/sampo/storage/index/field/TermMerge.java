@@ -17,13 +17,13 @@ import java.util.function.ObjIntConsumer;
 final class TermMerge {
   private final List<Part<Terms>> parts;
 
-  /** The number of terms in the parts before each part, followed by the total. */
+  /** Prefix sums of the input dictionaries' term counts, ending with the total. */
   private final int[] termsBefore;
 
-  /** The merged id of each term of each part. */
+  /** Maps each term of each input dictionary to its id in the merged dictionary. */
   private final MemorySegment mergedIds;
 
-  /** All terms of the parts in merged order: the part in the high half, the id in the low half. */
+  /** All input terms in merged order, each a long of (input dictionary index, term id). */
   private final MemorySegment sources;
 
   /** The first entry in {@link #sources} of each merged term, followed by the end of the last. */
@@ -31,7 +31,7 @@ final class TermMerge {
 
   private int size;
 
-  /** Receives an occurrence of a merged term: the index of a part, and the term's id there. */
+  /** Receives the index of an input dictionary that has a term, and the term's id there. */
   interface SourceVisitor {
     void visit(int part, int term);
   }
@@ -48,7 +48,7 @@ final class TermMerge {
     firstSources = out.scratch((total + 1) * Integer.BYTES);
   }
 
-  /** Returns the number of merged terms if the parts have none in common. */
+  /** Returns an upper bound on the merged dictionary's size: the sum of the input sizes. */
   int maxSize() {
     return termsBefore[parts.size()];
   }
@@ -87,7 +87,7 @@ final class TermMerge {
     return mergedIds.getAtIndex(Ints.LAYOUT, termsBefore[part] + term);
   }
 
-  /** Visits the parts that have a merged term, in ascending order. */
+  /** Visits, in order, the input dictionaries that contain the term with this merged id. */
   void forEachSource(int mergedId, SourceVisitor visitor) {
     int end = firstSources.getAtIndex(Ints.LAYOUT, mergedId + 1L);
     for (int at = firstSources.getAtIndex(Ints.LAYOUT, mergedId); at < end; at++) {
@@ -101,7 +101,7 @@ final class TermMerge {
     return order != 0 ? order : Integer.compare(a.part, b.part);
   }
 
-  /** Iterates over one part's terms in byte order. */
+  /** Iterates over the terms of one input dictionary in byte order. */
   private static final class Cursor {
     private final int part;
     private final Terms terms;

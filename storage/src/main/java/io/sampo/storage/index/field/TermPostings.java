@@ -68,7 +68,7 @@ public final class TermPostings {
 
   /** Iterates over one term's (document, frequency) pairs, which it copies in blocks. */
   private static final class Cursor {
-    /** Ints per block; few, because a query may have thousands of terms. */
+    /** Ints that a postings cursor buffers; few, because a query may have thousands of terms. */
     private static final int BLOCK = 64;
 
     private final Ints pairs;

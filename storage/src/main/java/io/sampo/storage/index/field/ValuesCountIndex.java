@@ -67,7 +67,7 @@ record ValuesCountIndex(RowBitmap none, RowBitmap one, KeyRowPairs several) {
     several.validate(bound);
   }
 
-  /** Growing value counts on the heap. */
+  /** Collects each row's number of values on the heap, for a growing index. */
   static final class Builder {
     private final RoaringBitmap none = new RoaringBitmap();
     private final RoaringBitmap one = new RoaringBitmap();

@@ -79,7 +79,7 @@ record AdjacencyLists(MemorySegment memory, int places, int size, long ownBytes)
     return at(block(row, place), place % BinaryQuantizedBlock.BLOCK);
   }
 
-  /** Copies all {@link #capacity} slots of a row, including the unused ones. */
+  /** Copies a row's whole neighbor list into {@code slots}, with -1 for unused positions. */
   void read(int row, int[] slots) {
     long block = offset(row);
     for (int place = 0;
@@ -112,7 +112,7 @@ record AdjacencyLists(MemorySegment memory, int places, int size, long ownBytes)
     return false;
   }
 
-  /** Replaces all slots of a row. The lists must have no inline codes. */
+  /** Replaces a row's whole neighbor list. Only for graphs without inline quantized vectors. */
   void write(int row, int[] slots) {
     MemorySegment.copy(slots, 0, memory, INT, offset(row), slots.length);
   }

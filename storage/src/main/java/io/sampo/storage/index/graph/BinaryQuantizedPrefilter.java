@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BinaryQuantizedPrefilter {
   /** Error margin in standard errors, which discards few close rows. */
-  private static final float ERRORS = 1.3f;
+  private static final float ERROR_MARGIN = 1.3f;
 
   private final QuantizedRows signs;
   private final QuantizedQuery query;
@@ -38,7 +38,7 @@ final class BinaryQuantizedPrefilter {
 
   void set(BinaryQuantizedQuery rotated) {
     query.set(rotated);
-    errors = ERRORS * rotated.centroidDistance();
+    errors = ERROR_MARGIN * rotated.centroidDistance();
   }
 
   /**

@@ -37,7 +37,7 @@ final class BuildArena implements AutoCloseable {
         Runtime.getRuntime().maxMemory() / 4);
   }
 
-  /** Creates a workspace with the same settings that is closed separately. */
+  /** Creates another arena with the same settings, which is closed separately. */
   BuildArena sibling() {
     return new BuildArena(disk, scratch, maxInMemoryBytes);
   }

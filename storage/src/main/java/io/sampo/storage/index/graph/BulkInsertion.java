@@ -12,25 +12,32 @@ import java.util.List;
  * links and is pruned at most once.
  */
 final class BulkInsertion {
-  /** Below this many rows the graph fits in the CPU cache, and searching it is cheap. */
+  /**
+   * Minimum new rows for a bulk build. A smaller graph fits in the CPU cache and builds quickly.
+   */
   static final int MIN_ROWS = 8192;
 
-  /** One new row in this many is inserted by search beforehand, which creates the long links. */
+  /** One new row in this many first gets a normal HNSW insertion, to create long-range links. */
   private static final int SEARCHED_SHARE = 32;
 
-  /** Partitioning handles linked rows too, so it pays off only if one row in this many is new. */
+  /** A bulk build also processes existing rows, so it needs at least one new row in this many. */
   private static final int MIN_NEW_SHARE = 5;
 
-  /** A larger {@code ef_construct} asks for better candidates than partitioning finds. */
+  /** Largest {@code ef_construct} for a bulk build, whose quality cannot match a wider search. */
   private static final int MAX_EF = 256;
 
-  /** Limits a thread's {@link DistanceMatrix} to 16 MiB. */
+  /**
+   * Largest dimension for a bulk build, which limits a thread's {@link DistanceMatrix} to 16 MiB.
+   */
   private static final int MAX_DIMENSION = 4096;
 
-  /** Maximum ratio of the longest to the mean vector for Euclid to stand in for the dot product. */
+  /**
+   * A bulk build finds candidates by Euclidean distance. For the dot product, that works only if
+   * the longest vector is at most this multiple of the mean length.
+   */
   private static final double MAX_LENGTH_RATIO = 1.1;
 
-  /** Keeps more links, as no later insertion refills a pruned list. */
+  /** Neighbor pruning factor that retains extra links, as no later insertion adds any. */
   private static final float RELAXED_PRUNING = 0.9f;
 
   private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT;
@@ -52,7 +59,8 @@ final class BulkInsertion {
   }
 
   /**
-   * Returns the position in {@code order} from which to insert in bulk, or its length for never.
+   * Returns the position in {@code order} at which bulk insertion starts, or {@code order.length}
+   * if it does not apply.
    *
    * @param linked number of leading rows that are linked already
    * @param lengths vector length per row, for the dot product
@@ -107,7 +115,7 @@ final class BulkInsertion {
         });
   }
 
-  /** Groups the new links by target with a counting sort, and offers each target its sources. */
+  /** Adds the reverse of each new link, after grouping the links by target with a counting sort. */
   private void linkBackward(int[] order, int first, BuildArena scratch) {
     var starts = new int[graph.rows().count() + 1];
     forEachLink(order, first, (_, target) -> starts[target]++);

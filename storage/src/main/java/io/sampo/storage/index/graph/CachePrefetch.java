@@ -25,8 +25,8 @@ final class CachePrefetch {
   }
 
   /**
-   * Touches the rows {@code chosen[0..count)}, in a loop short enough to keep many misses in
-   * flight.
+   * Prefetches the vectors of the rows {@code chosen[0..count)} into the CPU cache, in a tight loop
+   * so that the misses overlap.
    */
   static int touchAll(QuantizedRows rows, int[] chosen, int count) {
     var memory = rows.memory();

@@ -13,7 +13,7 @@ public final class ExactScanPruningVectors {
   /** Bits per dimension. Fewer prune too little, and more would double the bytes read. */
   static final int BITS = 4;
 
-  /** Maximum size relative to the original vectors, which is met from 192 dimensions upward. */
+  /** Size limit of the quantized vectors relative to the originals; met from 192 dimensions up. */
   private static final double MAX_SIZE_RATIO = 0.15;
 
   /** The average row gap above which hardware prefetch fails, so rows are prefetched explicitly. */

@@ -6,12 +6,12 @@ import java.util.Arrays;
 /** One thread's worker in a graph build: finds neighbors and writes links. */
 final class GraphBuildLinker {
   /** Relaxed factor for HNSW neighbor pruning, used when adding links to poorly connected rows. */
-  private static final float NEARER = 0.85f;
+  private static final float RELAXED_PRUNING = 0.85f;
 
-  /** Number of candidates from which the precision of quantized scores is judged. */
+  /** Number of top candidates used to check that quantized scores rank neighbors reliably. */
   private static final int RANKED = 60;
 
-  /** Bounds the cost of pruning a row that very many rows link to. */
+  /** Maximum candidates for one row's neighbor selection, which bounds the cost of hub rows. */
   private static final int MAX_CANDIDATES = 2048;
 
   private final Graph graph;
@@ -21,8 +21,8 @@ final class GraphBuildLinker {
   private final GraphTraversal walk;
   private final GraphTraversal exactWalk;
 
-  private final NeighborSelector codedChoice;
-  private final NeighborSelector exactChoice;
+  private final NeighborSelector quantizedSelector;
+  private final NeighborSelector exactSelector;
 
   /** Per row, true if its neighbors are too close to rank when quantized. One writer per row. */
   private final boolean[] isCrowded;
@@ -52,11 +52,11 @@ final class GraphBuildLinker {
 
     walk = graph.newWalk();
     exactWalk = graph.newExactWalk();
-    exactChoice = NeighborSelector.exact(graph, lengths);
+    exactSelector = NeighborSelector.exact(graph, lengths);
     var codes = graph.codes();
-    codedChoice =
+    quantizedSelector =
         codes == null
-            ? exactChoice
+            ? exactSelector
             : new NeighborSelector(
                 graph,
                 new NeighborPairScorer.Quantized(
@@ -86,13 +86,13 @@ final class GraphBuildLinker {
       candidates.reset(Math.max(count, RANKED));
       walk.search(graph, vector, StopCriteria.of(count), scope, candidates);
       if (walk.scorer().canRank(candidates, RANKED)) {
-        return codedChoice;
+        return quantizedSelector;
       }
       isCrowded[row] = true;
     }
     candidates.reset(count);
     exactWalk.search(graph, vector, StopCriteria.of(count), scope, candidates);
-    return exactChoice;
+    return exactSelector;
   }
 
   /** Writes the batch's links in both directions, for the target rows {@code [from, to)}. */
@@ -158,7 +158,7 @@ final class GraphBuildLinker {
     for (int index = from; index < to; index++) {
       int row = batch.row(index);
       var choice = search(row, wide, GraphSearchFilter.of(other -> other != row));
-      choice.make(row, candidates, settings.places(), NEARER);
+      choice.make(row, candidates, settings.places(), RELAXED_PRUNING);
       int count = 0;
       for (int i = 0; i < choice.count() && count < settings.m(); i++) {
         int other = BeamCandidateList.row(choice.get(i));
@@ -190,14 +190,14 @@ final class GraphBuildLinker {
 
   /** Reduces {@code near[0..count)} to the row's selected neighbors. Returns their count. */
   private int prune(int row, int count, int most, float share) {
-    var choice = isCrowded[row] ? exactChoice : codedChoice;
+    var choice = isCrowded[row] ? exactSelector : quantizedSelector;
     var codes = graph.codes();
     if (codes != null) {
       fetched += CachePrefetch.touchAll(codes, near, count);
     }
     rank(row, count, choice);
     if (!choice.canRank(row, candidates)) {
-      choice = exactChoice;
+      choice = exactSelector;
       rank(row, count, choice);
     }
     choice.make(row, candidates, most, share);
@@ -217,7 +217,7 @@ final class GraphBuildLinker {
 
   /** Links the first {@code count} rows among themselves by brute force. */
   void seed(int[] rows, int count) {
-    var choice = exactChoice;
+    var choice = exactSelector;
     room(count);
     for (int i = 0; i < count; i++) {
       graph.rows().read(rows[i], vector);

@@ -60,7 +60,7 @@ final class GraphBuilder {
     var copies =
         DuplicateVectors.find(
             rows, groups, row -> this.inheritance.isPresent() && this.inheritance.get().has(row));
-    // A vector with many duplicates comes early in these orders, so it becomes an entry point.
+    // Shuffle before deduplicating: a frequent vector then comes early and becomes an entry point.
     var originals = copies.toOriginals(rows.count());
     this.groups = groups.stream().map(group -> originals.apply(spread(group))).toList();
     all = originals.apply(spread(members));
@@ -133,7 +133,7 @@ final class GraphBuilder {
       link(group);
     }
     if (groups.size() != 1 || inheritance.isPresent()) {
-      // entry points of all rows, not only of the last group or reused rows
+      // Pick the entry points again, now among all rows instead of one subgraph or the reused rows.
       EntryPoints.write(graph, all);
     }
     return graph;
@@ -154,7 +154,7 @@ final class GraphBuilder {
       bulk.insert(order, bulkStart, workspace);
     }
     linkBack(order);
-    linkTo(rare(order));
+    linkTo(poorlyConnected(order));
   }
 
   /** Inserts {@code order[from..to)} in batches, searching the graph for each row's neighbors. */
@@ -222,7 +222,7 @@ final class GraphBuilder {
   }
 
   /** Returns the rows with an in-degree of at most {@code m / 2}. */
-  private int[] rare(int[] order) {
+  private int[] poorlyConnected(int[] order) {
     var links = graph.links();
     var leading = new int[graph.rows().count()];
     for (var row : order) {

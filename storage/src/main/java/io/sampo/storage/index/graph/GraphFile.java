@@ -64,7 +64,7 @@ final class GraphFile {
   private static final int OWN_AT = 36;
 
   /** Header offset of the bit width of the vectors that prune exact scans (0 if absent). */
-  private static final int OUTLINE_BITS_AT = 40;
+  private static final int PRUNING_BITS_AT = 40;
 
   private static final int GROUP_AT = 44;
 
@@ -139,7 +139,7 @@ final class GraphFile {
       header.set(INT, BITS_AT, settings.bits());
       header.set(INT, OWN_AT, (int) sections.ownBytes());
       header.set(INT, GROUP_AT, settings.group());
-      header.set(INT, OUTLINE_BITS_AT, outlines == null ? 0 : outlines.bits());
+      header.set(INT, PRUNING_BITS_AT, outlines == null ? 0 : outlines.bits());
       header.set(INT, FITTED_AT, 1);
       header.set(INT, CENTRED_AT, graph.space().isCentred() ? 1 : 0);
       header.set(FLOAT, MAX_LENGTH_AT, graph.space().maxLength());
@@ -234,7 +234,7 @@ final class GraphFile {
         settings.bits() == 0 ? tableAt + tableBytes : aligned(tableAt + tableBytes, PAGES);
     long compactBytes =
         settings.bits() == 0 ? 0 : rows.count() * QuantizedRows.strideBytes(size, settings.bits());
-    int outlineBits = memory.get(INT, OUTLINE_BITS_AT);
+    int outlineBits = memory.get(INT, PRUNING_BITS_AT);
     long outlinesAt = aligned(compactAt + compactBytes);
     long outlinesBytes =
         outlineBits == 0 ? 0 : rows.count() * QuantizedRows.limitedBytes(size, outlineBits);

@@ -22,7 +22,7 @@ public final class GraphIndex {
   /** Multiplier for ef in ACORN searches, which miss some paths. */
   private static final int ACORN_EF_FACTOR = 2;
 
-  /** The cost of preparing the query and scanning the entry points. */
+  /** Fixed cost of a graph search: preparing the query and scanning the entry points. */
   private static final long START_NANOS = 5_000;
 
   /**
@@ -40,7 +40,9 @@ public final class GraphIndex {
   /** Searches on original vectors, used if quantized scores are too coarse to rank the hits. */
   private final GraphSearchPool withoutCodes;
 
-  /** Computed on first use, because the check of an old graph reads a sample of its vectors. */
+  /**
+   * Whether the graph's recall is good. Computed lazily, as it may read a sample of the vectors.
+   */
   private volatile @Nullable Boolean isReliable;
 
   private final AtomicInteger cacheChecks = new AtomicInteger();
@@ -205,7 +207,7 @@ public final class GraphIndex {
    * @param limit maximum number of results
    */
   public void search(float[] query, int ef, GraphSearchFilter scope, int limit, Hits hits) {
-    // Filtered searches never stop early, so they are wide enough already.
+    // Raise ef to offset quantization error, except for filtered searches, which never stop early.
     boolean isWidened = isGuidedByFourBits() && scope.accepted() == null;
     search(exact, query, isWidened ? ef + ef / 3 : ef, scope, limit, hits);
   }

@@ -10,7 +10,7 @@ final class GraphSearchPool {
   /** A candidate is rescored if it is within this many standard errors of the worst hit. */
   private static final float ERROR_MARGIN = 3;
 
-  /** Candidates beyond twice the limit; only those within the error margin are rescored. */
+  /** Rescoring candidates that a search by 4-bit scores collects beyond twice the limit. */
   private static final int EXTRA_CANDIDATES = 40;
 
   private final Graph graph;
@@ -102,7 +102,9 @@ final class GraphSearchPool {
       return withCopies;
     }
 
-    /** Returns the number of candidates that covers the error of 8-bit or 4-bit vectors. */
+    /**
+     * Returns how many candidates to collect for {@code most} hits, given the quantization error.
+     */
     private int widened(int most) {
       return graph.links().areCoded() ? most + Math.max(2, most / 8) : 2 * most + EXTRA_CANDIDATES;
     }

@@ -39,7 +39,7 @@ final class GraphSectionEncoder {
 
   /** Returns the bytes of the quantized vector that follows each adjacency list. */
   long ownBytes() {
-    // Wider quantized vectors get a 1-bit prefilter.
+    // Quantization to 2 or more bits adds a 1-bit copy, which lets a search skip distant rows.
     return settings.coded() || settings.bits() > 1
         ? InlineQuantizedVectors.bytes(graph.rows(), space.size(), settings.coded())
         : 0;

@@ -43,7 +43,8 @@ final class LegacyGraphRecallCheck {
   static boolean isReliable(Graph graph) {
     var rows = graph.rows();
     if (rows.distance() == Distance.MANHATTAN) {
-      return false; // its entry point codes were computed for the dot product
+      // Older releases quantized the entry points for the dot product instead of this metric.
+      return false;
     }
     var sampled = sampled(graph.entries());
     var sample = EntryPoints.sample(rows, sampled);

@@ -9,8 +9,8 @@ final class LinkRepair {
   private final Graph graph;
   private final MergeSourceGraph inheritance;
 
-  private final NeighborSelector choice;
-  private final VisitedRows met = new VisitedRows();
+  private final NeighborSelector selector;
+  private final VisitedRows visited = new VisitedRows();
   private final BeamCandidateList candidates = new BeamCandidateList();
   private final float[] vector;
 
@@ -21,7 +21,7 @@ final class LinkRepair {
     this.graph = graph;
     this.inheritance = inheritance;
 
-    choice = NeighborSelector.exact(graph, lengths);
+    selector = NeighborSelector.exact(graph, lengths);
     vector = new float[graph.rows().dimension()];
 
     int places = graph.links().capacity();
@@ -56,19 +56,22 @@ final class LinkRepair {
   private void repair(int row, int origin) {
     var links = graph.links();
     var old = inheritance.links();
-    met.reset(graph.rows().count());
-    met.add(row);
+    visited.reset(graph.rows().count());
+    visited.add(row);
     int count = 0;
     for (int place = 0; place < links.capacity(); place++) {
       int linked = old.get(origin, place);
       if (linked == AdjacencyLists.FREE) {
         continue;
       }
-      count = meet(inheritance.moved(linked), count);
+      count = addCandidate(inheritance.moved(linked), count);
       if (inheritance.moved(linked) < 0) {
         for (int next = 0; next < links.capacity(); next++) {
           int further = old.get(linked, next);
-          count = further == AdjacencyLists.FREE ? count : meet(inheritance.moved(further), count);
+          count =
+              further == AdjacencyLists.FREE
+                  ? count
+                  : addCandidate(inheritance.moved(further), count);
         }
       }
     }
@@ -78,10 +81,10 @@ final class LinkRepair {
     for (int i = 0; i < count; i++) {
       candidates.offer(BeamCandidateList.entry(scores[i], near[i]));
     }
-    choice.make(row, candidates, links.places());
+    selector.make(row, candidates, links.places());
     for (int place = 0; place < links.capacity(); place++) {
       int linked = links.get(row, place);
-      if (linked != AdjacencyLists.FREE && !choice.contains(linked)) {
+      if (linked != AdjacencyLists.FREE && !selector.contains(linked)) {
         links.free(row, place);
       }
     }
@@ -89,8 +92,8 @@ final class LinkRepair {
   }
 
   /** Adds a live, unseen row to the {@code count} link candidates. Returns the new count. */
-  private int meet(int row, int count) {
-    if (row < 0 || !met.add(row)) {
+  private int addCandidate(int row, int count) {
+    if (row < 0 || !visited.add(row)) {
       return count;
     }
     near[count] = row;
@@ -102,8 +105,8 @@ final class LinkRepair {
     var links = graph.links();
 
     int place = 0;
-    for (int i = 0; i < choice.count(); i++) {
-      int linked = BeamCandidateList.row(choice.get(i));
+    for (int i = 0; i < selector.count(); i++) {
+      int linked = BeamCandidateList.row(selector.get(i));
       if (links.hasLink(row, linked)) {
         continue;
       }

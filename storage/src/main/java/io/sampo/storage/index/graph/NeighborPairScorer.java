@@ -26,12 +26,12 @@ interface NeighborPairScorer {
   /** Scores pairs by their original vectors. */
   final class Exact implements NeighborPairScorer {
     private final VectorRows rows;
-    private final int[] kept;
+    private final int[] selected;
     private int row;
 
     private Exact(VectorRows rows, int most) {
       this.rows = rows;
-      kept = new int[most];
+      selected = new int[most];
     }
 
     @Override
@@ -41,12 +41,12 @@ interface NeighborPairScorer {
 
     @Override
     public void keep(int number) {
-      kept[number] = row;
+      selected[number] = row;
     }
 
     @Override
     public float similarity(int number) {
-      return rows.between(row, kept[number]);
+      return rows.between(row, selected[number]);
     }
   }
 

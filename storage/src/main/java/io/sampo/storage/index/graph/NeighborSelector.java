@@ -23,7 +23,7 @@ final class NeighborSelector {
   /** Minimum number of links to select: half of {@code m}. */
   private final int minLinks;
 
-  private final long[] kept;
+  private final long[] selected;
 
   /** Per selected neighbor, the factor that stops a long vector from winning every dot product. */
   private final float[] scales;
@@ -42,7 +42,7 @@ final class NeighborSelector {
     this.pairs = pairs;
     this.lengths = lengths;
     minLinks = most / 4;
-    kept = new long[most];
+    selected = new long[most];
     scales = new float[most];
     likely = new int[most];
   }
@@ -59,12 +59,12 @@ final class NeighborSelector {
 
   /** Returns a selected neighbor's score and row, packed as by {@link BeamCandidateList}. */
   long get(int index) {
-    return kept[index];
+    return selected[index];
   }
 
   boolean contains(int row) {
     for (int i = 0; i < count; i++) {
-      if (BeamCandidateList.row(kept[i]) == row) {
+      if (BeamCandidateList.row(selected[i]) == row) {
         return true;
       }
     }
@@ -121,7 +121,7 @@ final class NeighborSelector {
       long candidate = candidates.get(i);
       int other = BeamCandidateList.row(candidate);
       pairs.set(other);
-      if (isApart(
+      if (isDiverse(
           first,
           SimilarityAtScaledDistance.of(distance, BeamCandidateList.score(candidate), share))) {
         taken.set(i);
@@ -129,12 +129,12 @@ final class NeighborSelector {
         scales[count] =
             lengths.length > 0 && lengths[other] > lengths[row] ? lengths[row] / lengths[other] : 1;
         likely[count] = count;
-        kept[count++] = candidate;
+        selected[count++] = candidate;
       }
     }
   }
 
-  private boolean isApart(int first, float score) {
+  private boolean isDiverse(int first, float score) {
     for (int i = first; i < count; i++) {
       int number = likely[i];
       if (scales[number] * pairs.similarity(number) > score) {

@@ -21,19 +21,18 @@ import java.util.stream.Stream;
  * candidate slots, so threads need no locks and the result is deterministic.
  */
 final class PartitionCandidates {
-  // The number of nearest leaders that a row joins at the first two levels. Below them it joins
-  // one.
+  // The number of nearest partitions that a row joins at the first two levels; deeper down, one.
   private static final int TOP_FANOUT = 8;
   private static final int SECOND_FANOUT = 3;
 
-  /** Maximum number of leaves that contain a row. */
+  /** Maximum number of leaf partitions that contain the same row. */
   static final int LEAVES = TOP_FANOUT * SECOND_FANOUT;
 
   private static final int MEAN_LEAF_ROWS = 80;
   private static final int MAX_LEAF_ROWS = 320;
   private static final int MAX_LOWER_LEADERS = 256;
 
-  /** Depth from which partitions are cut arbitrarily, as leaders have failed to separate them. */
+  /** Recursion depth from which partitions are split arbitrarily, as clustering has failed to. */
   private static final int MAX_DEPTH = 8;
 
   private static final int BLOCK = DistanceMatrix.BLOCK;
@@ -45,7 +44,10 @@ final class PartitionCandidates {
   private final GraphBuildParallelLoop workers;
   private final MemorySegment slots;
 
-  /** Prepares to find {@code perLeaf} candidates per leaf for the rows {@code order[first..]}. */
+  /**
+   * Prepares to find {@code perLeaf} neighbor candidates in each leaf partition, for the rows
+   * {@code order[first..]}.
+   */
   PartitionCandidates(
       VectorRows rows,
       int[] order,
@@ -65,16 +67,18 @@ final class PartitionCandidates {
     return (membership - (long) first * LEAVES) * perLeaf * Integer.BYTES;
   }
 
-  /** Copies all slots of the row at a position. They include repeated rows, and -1 where unused. */
+  /**
+   * Copies the neighbor candidates of row {@code order[position]}, with duplicates and -1 padding.
+   */
   void read(int position, int[] into) {
     MemorySegment.copy(
         slots, ValueLayout.JAVA_INT, offset(position * LEAVES), into, 0, LEAVES * perLeaf);
   }
 
-  /** Fills the slots. */
+  /** Partitions the rows and finds the neighbor candidates of each new row. */
   void find() {
     var all = IntStream.range(0, order.length).map(position -> position * LEAVES).toArray();
-    // The square root balances the work of the first two levels.
+    // About √n top-level partitions balance the work of the first two levels.
     int leaders = Math.clamp((long) Math.sqrt(all.length), TOP_FANOUT, DistanceMatrix.MAX_COLUMNS);
     var top = new Split(all, leaders, TOP_FANOUT, SECOND_FANOUT);
     var each = Stream.generate(Worker::new).limit(workers.threads()).toList();
@@ -91,7 +95,7 @@ final class PartitionCandidates {
   }
 
   /**
-   * The division of a partition among leaders.
+   * The split of a partition into clusters, each around a center row (its leader).
    *
    * @param leavesPerChoice how many of a row's leaves descend from each leader that it joins
    * @param choices the {@code fanout} nearest leaders of each member
@@ -106,7 +110,7 @@ final class PartitionCandidates {
       return Math.ceilDiv(members.length, BLOCK);
     }
 
-    /** Returns the partitions of the leaders {@code [from, to)}. */
+    /** Returns the members of the clusters numbered {@code [from, to)}. */
     int[][] parts(int from, int to) {
       var sizes = new int[leaders];
       for (short leader : choices) {
@@ -125,7 +129,7 @@ final class PartitionCandidates {
     }
   }
 
-  /** One thread's buffers. */
+  /** Splits partitions and compares their rows on one thread, with reusable buffers. */
   private final class Worker {
     private final DistanceMatrix matrix = new DistanceMatrix(rows);
     private final int[] block = new int[BLOCK];
@@ -156,9 +160,11 @@ final class PartitionCandidates {
       }
     }
 
-    /** Takes consecutive members as leaders, which the insertion order spreads over the data. */
+    /**
+     * Picks consecutive rows as cluster centers. The insertion order spreads them over the data.
+     */
     void loadLeaders(Split split) {
-      // Overlapping partitions should have different leaders.
+      // Start at a pseudo-random position, so that overlapping partitions get different centers.
       int start =
           Math.floorMod(Arrays.hashCode(split.members), split.members.length - split.leaders + 1);
       var leaders = Arrays.copyOfRange(split.members, start, start + split.leaders);

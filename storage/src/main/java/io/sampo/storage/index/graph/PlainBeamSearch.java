@@ -14,8 +14,8 @@ final class PlainBeamSearch implements GraphTraversal {
 
   private final BinaryQuantizedQuery query;
   private final GraphQueryScorer comparison;
-  private final @Nullable BinaryQuantizedPrefilter outlook;
-  private final VisitedRows met = new VisitedRows();
+  private final @Nullable BinaryQuantizedPrefilter prefilter;
+  private final VisitedRows visited = new VisitedRows();
   private final BeamCandidateList beam = new BeamCandidateList();
   private final int[] expanding = new int[BATCH];
   private int[] slots = new int[0];
@@ -25,13 +25,13 @@ final class PlainBeamSearch implements GraphTraversal {
   /** Sink that stops the JIT from removing prefetch reads. */
   private int fetched;
 
-  /** Creates a search; {@code outlook} is the 1-bit prefilter, or null if rows have no codes. */
+  /** Creates a search; {@code prefilter} is the 1-bit prefilter, or null if rows have no codes. */
   PlainBeamSearch(
       QuantizationTransform space,
       GraphQueryScorer comparison,
-      @Nullable BinaryQuantizedPrefilter outlook) {
+      @Nullable BinaryQuantizedPrefilter prefilter) {
     this.comparison = comparison;
-    this.outlook = outlook;
+    this.prefilter = prefilter;
     query = new BinaryQuantizedQuery(space);
   }
 
@@ -56,22 +56,22 @@ final class PlainBeamSearch implements GraphTraversal {
       near = new int[most];
       scores = new float[most];
     }
-    met.reset(graph.rows().count());
+    visited.reset(graph.rows().count());
     query.set(vector);
     comparison.set(vector, query);
-    if (outlook != null) {
-      outlook.set(query);
+    if (prefilter != null) {
+      prefilter.set(query);
     }
     EntryPointSelector.choose(graph, vector, query, scope, reach.rows(), beam);
     int entered = beam.size();
     for (int i = 0; i < entered; i++) {
       near[i] = BeamCandidateList.row(beam.get(i));
-      met.add(near[i]);
+      visited.add(near[i]);
     }
     beam.reset(reach.rows());
-    // Without a filter the results are the head of the beam, so one sorted list serves for both.
+    // Without a filter, the best candidates are the results, so one sorted list serves for both.
     var results = scope.accepted() == null && found.capacity() <= reach.rows() ? beam : found;
-    meet(entered, scope, results);
+    scoreAndOffer(entered, scope, results);
     for (int rows = next(graph, reach, results, batch);
         rows > 0;
         rows = next(graph, reach, results, batch)) {
@@ -81,12 +81,12 @@ final class PlainBeamSearch implements GraphTraversal {
         count =
             scope.skips()
                 ? addAccepted(links, scope, count)
-                : met.addAll(slots, expanding[i], near, count);
+                : visited.addAll(slots, expanding[i], near, count);
       }
-      if (outlook != null) {
-        count = outlook.keep(near, count, Math.min(beam.floor(), results.floor()));
+      if (prefilter != null) {
+        count = prefilter.keep(near, count, Math.min(beam.floor(), results.floor()));
       }
-      meet(count, scope, results);
+      scoreAndOffer(count, scope, results);
     }
     if (results == beam) {
       found.copyBest(beam);
@@ -120,7 +120,7 @@ final class PlainBeamSearch implements GraphTraversal {
   private int addAccepted(AdjacencyLists links, GraphSearchFilter scope, int count) {
     int all = count;
     for (int other : slots) {
-      if (other != AdjacencyLists.FREE && met.add(other)) {
+      if (other != AdjacencyLists.FREE && visited.add(other)) {
         if (scope.has(other)) {
           near[all++] = other;
         } else {
@@ -136,15 +136,15 @@ final class PlainBeamSearch implements GraphTraversal {
     int all = count;
     for (int place = 0; place < links.places(); place++) {
       int other = links.get(row, place);
-      if (other != AdjacencyLists.FREE && !met.contains(other) && scope.has(other)) {
-        met.add(other);
+      if (other != AdjacencyLists.FREE && !visited.contains(other) && scope.has(other)) {
+        visited.add(other);
         near[all++] = other;
       }
     }
     return all;
   }
 
-  private void meet(int count, GraphSearchFilter scope, BeamCandidateList found) {
+  private void scoreAndOffer(int count, GraphSearchFilter scope, BeamCandidateList found) {
     comparison.scores(near, count, scores);
     for (int i = 0; i < count; i++) {
       if (scores[i] > beam.floor()) {

@@ -9,10 +9,10 @@ final class PostingCounts {
   private static final int INITIAL = 1 << 10;
 
   /** Table size up to which the memory budget is bypassed, so small merges are never denied. */
-  private static final int MAX_UNRESERVED_PLACES = 1 << 18;
+  private static final int MAX_UNRESERVED_SLOTS = 1 << 18;
 
   /** Heap bytes per hash table entry, including the postings writer's arrays. */
-  private static final int BYTES_PER_PLACE = 20;
+  private static final int BYTES_PER_SLOT = 20;
 
   private int[] indices = new int[INITIAL];
 
@@ -44,8 +44,8 @@ final class PostingCounts {
   }
 
   private void grow() {
-    if (counts.length >= MAX_UNRESERVED_PLACES) {
-      long bytes = 2L * counts.length * BYTES_PER_PLACE;
+    if (counts.length >= MAX_UNRESERVED_SLOTS) {
+      long bytes = 2L * counts.length * BYTES_PER_SLOT;
       memory.grow(bytes - reservedBytes);
       reservedBytes = bytes;
     }

@@ -14,7 +14,7 @@ public final class ValidationErrors {
   /** Maximum length of a collection name, in characters. */
   public static final int MAX_COLLECTION_NAME = 255;
 
-  /** A batch can break a rule once per point; the error lists only the first violations. */
+  /** Maximum violations listed in one error, since a batch can have one per point. */
   private static final int MAX_ITEMS = 100;
 
   private static final String FORBIDDEN_IN_NEW = "<>:\"/\\|?*\0\u001F";

@@ -71,7 +71,10 @@ final class ReshardingPlanner {
         .toList();
   }
 
-  /** A shard key may have a higher factor than its collection. Only its shards record that. */
+  /**
+   * Returns the new shard's replica count. A shard key's own replication factor is not stored, so
+   * it is derived from the key's existing shards.
+   */
   private static int replicationFactor(CollectionEntry entry, ReshardingChange.Start start) {
     int ofCollection = Math.max(1, entry.config().params().replicationFactor());
     if (start.key() == null) {

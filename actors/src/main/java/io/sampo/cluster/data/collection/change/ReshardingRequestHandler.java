@@ -112,7 +112,7 @@ public record ReshardingRequestHandler(
                     .map(now -> hasReached(now.stage(), step))
                     .orElse(true),
             Objects.requireNonNullElse(timeout, MetadataGateway.DEFAULT_TIMEOUT))
-        .exceptionallyCompose(_ -> reject(notYet(entry, running, step)))
+        .exceptionallyCompose(_ -> reject(stageNotReachedMessage(entry, running, step)))
         .thenApply(
             _ -> {
               if (isAborted(entry.uuid(), running.number())) {
@@ -162,7 +162,7 @@ public record ReshardingRequestHandler(
     };
   }
 
-  private String notYet(
+  private String stageNotReachedMessage(
       CollectionEntry entry, ReshardingEntry running, ReshardingChange.Step step) {
     var stage =
         running(catalog.state(), entry.uuid(), running.number())

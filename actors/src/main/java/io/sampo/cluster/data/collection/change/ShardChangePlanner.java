@@ -37,10 +37,10 @@ final class ShardChangePlanner {
     return switch (change) {
       case ReplicaChangeRequest.Transfer transfer -> start(entry, transfer, known);
       case ReplicaChangeRequest.CopyPoints copy -> copy(entry, copy, filters);
-      case ReplicaChangeRequest.Abort(var way) ->
+      case ReplicaChangeRequest.Abort(var route) ->
           new CatalogCommand.AbortTransfer(
-              entry.uuid(), going(entry, way).number(), "user request");
-      case ReplicaChangeRequest.Restart(var way, var method) -> restart(entry, way, method);
+              entry.uuid(), runningTransfer(entry, route).number(), "user request");
+      case ReplicaChangeRequest.Restart(var route, var method) -> restart(entry, route, method);
       case ReplicaChangeRequest.Drop(var shard, var peer) -> {
         exists(entry, shard);
         if (!known.contains(peer) && entry.stateAt(peer, shard).isEmpty()) {
@@ -53,27 +53,27 @@ final class ShardChangePlanner {
 
   private static CatalogCommand start(
       CollectionEntry entry, ReplicaChangeRequest.Transfer transfer, List<PeerId> known) {
-    var way = transfer.way();
-    exists(entry, way.shard());
-    for (var peer : List.of(way.to(), way.from())) {
+    var route = transfer.way();
+    exists(entry, route.shard());
+    for (var peer : List.of(route.to(), route.from())) {
       if (!known.contains(peer)) {
         throw rejected("Peer " + peer + " does not exist");
       }
     }
     notResharding(transfer.method());
-    if (way.toShard() != null) {
+    if (route.toShard() != null) {
       throw rejected(
           ("Target shard %s can only be set for ReshardingStreamRecords or filtered streaming"
                   + " records transfers")
-              .formatted(way.toShard()));
+              .formatted(route.toShard()));
     }
     return new CatalogCommand.StartTransfer(
         entry.uuid(),
-        way.shard(),
-        way.from(),
-        way.to(),
+        route.shard(),
+        route.from(),
+        route.to(),
         transfer.keepsSource(),
-        method(transfer.method(), entry.stateAt(way.to(), way.shard()).isPresent()));
+        method(transfer.method(), entry.stateAt(route.to(), route.shard()).isPresent()));
   }
 
   private static CatalogCommand copy(
@@ -149,28 +149,29 @@ final class ShardChangePlanner {
     }
   }
 
-  private static TransferEntry going(
-      CollectionEntry entry, ReplicaChangeRequest.TransferRoute way) {
+  private static TransferEntry runningTransfer(
+      CollectionEntry entry, ReplicaChangeRequest.TransferRoute route) {
     return entry.transfers().stream()
         .filter(
             transfer ->
-                transfer.shard() == way.shard().value()
-                    && transfer.from() == way.from().value()
-                    && transfer.to() == way.to().value()
+                transfer.shard() == route.shard().value()
+                    && transfer.from() == route.from().value()
+                    && transfer.to() == route.to().value()
                     && Objects.equals(
-                        way.toShard() == null ? null : way.toShard().value(), transfer.toShard()))
+                        route.toShard() == null ? null : route.toShard().value(),
+                        transfer.toShard()))
         .findFirst()
         .orElseThrow(
             () ->
                 new RejectedException(
                     new Rejection.NotFound(
                         "Shard transfer %s -> %s for collection %s:%s does not exist"
-                            .formatted(way.from(), way.to(), entry.name(), way.shard()))));
+                            .formatted(route.from(), route.to(), entry.name(), route.shard()))));
   }
 
   private static CatalogCommand restart(
-      CollectionEntry entry, ReplicaChangeRequest.TransferRoute way, TransferMethod asked) {
-    var before = going(entry, way);
+      CollectionEntry entry, ReplicaChangeRequest.TransferRoute route, TransferMethod asked) {
+    var before = runningTransfer(entry, route);
     notResharding(asked);
     if (before.toShard() != null && asked != TransferMethod.STREAM_RECORDS) {
       throw rejected(
@@ -182,7 +183,7 @@ final class ShardChangePlanner {
     if (method == before.method()) {
       throw rejected(
           "Cannot restart transfer for shard %s from %s to %s, its configuration did not change"
-              .formatted(way.shard(), way.from(), way.to()));
+              .formatted(route.shard(), route.from(), route.to()));
     }
     return new CatalogCommand.ReplaceTransfer(entry.uuid(), before.number(), method);
   }

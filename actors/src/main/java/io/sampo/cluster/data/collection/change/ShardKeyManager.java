@@ -72,7 +72,9 @@ record ShardKeyManager(
         .execute(command, timeout)
         .thenCompose(
             created ->
-                (waits ? made(group, left.get()) : CompletableFuture.<Void>completedStage(null))
+                (waits
+                        ? awaitInitialized(group, left.get())
+                        : CompletableFuture.<Void>completedStage(null))
                     .thenCompose(_ -> finished(entry, wanted, group, left))
                     .thenApply(_ -> created));
   }
@@ -81,7 +83,7 @@ record ShardKeyManager(
     return left.compareTo(Duration.ofMillis(1)) < 0 ? Duration.ofMillis(1) : left;
   }
 
-  private CompletionStage<Void> made(ShardReadinessWaiter.Group group, Duration limit) {
+  private CompletionStage<Void> awaitInitialized(ShardReadinessWaiter.Group group, Duration limit) {
     return shards
         .awaitInitialized(group, limit)
         .exceptionallyCompose(

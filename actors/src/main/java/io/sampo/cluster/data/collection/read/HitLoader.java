@@ -29,7 +29,10 @@ final class HitLoader {
 
   private static final int MAX_WINDOW = 4096;
 
-  /** Hits requested for the first page. It also bounds older peers, which ignore byte limits. */
+  /**
+   * Number of hits whose content is requested for the first page. For older peers, which ignore
+   * byte limits, this is the only bound.
+   */
   private static final int FIRST_WINDOW = 1024;
 
   /** The factor by which a hit request shrinks if the byte limit let no hit into the page. */

@@ -28,13 +28,13 @@ import java.util.concurrent.CompletionStage;
 /** Resolves the point ids that a query uses as input to their stored vectors. */
 final class InputVectorResolver {
   private final RoutingTable routes;
-  private final CollectionRoutes asked;
+  private final CollectionRoutes queried;
   private final Deadline deadline;
 
-  /** Creates a resolver for one query on the collection {@code asked}. */
-  InputVectorResolver(RoutingTable routes, CollectionRoutes asked, Deadline deadline) {
+  /** Creates a resolver for one query on the collection {@code queried}. */
+  InputVectorResolver(RoutingTable routes, CollectionRoutes queried, Deadline deadline) {
     this.routes = routes;
-    this.asked = asked;
+    this.queried = queried;
     this.deadline = deadline;
   }
 
@@ -58,7 +58,7 @@ final class InputVectorResolver {
 
   /** Returns true if the input vectors are looked up in the queried collection itself. */
   boolean isOwn(LookupTarget place) {
-    return holder(place).entry().name().equals(asked.entry().name());
+    return holder(place).entry().name().equals(queried.entry().name());
   }
 
   private CompletionStage<Map<PointId, VectorValue>> vectors(
@@ -110,7 +110,7 @@ final class InputVectorResolver {
 
   private CollectionRoutes holder(LookupTarget place) {
     var lookup = place.lookup();
-    return lookup == null ? asked : lookedUp(routes, lookup.collection());
+    return lookup == null ? queried : lookedUp(routes, lookup.collection());
   }
 
   /** Returns the routes of a collection named in {@code lookup_from} or {@code with_lookup}. */

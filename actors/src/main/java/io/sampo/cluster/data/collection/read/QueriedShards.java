@@ -169,7 +169,7 @@ record QueriedShards(CollectionRoutes collection, ScatterGather all, Deadline de
     owners(hits)
         .forEach(
             (source, places) -> {
-              // A point may be a hit several times: in groups, in a batch, or once for each value.
+              // Load each point once, even if it is a hit in several groups or queries.
               var distinct = new LinkedHashMap<PointId, ScoredPoint>();
               places.forEach(at -> distinct.putIfAbsent(hits.get(at).id(), hits.get(at)));
               var read =

@@ -77,7 +77,7 @@ public record ReshardingReadRetrier(
     }
     return response
         .handle((_, _) -> MAX_POLLS)
-        .thenCompose(this::informed)
+        .thenCompose(this::awaitCurrentCatalog)
         .thenCompose(
             _ ->
                 routes.readVersion(collection) == version
@@ -89,9 +89,9 @@ public record ReshardingReadRetrier(
    * Polls up to {@code polls} times until this peer is sure that its catalog is current. Resharding
    * does not wait for peers that are paused or down.
    */
-  private CompletionStage<Void> informed(int polls) {
+  private CompletionStage<Void> awaitCurrentCatalog(int polls) {
     return polls > 0 && peers.mayHaveMissedMetadata()
-        ? scheduler.pause(POLL).thenCompose(_ -> informed(polls - 1))
+        ? scheduler.pause(POLL).thenCompose(_ -> awaitCurrentCatalog(polls - 1))
         : CompletableFuture.completedFuture(null);
   }
 }

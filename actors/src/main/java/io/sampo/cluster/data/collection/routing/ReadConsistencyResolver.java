@@ -58,7 +58,7 @@ final class ReadConsistencyResolver {
 
   private static List<PointRecord> records(List<List<PointRecord>> responses, ReadQuorum need) {
     return items(
-        alike(
+        stripUnloaded(
             responses,
             PointRecord::id,
             point -> point.payload() == null && point.vectors() == null,
@@ -70,7 +70,7 @@ final class ReadConsistencyResolver {
 
   private static List<ScoredPoint> hits(List<List<ScoredPoint>> responses, ReadQuorum need) {
     return items(
-        alike(
+        stripUnloaded(
             responses,
             ScoredPoint::id,
             hit -> hit.payload() == null && hit.vectors() == null,
@@ -85,7 +85,7 @@ final class ReadConsistencyResolver {
    * reach that limit at different points, which is no disagreement; the content is compared when it
    * is loaded.
    */
-  private static <T> List<List<T>> alike(
+  private static <T> List<List<T>> stripUnloaded(
       List<List<T>> responses,
       Function<T, PointId> id,
       Predicate<T> isBare,

@@ -24,7 +24,7 @@ public final class RoutingTable {
   public RoutingTable(Catalog catalog, ShardRouter.Dependencies dependencies) {
     this.catalog = catalog;
     this.dependencies = dependencies;
-    catalog.listenToCollections(this::forgetGone);
+    catalog.listenToCollections(this::evictDeleted);
   }
 
   /** Returns the routes of a collection or alias, or fails with a not-found error. */
@@ -66,7 +66,7 @@ public final class RoutingTable {
     return routers.computeIfAbsent(replica, id -> new ShardRouter(id, dependencies));
   }
 
-  private void forgetGone(CatalogState state) {
+  private void evictDeleted(CatalogState state) {
     routes.keySet().removeIf(name -> !state.collections().containsKey(name));
     var lives = new HashMap<UUID, CollectionEntry>();
     state.collections().values().forEach(entry -> lives.put(entry.uuid(), entry));

@@ -33,7 +33,7 @@ final class ShardKeyResolver {
     var target = selector.keys().getFirst();
     return isUsable(keys.of(target), ReplicaState::servesReads)
         ? List.of(target)
-        : List.of(insteadOf(target, fallback.get(), keys));
+        : List.of(requireFallback(target, fallback.get(), keys));
   }
 
   /** Returns the distinct keys that receive a write; never empty. */
@@ -49,7 +49,7 @@ final class ShardKeyResolver {
     if (isUsable(keys.of(target), ReplicaState::isActive) || isAboutToLead(keys.of(target))) {
       return List.of(target);
     }
-    var instead = insteadOf(target, fallback.get(), keys);
+    var instead = requireFallback(target, fallback.get(), keys);
     boolean alsoTarget =
         keys.of(target).orElse(List.of()).stream().anyMatch(ShardKeyResolver::isRead);
     return alsoTarget ? List.of(target, instead) : List.of(instead);
@@ -78,11 +78,11 @@ final class ShardKeyResolver {
   private static boolean isUsable(Optional<List<ReplicaSet>> shards, Predicate<ReplicaState> good) {
     return shards
         .filter(sets -> !sets.isEmpty())
-        .filter(sets -> sets.stream().allMatch(set -> hasGood(set, good)))
+        .filter(sets -> sets.stream().allMatch(set -> hasEnabledReplica(set, good)))
         .isPresent();
   }
 
-  private static boolean hasGood(ReplicaSet set, Predicate<ReplicaState> good) {
+  private static boolean hasEnabledReplica(ReplicaSet set, Predicate<ReplicaState> good) {
     return set.states().entrySet().stream()
         .anyMatch(entry -> good.test(entry.getValue()) && set.isEnabled(entry.getKey()));
   }
@@ -101,7 +101,7 @@ final class ShardKeyResolver {
         && set.states().values().stream().allMatch(ReplicaState.ACTIVE_READ::equals);
   }
 
-  private static ShardKey insteadOf(ShardKey target, ShardKey fallback, Keys keys) {
+  private static ShardKey requireFallback(ShardKey target, ShardKey fallback, Keys keys) {
     if (keys.of(fallback).isPresent()) {
       return fallback;
     }

@@ -52,7 +52,7 @@ final class WritePath {
   private final WriteOptions options;
   private final int hops;
   private final Optional<ForwardingDeadline> handover;
-  private final long begunNanos;
+  private final long startNanos;
 
   /** The error that a remote leader candidate returned in the current routing attempt, if any. */
   private volatile Optional<Rejection> failedElsewhere = Optional.empty();
@@ -77,7 +77,7 @@ final class WritePath {
     this.options = options;
     this.hops = hops;
     this.handover = handover;
-    this.begunNanos = dependencies.scheduler().nanoTime();
+    this.startNanos = dependencies.scheduler().nanoTime();
   }
 
   /** Routes the write to its leader replica and returns the result for the client. */
@@ -112,7 +112,8 @@ final class WritePath {
           new Rejection.ShardUnavailable("the replica of shard " + id.shard() + " has moved away"));
     }
     if (hops == 0) {
-      return retryLater( // one of the peers is about to apply the latest catalog change
+      // Peers disagree only until both have applied the latest catalog change.
+      return retryLater(
           new Rejection.Internal("the peers do not agree on who leads shard " + id.shard()));
     }
     var next = handover.or(() -> leaders.hasNext() ? Optional.of(handover()) : Optional.empty());
@@ -125,8 +126,8 @@ final class WritePath {
   /** Tries to lead the write on the local replica. */
   private CompletionStage<UpdateResult> leadLocally(LeaderCandidates leaders) {
     var local = dependencies.here().apply(id);
-    // A replica learns after the catalog that it is Dead, and would check conditions on stale
-    // points.
+    // Check the catalog too: a replica that was just marked Dead may not know it yet, and would
+    // evaluate conditional updates on stale points.
     if (local.filter(ReplicaHandle::leads).isPresent()
         && stateOf(leaders.first()) == LeaderState.ACTIVE) {
       return dependencies
@@ -221,7 +222,7 @@ final class WritePath {
   }
 
   private boolean hasWaited(Duration time) {
-    return dependencies.scheduler().nanoTime() - begunNanos > time.toNanos();
+    return dependencies.scheduler().nanoTime() - startNanos > time.toNanos();
   }
 
   /**
@@ -229,12 +230,12 @@ final class WritePath {
    * the first chunk; the resharding fence applies to all.
    */
   private final class StartCondition implements BooleanSupplier {
-    private boolean begun;
+    private boolean started;
 
     @Override
     public boolean getAsBoolean() {
-      begun |= handover.filter(WritePath.this::hasExpired).isEmpty();
-      return begun && dependencies.gate().admits(id, write);
+      started |= handover.filter(WritePath.this::hasExpired).isEmpty();
+      return started && dependencies.gate().admits(id, write);
     }
   }
 

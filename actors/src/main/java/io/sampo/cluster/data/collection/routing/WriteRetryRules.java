@@ -79,8 +79,8 @@ final class WriteRetryRules {
     /** Pauses, then routes the write again with a fresh list of candidate leaders. */
     RESTART,
     /**
-     * Forwards the write with medium ordering. All strong writes pass through this peer, so the
-     * next leader receives them in one order.
+     * Forwards a strongly ordered write with medium ordering. All such writes still pass through
+     * this peer, so the replica that leads them receives them in one order.
      */
     FORWARD_AS_MEDIUM,
     /** Fails the write and has the leader marked Dead, so that the next write gets another one. */

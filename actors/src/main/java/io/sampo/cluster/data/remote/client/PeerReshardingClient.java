@@ -78,7 +78,7 @@ public final class PeerReshardingClient implements ReshardingPort {
 
   @Override
   public CompletionStage<Void> awaitCatalogOnAll(long index) {
-    // The coordinator may see the entry before its own peer's catalog has applied it.
+    // Wait for the local catalog first, because it may lag behind the coordinator.
     return catalog
         .await(index, COMMIT_TIMEOUT)
         .thenCompose(_ -> others.awaitCatalog(index, COMMIT_TIMEOUT));

@@ -73,7 +73,10 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
     }
   }
 
-  /** Overwrites the replica with the next points from peer {@code source}. Resent until done. */
+  /**
+   * One step of a {@code stream_records} transfer: the replica copies the next points from peer
+   * {@code source}. The sender repeats the request until all are copied.
+   */
   record PointCopy(long source, long transfer) implements ReplicationRequest<StepResult> {
     @Override
     public ResponseType<StepResult> responseType() {
@@ -81,7 +84,10 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
     }
   }
 
-  /** Merges more points from peer {@code source} into an in-sync replica. Resent until done. */
+  /**
+   * Makes an in-sync replica merge the next points from peer {@code source} by last-write-wins. The
+   * sender repeats the request until all are merged.
+   */
   record PointJoin(long source, long transfer) implements ReplicationRequest<StepResult> {
     @Override
     public ResponseType<StepResult> responseType() {

@@ -28,7 +28,7 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
   /** The field that holds the type name; it is written first. */
   static final String KIND = "@";
 
-  private static final Set<Class<?>> OWN_FORMS =
+  private static final Set<Class<?>> CUSTOM_SERIALIZED =
       Set.of(Rejection.class, ShardKey.class, PointId.class);
 
   @Override
@@ -60,6 +60,6 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
   }
 
   private static boolean isSealed(Class<?> type) {
-    return type.isInterface() && type.isSealed() && !OWN_FORMS.contains(type);
+    return type.isInterface() && type.isSealed() && !CUSTOM_SERIALIZED.contains(type);
   }
 }

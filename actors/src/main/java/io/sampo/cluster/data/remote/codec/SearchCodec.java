@@ -133,7 +133,7 @@ public final class SearchCodec {
         case VectorSelector.All() -> out.put(ALL);
         case VectorSelector.Named _ -> part(out.put(OTHER), vectors, VectorSelector.class);
       }
-      // This field comes last, because peers of efaf6ca stop reading before it.
+      // This field comes last, so that older peers, which do not know it, never read it.
       if (request.maxContentBytes() != null) {
         out.putLong(request.maxContentBytes());
       }

@@ -43,7 +43,7 @@ public final class ShardCodec {
     for (var type : List.of(Point.class, PointRecord.class, ScoredPoint.class)) {
       mapper.configOverride(type).setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.ARRAY));
     }
-    // The released format omits a missing ring version.
+    // Omit a null hash ring version, so that the message is the same as in older releases.
     mapper
         .configOverride(ShardWrite.Points.class)
         .setInclude(JsonInclude.Value.construct(Include.NON_NULL, Include.USE_DEFAULTS));

@@ -61,7 +61,7 @@ public sealed interface ShardResponse {
   record WalDelta(byte @Nullable [] parcel, boolean more, @Nullable ReplicaState yours)
       implements ShardResponse {}
 
-  /** An acknowledgement, or a repeated request's result: {@code all} is true once it is done. */
+  /** An acknowledgement. For work that takes several requests, {@code all} means it is finished. */
   record Flag(boolean all) implements ShardResponse {}
 
   /** The progress of a file download; all zero if none is running. */

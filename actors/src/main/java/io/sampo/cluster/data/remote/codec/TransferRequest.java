@@ -48,7 +48,7 @@ public sealed interface TransferRequest<R> extends ShardRequest<R> {
     }
   }
 
-  /** Unpins the files of a {@link Freeze}. */
+  /** Releases the point-in-time copy of a replica's files that {@link Freeze} created. */
   record Release(long transfer) implements TransferRequest<Void> {
     @Override
     public ResponseType<Void> responseType() {

@@ -108,7 +108,7 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
     if (arrival.isDone()) {
       return readNow(replica, read, deadline);
     }
-    // The sender has seen the new replica committed, and this peer is about to see it too.
+    // Wait for the new replica: the sender learned that it is Active before this peer did.
     return replicas
         .scheduler()
         .within(deadline.allowed(), arrival)

@@ -99,8 +99,8 @@ public final class ReplicationServer {
       return CompletableFuture.completedFuture(submit(replica.get(), batch));
     }
     if (pollsLeft == 0) {
-      // Reject each operation, not the request: a replica about to be filled gets them from its
-      // source.
+      // Reject the operations individually. The leader tolerates that from a transfer's target,
+      // which gets them from the transfer's source.
       CompletionStage<Long> rejected =
           CompletableFuture.failedFuture(
               new RejectedException(

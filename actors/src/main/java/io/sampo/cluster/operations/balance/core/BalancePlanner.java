@@ -33,50 +33,50 @@ public final class BalancePlanner {
   /** The minimum {@link SimulatedLayout#gain} (imbalance reduction) that justifies a move. */
   private static final double MIN_GAIN = 1;
 
-  private final SimulatedLayout draft;
-  private final int most;
+  private final SimulatedLayout simulated;
+  private final int maxSteps;
   private final List<BalanceStep> steps = new ArrayList<>();
 
-  private BalancePlanner(ClusterLayout layout, int most) {
-    this.draft = new SimulatedLayout(layout);
-    this.most = most;
+  private BalancePlanner(ClusterLayout layout, int maxSteps) {
+    this.simulated = new SimulatedLayout(layout);
+    this.maxSteps = maxSteps;
   }
 
   /**
    * Returns the steps in order; each assumes that the earlier ones succeeded.
    *
    * @param spreads true to also balance zones and load; false to only repair
-   * @param most the maximum number of steps
+   * @param maxSteps the maximum number of steps
    */
-  public static List<BalanceStep> plan(ClusterLayout layout, boolean spreads, int most) {
-    var planner = new BalancePlanner(layout, most);
+  public static List<BalanceStep> plan(ClusterLayout layout, boolean spreads, int maxSteps) {
+    var planner = new BalancePlanner(layout, maxSteps);
     planner.repair();
-    if (spreads && planner.isCalm()) {
+    if (spreads && planner.hasNoTemporaryOutage()) {
       planner.spread();
     }
     return List.copyOf(planner.steps);
   }
 
   private void repair() {
-    for (var shard : draft.shards()) {
+    for (var shard : simulated.shards()) {
       repeat(() -> shard.isQuiet() ? repair(shard) : Optional.empty());
     }
-    for (var site : List.copyOf(draft.sites())) {
-      if (site.draining() && draft.count(site.peer()) == 0) {
+    for (var site : List.copyOf(simulated.sites())) {
+      if (site.draining() && simulated.count(site.peer()) == 0) {
         take(new Remove(site.peer(), "the peer is fully drained"));
       }
     }
   }
 
   private void spread() {
-    for (var shard : draft.shards()) {
+    for (var shard : simulated.shards()) {
       repeat(() -> isSettled(shard) ? overZones(shard) : Optional.empty());
     }
     repeat(this::overPeers);
   }
 
   private void repeat(Supplier<Optional<BalanceStep>> next) {
-    while (steps.size() < most) {
+    while (steps.size() < maxSteps) {
       var step = next.get();
       if (step.isEmpty()) {
         return;
@@ -86,24 +86,26 @@ public final class BalancePlanner {
   }
 
   private void take(BalanceStep step) {
-    draft.apply(step);
+    simulated.apply(step);
     steps.add(step);
   }
 
   private boolean stays(Map.Entry<PeerId, ReplicaHealth> replica) {
-    return replica.getValue() != ReplicaHealth.LOST && !draft.site(replica.getKey()).draining();
+    return replica.getValue() != ReplicaHealth.LOST && !simulated.site(replica.getKey()).draining();
   }
 
   private boolean isGood(Map.Entry<PeerId, ReplicaHealth> replica) {
-    return replica.getValue().isGood() && draft.site(replica.getKey()).reachable();
+    return replica.getValue().isGood() && simulated.site(replica.getKey()).reachable();
   }
 
   private Optional<BalanceStep> repair(Shard shard) {
     int wanted = shard.placed.wanted();
     var staying = shard.replicas.entrySet().stream().filter(this::stays).toList();
-    var target = draft.target(shard);
+    var target = simulated.target(shard);
     if (staying.size() < wanted && target.isPresent()) {
-      return draft.hasNewcomer() ? Optional.empty() : oneMore(shard, target.get(), staying.size());
+      return simulated.hasNewcomer()
+          ? Optional.empty()
+          : oneMore(shard, target.get(), staying.size());
     }
     var good = staying.stream().filter(this::isGood).toList();
     if (good.stream().noneMatch(replica -> replica.getValue() == ReplicaHealth.COMPLETE)) {
@@ -111,9 +113,9 @@ public final class BalancePlanner {
     }
     boolean enough = good.size() >= wanted;
     boolean allThereCanBe =
-        target.isEmpty() && !draft.hasLaterTarget(shard) && good.size() == staying.size();
+        target.isEmpty() && !simulated.hasLaterTarget(shard) && good.size() == staying.size();
     for (var replica : shard.replicas.entrySet()) {
-      boolean leaves = draft.site(replica.getKey()).draining();
+      boolean leaves = simulated.site(replica.getKey()).draining();
       if (leaves && (enough || allThereCanBe)) {
         return drop(
             shard, replica.getKey(), "peer %s is being drained".formatted(replica.getKey()));
@@ -130,7 +132,7 @@ public final class BalancePlanner {
   private Optional<BalanceStep> oneMore(Shard shard, PeerId to, int staying) {
     var leaving =
         shard.replicas.entrySet().stream()
-            .filter(replica -> draft.site(replica.getKey()).draining())
+            .filter(replica -> simulated.site(replica.getKey()).draining())
             .filter(replica -> replica.getValue() == ReplicaHealth.COMPLETE && isGood(replica))
             .map(Map.Entry::getKey)
             .findFirst();
@@ -147,7 +149,7 @@ public final class BalancePlanner {
     var why =
         "the shard needs %d replicas and has %d%s"
             .formatted(shard.placed.wanted(), staying, lost.orElse(""));
-    return draft.source(shard).map(from -> new Replicate(shard.id(), from, to, why));
+    return simulated.source(shard).map(from -> new Replicate(shard.id(), from, to, why));
   }
 
   private static Optional<BalanceStep> drop(Shard shard, PeerId peer, String why) {
@@ -166,9 +168,10 @@ public final class BalancePlanner {
         .max(
             Comparator.<Map.Entry<PeerId, ReplicaHealth>, Boolean>comparing(
                     it -> !good.contains(it))
-                .thenComparingLong(it -> draft.inZone(shard, draft.site(it.getKey()).zone()))
-                .thenComparingDouble(it -> draft.load(it.getKey())))
-        .filter(replica -> keepsComplete(good, replica))
+                .thenComparingLong(
+                    it -> simulated.inZone(shard, simulated.site(it.getKey()).zone()))
+                .thenComparingDouble(it -> simulated.load(it.getKey())))
+        .filter(replica -> hasOtherInSync(good, replica))
         .flatMap(
             replica ->
                 drop(
@@ -177,20 +180,20 @@ public final class BalancePlanner {
                     "the shard needs %d replicas and has %d".formatted(wanted, staying.size())));
   }
 
-  private static boolean keepsComplete(
+  private static boolean hasOtherInSync(
       List<Map.Entry<PeerId, ReplicaHealth>> good, Map.Entry<PeerId, ReplicaHealth> without) {
     return good.stream()
         .anyMatch(other -> !other.equals(without) && other.getValue() == ReplicaHealth.COMPLETE);
   }
 
   /** Returns false while a peer is unreachable but not lost, as it may return with its data. */
-  private boolean isCalm() {
-    return draft.shards().stream()
+  private boolean hasNoTemporaryOutage() {
+    return simulated.shards().stream()
         .flatMap(shard -> shard.replicas.entrySet().stream())
         .allMatch(
             replica ->
                 replica.getValue() == ReplicaHealth.LOST
-                    || draft.site(replica.getKey()).reachable());
+                    || simulated.site(replica.getKey()).reachable());
   }
 
   /** Returns true if the shard has no transfer and all its replicas are healthy and staying. */
@@ -201,17 +204,17 @@ public final class BalancePlanner {
   }
 
   private Optional<BalanceStep> overZones(Shard shard) {
-    var target = draft.target(shard);
+    var target = simulated.target(shard);
     if (target.isEmpty()) {
       return Optional.empty();
     }
-    var into = draft.site(target.get()).zone();
-    long there = draft.inZone(shard, into);
+    var into = simulated.site(target.get()).zone();
+    long there = simulated.inZone(shard, into);
     return shard.replicas.entrySet().stream()
         .filter(replica -> replica.getValue() == ReplicaHealth.COMPLETE)
-        .map(replica -> draft.site(replica.getKey()))
-        .filter(site -> draft.inZone(shard, site.zone()) - there > 1)
-        .max(Comparator.comparingDouble(site -> draft.load(site.peer())))
+        .map(replica -> simulated.site(replica.getKey()))
+        .filter(site -> simulated.inZone(shard, site.zone()) - there > 1)
+        .max(Comparator.comparingDouble(site -> simulated.load(site.peer())))
         .map(
             site ->
                 new Move(
@@ -219,15 +222,16 @@ public final class BalancePlanner {
                     site.peer(),
                     target.get(),
                     "zone `%s` has %d of its replicas, zone `%s` %d"
-                        .formatted(site.zone(), draft.inZone(shard, site.zone()), into, there)));
+                        .formatted(
+                            site.zone(), simulated.inZone(shard, site.zone()), into, there)));
   }
 
   /** Returns the replica move that best evens out the load of the peers, if any is worthwhile. */
   private Optional<BalanceStep> overPeers() {
-    var takers = draft.sites().stream().filter(PlacementPeer::acceptsReplicas).toList();
+    var takers = simulated.sites().stream().filter(PlacementPeer::acceptsReplicas).toList();
     @Nullable BalanceStep best = null;
-    double most = MIN_GAIN;
-    for (var shard : draft.shards()) {
+    double bestGain = MIN_GAIN;
+    for (var shard : simulated.shards()) {
       if (!isSettled(shard)) {
         continue;
       }
@@ -236,9 +240,9 @@ public final class BalancePlanner {
           continue;
         }
         for (var to : takers) {
-          double gain = draft.gain(shard, from.peer(), to.peer());
-          if (gain > most && mayMove(shard, from, to)) {
-            most = gain;
+          double gain = simulated.gain(shard, from.peer(), to.peer());
+          if (gain > bestGain && mayMove(shard, from, to)) {
+            bestGain = gain;
             best = new Move(shard.id(), from.peer(), to.peer(), unevenness(shard, from, to));
           }
         }
@@ -250,14 +254,15 @@ public final class BalancePlanner {
   private boolean mayMove(Shard shard, PlacementPeer from, PlacementPeer to) {
     return !shard.replicas.containsKey(to.peer())
         && (from.zone().equals(to.zone())
-            || draft.inZone(shard, to.zone()) < draft.inZone(shard, from.zone()));
+            || simulated.inZone(shard, to.zone()) < simulated.inZone(shard, from.zone()));
   }
 
   private String unevenness(Shard shard, PlacementPeer from, PlacementPeer to) {
-    if (draft.trafficGain(shard, from.peer(), to.peer()) > MIN_GAIN) {
+    if (simulated.trafficGain(shard, from.peer(), to.peer()) > MIN_GAIN) {
       return "peer %s is searched more than peer %s".formatted(from.peer(), to.peer());
     }
     return "peer %s has %d replicas, peer %s %d"
-        .formatted(from.peer(), draft.count(from.peer()), to.peer(), draft.count(to.peer()));
+        .formatted(
+            from.peer(), simulated.count(from.peer()), to.peer(), simulated.count(to.peer()));
   }
 }

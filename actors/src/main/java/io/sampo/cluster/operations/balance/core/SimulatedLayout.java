@@ -21,7 +21,7 @@ final class SimulatedLayout {
   private static final long SMALL_BYTES = 64L << 20;
 
   /** Lower bound for typical traffic in searched bytes per second: about 1% of one core. */
-  private static final double LITTLE_TRAFFIC = 20 << 20;
+  private static final double MIN_TYPICAL_TRAFFIC = 20 << 20;
 
   /** Traffic differences below this fraction of two peers' total are treated as noise. */
   private static final double NOISE = 0.15;
@@ -33,7 +33,7 @@ final class SimulatedLayout {
   private final Map<ReplicaId, Shard> shards = new HashMap<>();
   private final List<Shard> inOrder = new ArrayList<>();
   private final Map<PeerId, Double> weights = new HashMap<>();
-  private final Map<PeerId, Double> heats = new HashMap<>();
+  private final Map<PeerId, Double> trafficByPeer = new HashMap<>();
   private final Map<PeerId, Integer> counts = new HashMap<>();
   private final Map<PeerId, Integer> sources = new HashMap<>();
   private final Map<Share, Integer> shares = new HashMap<>();
@@ -71,7 +71,7 @@ final class SimulatedLayout {
   SimulatedLayout(ClusterLayout layout) {
     layout.sites().forEach(site -> sites.put(site.peer(), site));
     double usualBytes = Math.max(SMALL_BYTES, mean(layout, ShardPlacement::bytes));
-    double usualTraffic = Math.max(LITTLE_TRAFFIC, mean(layout, ShardPlacement::traffic));
+    double usualTraffic = Math.max(MIN_TYPICAL_TRAFFIC, mean(layout, ShardPlacement::traffic));
     for (var placed : layout.shards()) {
       var shard = new Shard(placed, placed.bytes() / usualBytes, placed.traffic() / usualTraffic);
       shards.put(placed.shard(), shard);
@@ -104,11 +104,11 @@ final class SimulatedLayout {
 
   /** Returns a peer's load: its replica count plus their relative size and traffic. */
   double load(PeerId peer) {
-    return count(peer) + weight(peer) + heat(peer);
+    return count(peer) + weight(peer) + trafficOf(peer);
   }
 
-  private double heat(PeerId peer) {
-    return heats.getOrDefault(peer, 0.0);
+  private double trafficOf(PeerId peer) {
+    return trafficByPeer.getOrDefault(peer, 0.0);
   }
 
   private double weight(PeerId peer) {
@@ -130,10 +130,10 @@ final class SimulatedLayout {
    */
   double gain(Shard shard, PeerId from, PeerId to) {
     var collection = shard.id().collection();
-    return fall(count(from) - count(to), 1)
-        + fall(weight(from) - weight(to), shard.weight)
+    return squaresDecrease(count(from) - count(to), 1)
+        + squaresDecrease(weight(from) - weight(to), shard.weight)
         + trafficGain(shard, from, to)
-        + fall(share(from, collection) - share(to, collection), 1);
+        + squaresDecrease(share(from, collection) - share(to, collection), 1);
   }
 
   /**
@@ -141,12 +141,12 @@ final class SimulatedLayout {
    * beyond the noise threshold, which prevents oscillation.
    */
   double trafficGain(Shard shard, PeerId from, PeerId to) {
-    double gap = heat(from) - heat(to);
-    double sure = fall(gap - NOISE * (heat(from) + heat(to)), shard.heat);
-    return Math.min(fall(gap, shard.heat), Math.max(0, sure));
+    double gap = trafficOf(from) - trafficOf(to);
+    double sure = squaresDecrease(gap - NOISE * (trafficOf(from) + trafficOf(to)), shard.heat);
+    return Math.min(squaresDecrease(gap, shard.heat), Math.max(0, sure));
   }
 
-  private static double fall(double gap, double moved) {
+  private static double squaresDecrease(double gap, double moved) {
     return 2 * moved * (gap - moved);
   }
 
@@ -228,7 +228,7 @@ final class SimulatedLayout {
   private void count(Shard shard, PeerId peer, int replicas) {
     counts.merge(peer, replicas, Integer::sum);
     weights.merge(peer, replicas * shard.weight, Double::sum);
-    heats.merge(peer, replicas * shard.heat, Double::sum);
+    trafficByPeer.merge(peer, replicas * shard.heat, Double::sum);
     shares.merge(new Share(peer, shard.id().collection()), replicas, Integer::sum);
   }
 }

@@ -37,12 +37,12 @@ public record TransferThrottle(List<Link> transfers, int maxTransfers) {
     private final Set<ReplicaId> shards = new HashSet<>();
 
     /** Peers with pending moves or drops, which cannot be removed yet. */
-    private final Set<PeerId> giving = new HashSet<>();
+    private final Set<PeerId> sourcePeers = new HashSet<>();
 
     private int drops;
 
     Round() {
-      transfers.forEach(link -> giving.add(link.from()));
+      transfers.forEach(link -> sourcePeers.add(link.from()));
     }
 
     boolean mayBegin(BalanceStep step) {
@@ -50,14 +50,14 @@ public record TransferThrottle(List<Link> transfers, int maxTransfers) {
         case BalanceStep.Replicate(var shard, var from, var to, _) ->
             shards.add(shard) && mayLink(new Link(from, to));
         case BalanceStep.Move(var shard, var from, var to, _) -> {
-          giving.add(from);
+          sourcePeers.add(from);
           yield shards.add(shard) && !receives(to) && mayLink(new Link(from, to));
         }
         case BalanceStep.Drop(var shard, var peer, _) -> {
-          giving.add(peer);
+          sourcePeers.add(peer);
           yield shards.add(shard) && ++drops <= MAX_DROPS;
         }
-        case BalanceStep.Remove(var peer, _) -> !giving.contains(peer);
+        case BalanceStep.Remove(var peer, _) -> !sourcePeers.contains(peer);
       };
     }
 
