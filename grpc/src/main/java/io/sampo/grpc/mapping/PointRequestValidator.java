@@ -244,6 +244,7 @@ public final class PointRequestValidator {
           CONTEXT,
           ORDER_BY,
           FUSION,
+          DBSF,
           SAMPLE,
           FORMULA,
           TEXT,

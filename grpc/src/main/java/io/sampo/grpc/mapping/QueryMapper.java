@@ -17,6 +17,7 @@ import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.VectorInput;
 import io.sampo.storage.payload.Datetimes;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Maps query and search requests that {@link PointRequestValidator} has validated. */
 public final class QueryMapper {
@@ -151,9 +152,8 @@ public final class QueryMapper {
       case RRF ->
           new Query.Rrf(
               query.getRrf().hasK() ? Integer.toUnsignedLong(query.getRrf().getK()) : null,
-              query.getRrf().getWeightsCount() == 0
-                  ? null
-                  : List.copyOf(query.getRrf().getWeightsList()));
+              weights(query.getRrf().getWeightsList()));
+      case DBSF -> new Query.Dbsf(weights(query.getDbsf().getWeightsList()));
       case SAMPLE -> {
         if (query.getSample() != Points.Sample.Random) {
           throw new InvalidArgumentException("unknown Sample value " + query.getSampleValue());
@@ -172,6 +172,10 @@ public final class QueryMapper {
       case TEXT -> text(query.getText());
       case VARIANT_NOT_SET -> throw new InvalidArgumentException("Query variant is missing");
     };
+  }
+
+  private static @Nullable List<Float> weights(List<Float> weights) {
+    return weights.isEmpty() ? null : List.copyOf(weights);
   }
 
   private static Query text(Points.TextQuery text) {

@@ -106,7 +106,7 @@ class ProtoFilesTest {
     for (var message : messages(file.getMessageTypes()).toList()) {
       lines.add(message.getFullName());
       for (var field : message.getFields()) {
-        var oneof = field.getContainingOneof();
+        var oneof = field.getRealContainingOneof();
         lines.add(
             line(
                 field.getFullName(),

@@ -28,6 +28,9 @@ public sealed interface Query {
   /** Reciprocal rank fusion with parameters; {@code null} means the default. */
   record Rrf(@Nullable Long k, @Nullable List<Float> weights) implements Query {}
 
+  /** Distribution-based score fusion with one weight per prefetch; {@code null} means 1 for all. */
+  record Dbsf(@Nullable List<Float> weights) implements Query {}
+
   /** A score computed from prefetch scores and payload. */
   record Formula(Expression expression, Map<String, @Nullable Object> defaults) implements Query {}
 

@@ -33,12 +33,20 @@ public sealed interface Fusion {
     }
   }
 
-  /** Distribution-based score fusion (DBSF): normalizes each list to its mean ± 3σ. */
-  record DistributionBased() implements Fusion {
+  /**
+   * Distribution-based score fusion (DBSF): normalizes each list to its mean ± 3σ, and multiplies
+   * it by its weight; no weights means 1 for all.
+   */
+  record DistributionBased(List<Float> weights) implements Fusion {
     private static final float UNDECIDED = 0.5f;
+
+    public DistributionBased {
+      weights = List.copyOf(weights);
+    }
 
     @Override
     public float[] scores(List<ScoredPoint> hits, int list) {
+      float weight = weights.isEmpty() ? 1 : weights.get(list);
       double mean = hits.stream().mapToDouble(ScoredPoint::score).average().orElse(0);
       double squares = 0;
       for (var hit : hits) {
@@ -47,10 +55,11 @@ public sealed interface Fusion {
       double deviation = hits.size() < 2 ? 0 : Math.sqrt(squares / (hits.size() - 1));
       var scores = new float[hits.size()];
       for (int i = 0; i < scores.length; i++) {
-        scores[i] =
+        float normalized =
             deviation == 0
                 ? UNDECIDED
                 : (float) ((hits.get(i).score() - mean + 3 * deviation) / (6 * deviation));
+        scores[i] = weight * normalized;
       }
       return scores;
     }

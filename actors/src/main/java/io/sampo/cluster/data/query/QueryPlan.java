@@ -130,6 +130,12 @@ public final class QueryPlan {
                   Objects.requireNonNullElse(weights, List.of())),
               asked.scoreThreshold(),
               limit);
+      case Query.Dbsf(var weights) ->
+          new QueryStage.Fuse(
+              inner,
+              new Fusion.DistributionBased(Objects.requireNonNullElse(weights, List.of())),
+              asked.scoreThreshold(),
+              limit);
       case Query.Sample _ when !inner.isEmpty() ->
           new QueryStage.Shuffle(inner, seeds.getAsLong(), limit);
       case null -> asking(asked, inner);
@@ -190,7 +196,7 @@ public final class QueryPlan {
   private static Fusion fusion(Query.Fusion how) {
     return switch (how) {
       case RRF -> Fusion.ReciprocalRank.DEFAULT;
-      case DBSF -> new Fusion.DistributionBased();
+      case DBSF -> new Fusion.DistributionBased(List.of());
     };
   }
 
@@ -223,7 +229,7 @@ public final class QueryPlan {
                   Objects.requireNonNullElse(asked.params().idfCorpus(), Filter.ALL),
                   asked.scoreThreshold(),
                   asked.limit()));
-      case Query.Fuse _, Query.Rrf _, Query.Formula _ ->
+      case Query.Fuse _, Query.Rrf _, Query.Dbsf _, Query.Formula _ ->
           throw new IllegalStateException("asks no shard: " + asked);
     };
   }

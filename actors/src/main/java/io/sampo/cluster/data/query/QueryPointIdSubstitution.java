@@ -136,6 +136,7 @@ public final class QueryPointIdSubstitution {
       case Query.Ordered _,
           Query.Fuse _,
           Query.Rrf _,
+          Query.Dbsf _,
           Query.Formula _,
           Query.Text _,
           Query.Sample _ ->

@@ -48,7 +48,18 @@ public final class QueryValidator {
           throw badRequest("Can't use score_threshold with an order_by query.");
         }
       }
-      case Query.Fuse _, Query.Rrf _ -> fusion(prefetch, query, using);
+      case Query.Fuse _ -> fusion(prefetch, using);
+      case Query.Rrf(_, var weights) -> {
+        fusion(prefetch, using);
+        oneWeightPerPrefetch("RRF", weights, prefetch);
+      }
+      case Query.Dbsf(var weights) -> {
+        fusion(prefetch, using);
+        oneWeightPerPrefetch("DBSF", weights, prefetch);
+        if (weights != null && !weights.stream().allMatch(w -> Float.isFinite(w) && w >= 0)) {
+          throw badInput("Validation failed: DBSF weights must be finite and non-negative");
+        }
+      }
       case Query.Formula _ -> {
         if (prefetch.isEmpty()) {
           throw badInput("Validation failed: cannot apply Formula without prefetches");
@@ -68,19 +79,21 @@ public final class QueryValidator {
     }
   }
 
-  private static void fusion(List<Prefetch> prefetch, Query query, String using) {
+  private static void fusion(List<Prefetch> prefetch, String using) {
     if (!using.isEmpty()) {
       throw badRequest("Fusion queries cannot be combined with the 'using' field.");
     }
     if (prefetch.isEmpty()) {
       throw badInput("Validation failed: cannot apply Fusion without prefetches");
     }
-    if (query instanceof Query.Rrf(_, var weights)
-        && weights != null
-        && weights.size() != prefetch.size()) {
+  }
+
+  private static void oneWeightPerPrefetch(
+      String fusion, @Nullable List<Float> weights, List<Prefetch> prefetch) {
+    if (weights != null && weights.size() != prefetch.size()) {
       throw badInput(
-          "Validation failed: RRF weights length (%d) does not match number of prefetches (%d)"
-              .formatted(weights.size(), prefetch.size()));
+          "Validation failed: %s weights length (%d) does not match number of prefetches (%d)"
+              .formatted(fusion, weights.size(), prefetch.size()));
     }
   }
 

@@ -115,6 +115,7 @@ public final class QueryCost {
       case Query.Ordered _,
           Query.Fuse _,
           Query.Rrf _,
+          Query.Dbsf _,
           Query.Formula _,
           Query.Text _,
           Query.Sample _ ->

@@ -196,6 +196,7 @@ public final class StrictMode {
       case Query.Ordered _,
           Query.Fuse _,
           Query.Rrf _,
+          Query.Dbsf _,
           Query.Formula _,
           Query.Text _,
           Query.Sample _ ->

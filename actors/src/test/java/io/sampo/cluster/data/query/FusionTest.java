@@ -36,7 +36,7 @@ class FusionTest {
 
   @Test
   void scoresCountByTheirPlaceAmongTheOthers() {
-    var distributions = new Fusion.DistributionBased();
+    var distributions = new Fusion.DistributionBased(List.of());
 
     assertScores(distributions.scores(Hits.scored(1, 2, 3), 0), 0.3333333, 0.5, 0.6666667);
     assertScores(

@@ -68,6 +68,10 @@ final class QueryVariantReader {
     if (fields.has("rrf")) {
       return fields.required("rrf", rrf -> rrf(rrf, at.member("rrf")));
     }
+    if (fields.has("dbsf")) {
+      return fields.required(
+          "dbsf", dbsf -> new Query.Dbsf(weights(JsonObjectAccessor.of(dbsf, "Dbsf"))));
+    }
     if (fields.has("formula")) {
       var expression =
           fields.required(
@@ -175,8 +179,12 @@ final class QueryVariantReader {
     var fields = JsonObjectAccessor.of(json, "Rrf");
     return new Query.Rrf(
         fields.optional("k", JsonValueConverters::count, at, ValidationRule.atLeast(1L)),
-        fields.optional(
-            "weights", list -> JsonValueConverters.list(list, JsonValueConverters::f32)));
+        weights(fields));
+  }
+
+  private static @Nullable List<Float> weights(JsonObjectAccessor fields) {
+    return fields.optional(
+        "weights", list -> JsonValueConverters.list(list, JsonValueConverters::f32));
   }
 
   private static Query relevanceFeedback(Json json, ValidationPath at) {
