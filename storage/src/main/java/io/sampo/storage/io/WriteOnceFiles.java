@@ -59,8 +59,13 @@ public final class WriteOnceFiles {
 
   /** Maps a prefix, which must be within the file, until the result is garbage collected. */
   public static MemorySegment map(Path file, long lengthBytes) {
+    return map(file, lengthBytes, Arena.ofAuto());
+  }
+
+  /** Maps a prefix, which must be within the file, until the arena closes. */
+  public static MemorySegment map(Path file, long lengthBytes, Arena arena) {
     try (var channel = FileChannel.open(file)) {
-      return channel.map(FileChannel.MapMode.READ_ONLY, 0, lengthBytes, Arena.ofAuto());
+      return channel.map(FileChannel.MapMode.READ_ONLY, 0, lengthBytes, arena);
     } catch (IOException e) {
       throw StorageException.of(file, e);
     }

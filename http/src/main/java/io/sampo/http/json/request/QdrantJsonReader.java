@@ -1,0 +1,106 @@
+package io.sampo.http.json.request;
+
+import io.sampo.cluster.data.collection.change.CollectionDefaults;
+import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonFormatException;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
+import io.sampo.http.json.ValidationPath;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.qdrant.QdrantJson;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.FieldSchema;
+import java.math.BigInteger;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the settings and filters in Qdrant's files with the parsers of the REST API. */
+public enum QdrantJsonReader implements QdrantJson {
+  INSTANCE;
+
+  @Override
+  public CollectionConfig config(Map<String, @Nullable Object> config) {
+    return read(config, QdrantJsonReader::collection);
+  }
+
+  @Override
+  public FieldSchema index(Object schema) {
+    var request = Map.of("field_name", "field", "field_schema", schema);
+    return Objects.requireNonNull(read(request, FieldSchemaReader::read).schema());
+  }
+
+  @Override
+  public Filter filter(Map<String, @Nullable Object> filter) {
+    return read(filter, FilterReader::filter);
+  }
+
+  /** A create request has the same members, except that it has those of {@code params} inline. */
+  private static CollectionConfig collection(Json json, ValidationPath at) {
+    var members = new LinkedHashMap<>(JsonValueConverters.object(json));
+    members.putAll(
+        JsonObjectAccessor.of(json, "CollectionConfig")
+            .required("params", JsonValueConverters::object));
+    var request = new Json.Obj(members);
+    var given = CollectionReader.create(request, at);
+    var fields = JsonObjectAccessor.of(request, "CollectionParams");
+    var defaults = CollectionDefaults.BUILT_IN;
+    return new CollectionConfig(
+        new CollectionParams(
+            given.vectors(),
+            given.sparseVectors(),
+            Objects.requireNonNullElse(given.shardNumber(), 1),
+            given.shardingMethod(),
+            Objects.requireNonNullElse(given.replicationFactor(), 1),
+            Objects.requireNonNullElse(given.writeConsistencyFactor(), 1),
+            fields.optional("read_fan_out_factor", JsonValueConverters::u32),
+            fields.optional("read_fan_out_delay_ms", JsonValueConverters::count),
+            Objects.requireNonNullElse(given.onDiskPayload(), defaults.onDiskPayload()),
+            given.payloadMemory(),
+            given.idTracker(),
+            null),
+        given.hnsw().over(defaults.hnsw()),
+        given.optimizers().over(defaults.optimizers()),
+        given.wal().over(defaults.wal()),
+        given.quantization(),
+        given.strictMode(),
+        given.metadata());
+  }
+
+  private static <T> T read(Object value, BiFunction<Json, ValidationPath, T> reader) {
+    var at = ValidationPath.root();
+    try {
+      var result = reader.apply(json(value), at);
+      if (!at.violations().isEmpty()) {
+        throw new IllegalArgumentException(at.violations().toString());
+      }
+      return result;
+    } catch (JsonFormatException e) {
+      throw new IllegalArgumentException(e.text(), e);
+    }
+  }
+
+  private static Json json(@Nullable Object value) {
+    return switch (value) {
+      case null -> new Json.Null();
+      case Boolean bool -> new Json.Bool(bool);
+      case Long number -> new Json.Int(number);
+      case BigInteger number -> new Json.UnsignedInt(number.longValue());
+      case Double number when Double.isFinite(number) -> new Json.Real(number);
+      case String text -> new Json.Text(text);
+      case byte[] uuid -> new Json.Text(HexFormat.of().formatHex(uuid));
+      case List<?> list -> new Json.Arr(list.stream().map(QdrantJsonReader::json).toList());
+      case Map<?, ?> map -> {
+        var members = new LinkedHashMap<String, Json>();
+        map.forEach((name, member) -> members.put((String) name, json(member)));
+        yield new Json.Obj(members);
+      }
+      default -> throw new JsonFormatException("not a JSON value: " + value);
+    };
+  }
+}

@@ -1,0 +1,155 @@
+package io.sampo.storage.qdrant;
+
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.qdrant.segment.FormatVersion;
+import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.SourceFolder;
+import io.sampo.storage.qdrant.source.Tree;
+import io.sampo.storage.qdrant.source.UnreadableException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** Reads the settings of a collection and finds its shards, which are in numbered folders. */
+record CollectionFiles(SourceFolder folder, ReadContext context, HeapAccount heap) {
+  static final String CONFIG = "config.json";
+
+  private static final int NEWEST_MINOR_VERSION = 4;
+
+  /** The states of a replica that has all acknowledged writes. */
+  private static final Set<String> IN_SYNC =
+      Set.of("Active", "ActiveRead", "Initializing", "Listener", "ReshardingScaleDown");
+
+  /** The states of a replica that is outdated or still being copied. */
+  private static final Set<String> OUT_OF_SYNC =
+      Set.of("Dead", "Partial", "PartialSnapshot", "Recovery", "ManualRecovery", "Resharding");
+
+  /** Reads the folder of a single shard as a collection. */
+  QdrantCollection readShard() {
+    var settings = new ShardSettings(folder, heap);
+    var config = settings.config();
+    var schema = new StoredSchema(config, settings.indexes(), context.json());
+    var shard = new QdrantShard(0, null, folder, schema, context);
+    return new QdrantCollection(
+        "", config.toMap(), plain(settings.indexes()), Map.of(), List.of(shard), List.of());
+  }
+
+  QdrantCollection read(String name) {
+    folder
+        .find(FormatVersion.FILE)
+        .ifPresent(file -> FormatVersion.requireAtMost(file, "collection", NEWEST_MINOR_VERSION));
+    if (!optional(folder, "resharding_state.json").isNull()) {
+      throw UnreadableException.unsupported(folder.path(), "the layout of unfinished resharding");
+    }
+    var config = Tree.json(folder.file(CONFIG), heap);
+    var keys = shardKeys();
+    var keyOfShard = new TreeMap<Integer, ShardKey>();
+    keys.forEach((key, ids) -> ids.forEach(id -> keyOfShard.put(id, key)));
+    var local = new ArrayList<Integer>();
+    var missing = new ArrayList<Integer>();
+    shardIds(config.get("params"), keyOfShard.keySet())
+        .forEach(id -> (hasInSyncReplica(shard(id)) ? local : missing).add(id));
+    requireNoOtherShards(local.size() + missing.size());
+    var indexes = indexes(local);
+    var schema = new StoredSchema(config, indexes, context.json());
+    var shards =
+        local.stream()
+            .map(id -> new QdrantShard(id, keyOfShard.get(id), shard(id), schema, context))
+            .toList();
+    return new QdrantCollection(name, config.toMap(), plain(indexes), keys, shards, missing);
+  }
+
+  private SourceFolder shard(int id) {
+    return folder.folder(Integer.toString(id));
+  }
+
+  private static IntStream shardIds(Tree params, Set<Integer> ofKeys) {
+    if (params.get("sharding_method").textOr("auto").equals("custom")) {
+      return ofKeys.stream().mapToInt(Integer::intValue);
+    }
+    var number = params.get("shard_number");
+    return IntStream.range(0, number.isNull() ? 1 : (int) number.integer(1, Integer.MAX_VALUE));
+  }
+
+  /** A storage folder may have the remains of dropped shards, but a snapshot does not. */
+  private void requireNoOtherShards(int expected) {
+    long found = folder.names().stream().filter(name -> name.matches("\\d+")).count();
+    if (found > expected && (folder.isArchived() || expected == 0)) {
+      throw UnreadableException.damaged(folder.path(), "it has more shards than its settings list");
+    }
+  }
+
+  /** Reads a list of keys with their shards, or the older map that has only string keys. */
+  private Map<ShardKey, List<Integer>> shardKeys() {
+    var mapping = optional(folder, "shard_key_mapping.json");
+    var keys = new LinkedHashMap<ShardKey, List<Integer>>();
+    if (mapping.value() instanceof List) {
+      for (var entry : mapping.elements()) {
+        var key = entry.get("key");
+        keys.put(
+            key.value() instanceof String text
+                ? new ShardKey.Name(text)
+                : new ShardKey.Num(key.unsigned()),
+            ids(entry.get("shard_ids")));
+      }
+    } else {
+      mapping.members().forEach((key, shards) -> keys.put(new ShardKey.Name(key), ids(shards)));
+    }
+    var ordered = new LinkedHashMap<ShardKey, List<Integer>>();
+    keys.entrySet().stream()
+        .filter(entry -> !entry.getValue().isEmpty())
+        .sorted(Comparator.comparing(entry -> entry.getValue().getFirst()))
+        .forEach(entry -> ordered.put(entry.getKey(), entry.getValue()));
+    return ordered;
+  }
+
+  private static List<Integer> ids(Tree list) {
+    return list.elements().stream()
+        .map(id -> (int) id.integer(0, Integer.MAX_VALUE))
+        .sorted()
+        .toList();
+  }
+
+  /** Every peer has a folder for every shard, with data only if it hosts a replica. */
+  private boolean hasInSyncReplica(SourceFolder shard) {
+    if (shard.names().isEmpty()) {
+      throw UnreadableException.missing("shard " + shard.path());
+    }
+    var replicas = optional(shard, "replica_state.json");
+    if (replicas.isNull()) {
+      return true;
+    }
+    if (!replicas.get("is_local").as(Boolean.class)) {
+      return false;
+    }
+    var self = Long.toUnsignedString(replicas.get("this_peer_id").unsigned());
+    var state = replicas.get("peers").get(self).textOr("Active");
+    if (!IN_SYNC.contains(state) && !OUT_OF_SYNC.contains(state)) {
+      throw UnreadableException.unsupported(replicas.path(), "the replica state `" + state + "`");
+    }
+    return IN_SYNC.contains(state);
+  }
+
+  /** Collections created by old versions list their payload indexes only in the segments. */
+  private Map<String, Tree> indexes(List<Integer> local) {
+    var schema = optional(folder, "payload_index.json").get("schema");
+    return schema.isNull() && !local.isEmpty()
+        ? new ShardSettings(shard(local.getFirst()), heap).indexes()
+        : schema.members();
+  }
+
+  private static Map<String, Object> plain(Map<String, Tree> indexes) {
+    var plain = new TreeMap<String, Object>();
+    indexes.forEach((field, schema) -> plain.put(field, schema.as(Object.class)));
+    return plain;
+  }
+
+  private Tree optional(SourceFolder parent, String name) {
+    return Tree.jsonOrNull(parent, name, heap);
+  }
+}

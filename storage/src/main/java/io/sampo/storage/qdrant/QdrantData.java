@@ -1,0 +1,188 @@
+package io.sampo.storage.qdrant;
+
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.WriteOnceFiles;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.qdrant.source.ArchiveFile;
+import io.sampo.storage.qdrant.source.DiskFolder;
+import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.SourceFolder;
+import io.sampo.storage.qdrant.source.TarIndex;
+import io.sampo.storage.qdrant.source.Tree;
+import io.sampo.storage.qdrant.source.UnreadableException;
+import io.sampo.storage.snapshot.BadSnapshotException;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+
+/**
+ * A snapshot or a storage folder of Qdrant, read in place. The input is untrusted: damage and
+ * unknown formats cause a {@link BadSnapshotException}. Thread-safe.
+ */
+public final class QdrantData implements AutoCloseable {
+  /** The bytes that {@link #isSnapshot(byte[])} needs, even if they are compressed. */
+  public static final int PROBE_BYTES = 4096;
+
+  /** The first file of Sampo's own snapshots. */
+  private static final String SAMPO_HEADER = "snapshot.json";
+
+  /** What the source holds. */
+  public enum Kind {
+    /** One shard of a server, or the folder of Qdrant Edge. */
+    SHARD,
+    COLLECTION,
+    /** A full snapshot or a storage folder. */
+    NODE
+  }
+
+  private final Arena arena = Arena.ofShared();
+  private final Path scratch;
+  private final HeapAccount heap;
+  private final ReadContext context;
+  private final List<QdrantCollection> collections = new ArrayList<>();
+  private final Map<String, String> aliases = new TreeMap<>();
+  private final Kind kind;
+
+  private QdrantData(Path source, Path scratch, QdrantJson json, Reservation memory) {
+    var tables = new AtomicLong();
+    this.scratch = scratch;
+    this.heap = new HeapAccount(memory);
+    this.context =
+        new ReadContext(json, memory, () -> scratch.resolve("ids-" + tables.incrementAndGet()));
+    try {
+      LocalDisk.INSTANCE.createFolder(scratch);
+      var root =
+          WriteOnceFiles.isFolder(source)
+              ? new DiskFolder("", source, arena)
+              : ArchiveFile.open(source, scratch, arena, heap);
+      this.kind = read(root).or(() -> readBelow(root)).orElseThrow(QdrantData::notQdrant);
+    } catch (RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  /**
+   * Opens a source and reads the settings of its collections. Blocks.
+   *
+   * @param source a snapshot, or the folder of a storage, a collection or a shard, or a tar archive
+   *     of such a folder; archives may be compressed with gzip
+   * @param scratch a folder for temporary files, which is created here and deleted on close
+   * @param memory charged for the heap in use, which does not depend on the size of the segments
+   */
+  public static QdrantData open(Path source, Path scratch, QdrantJson json, Reservation memory)
+      throws BadSnapshotException {
+    return UnreadableException.checked(() -> new QdrantData(source, scratch, json, memory));
+  }
+
+  /** Returns true if a file that starts with these bytes is an archive, but not one of Sampo's. */
+  public static boolean isSnapshot(byte[] start) {
+    return ArchiveFile.firstName(start).filter(name -> !name.equals(SAMPO_HEADER)).isPresent();
+  }
+
+  /** Returns true if the path is an archive, but not one of Sampo's. */
+  public static boolean isSnapshot(Path file) {
+    if (!WriteOnceFiles.isFile(file)) {
+      return false;
+    }
+    try (var in = WriteOnceFiles.read(file)) {
+      return isSnapshot(in.readNBytes(PROBE_BYTES));
+    } catch (IOException e) {
+      throw StorageException.of(file, e);
+    }
+  }
+
+  public Kind kind() {
+    return kind;
+  }
+
+  /** Returns the collections in the order of their names. */
+  public List<QdrantCollection> collections() {
+    return Collections.unmodifiableList(collections);
+  }
+
+  /** Returns the collection of each alias. */
+  public Map<String, String> aliases() {
+    return Collections.unmodifiableMap(aliases);
+  }
+
+  @Override
+  public void close() {
+    heap.close();
+    arena.close();
+    LocalDisk.INSTANCE.delete(scratch);
+  }
+
+  private Optional<Kind> read(SourceFolder root) {
+    if (root.has("segments")) {
+      collections.add(files(root).readShard());
+      return Optional.of(Kind.SHARD);
+    }
+    if (root.has(CollectionFiles.CONFIG)) {
+      var config = Tree.json(root.file(CollectionFiles.CONFIG), heap);
+      if (config.get("collections_mapping").isNull()) {
+        collections.add(files(root).read(""));
+        return Optional.of(Kind.COLLECTION);
+      }
+      readFullSnapshot(root, config);
+      return Optional.of(Kind.NODE);
+    }
+    // Sampo's snapshots and storage also have a folder of collections.
+    if (root.has("collections") && !root.has(SAMPO_HEADER) && !root.has("peer_id")) {
+      readStorage(root);
+      return Optional.of(Kind.NODE);
+    }
+    return Optional.empty();
+  }
+
+  /** Looks into Qdrant's working directory, or into the folder that an archive wraps. */
+  private Optional<Kind> readBelow(SourceFolder root) {
+    var names = root.names();
+    boolean wraps = names.size() == 1 && !names.getFirst().matches("\\d+");
+    return read(root.folder(wraps ? names.getFirst() : "storage"));
+  }
+
+  private void readFullSnapshot(SourceFolder root, Tree config) {
+    for (var entry : new TreeMap<>(config.get("collections_mapping").members()).entrySet()) {
+      var snapshot = TarIndex.open(root.file(entry.getValue().text()), heap);
+      collections.add(files(snapshot).read(entry.getKey()));
+    }
+    readAliases(config.get("collections_aliases"));
+  }
+
+  private void readStorage(SourceFolder root) {
+    var parent = root.folder("collections");
+    for (var name : parent.names()) {
+      if (!parent.folder(name).names().isEmpty()) {
+        collections.add(files(parent.folder(name)).read(name));
+      }
+    }
+    readAliases(Tree.jsonOrNull(root.folder("aliases"), "data.json", heap));
+  }
+
+  /** Skips aliases that have outlived their collection. */
+  private void readAliases(Tree stored) {
+    stored.members().forEach((alias, collection) -> aliases.put(alias, collection.text()));
+    aliases
+        .values()
+        .retainAll(collections.stream().map(QdrantCollection::name).collect(Collectors.toSet()));
+  }
+
+  private CollectionFiles files(SourceFolder folder) {
+    return new CollectionFiles(folder, context, heap);
+  }
+
+  private static UnreadableException notQdrant() {
+    return new UnreadableException(
+        "it does not begin with " + SAMPO_HEADER + ", and holds no collection or shard of Qdrant");
+  }
+}

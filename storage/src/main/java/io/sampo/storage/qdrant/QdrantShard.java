@@ -1,0 +1,43 @@
+package io.sampo.storage.qdrant;
+
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.qdrant.source.SourceFolder;
+import io.sampo.storage.qdrant.source.UnreadableException;
+import io.sampo.storage.snapshot.BadSnapshotException;
+import org.jspecify.annotations.Nullable;
+
+/** One shard of a {@link QdrantCollection}. Valid until its {@link QdrantData} is closed. */
+public final class QdrantShard {
+  private final int id;
+  private final @Nullable ShardKey key;
+  private final SourceFolder folder;
+  private final StoredSchema schema;
+  private final ReadContext context;
+
+  QdrantShard(
+      int id,
+      @Nullable ShardKey key,
+      SourceFolder folder,
+      StoredSchema schema,
+      ReadContext context) {
+    this.id = id;
+    this.key = key;
+    this.folder = folder;
+    this.schema = schema;
+    this.context = context;
+  }
+
+  /** Returns its id, which is 0 for a shard snapshot because the files do not hold it. */
+  public int id() {
+    return id;
+  }
+
+  public @Nullable ShardKey key() {
+    return key;
+  }
+
+  /** Reads the WAL and sorts the ids, with 64 bytes of scratch space for each. Blocks. */
+  public ShardPoints open() throws BadSnapshotException {
+    return UnreadableException.checked(() -> new ShardPoints(folder, schema, context));
+  }
+}

@@ -1,0 +1,81 @@
+package io.sampo.storage.qdrant;
+
+import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.filter.FilterableSegment;
+import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.qdrant.segment.VectorFormat;
+import io.sampo.storage.qdrant.source.Tree;
+import io.sampo.storage.qdrant.source.UnreadableException;
+import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.shard.Deadline;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** The vectors and payload indexes of a collection, as needed to read its points. */
+final class StoredSchema {
+  private static final Duration FILTER_TIMEOUT = Duration.ofMinutes(1);
+
+  private final QdrantJson json;
+  private final Map<String, VectorFormat> vectors = new HashMap<>();
+
+  /** Filters test a row through a temporary index if the real one is not loaded. */
+  private final FieldIndexes indexes = FieldIndexes.empty();
+
+  private record OnePoint(Point point, FieldIndexes indexes) implements FilterableSegment {
+    @Override
+    public int rows() {
+      return 1;
+    }
+
+    @Override
+    public PointId id(int row) {
+      return point.id();
+    }
+
+    @Override
+    public boolean hasVector(int row, String name) {
+      return point.vectors().containsKey(name);
+    }
+  }
+
+  StoredSchema(Tree config, Map<String, Tree> fields, QdrantJson json) {
+    this.json = json;
+    NewVector.of(parse(config, () -> json.config(config.toMap())).params())
+        .forEach((name, vector) -> vectors.put(name, VectorFormat.of(vector)));
+    var notBuilt = new FieldIndexes.Failure(new UnsupportedOperationException("not built"), 0);
+    fields.forEach(
+        (field, schema) ->
+            indexes.unload(
+                JsonPath.parse(field).orElseThrow(schema::invalid),
+                parse(schema, () -> json.index(schema.as(Object.class))),
+                notBuilt));
+  }
+
+  Map<String, VectorFormat> vectors() {
+    return vectors;
+  }
+
+  /** Compiles a filter from the WAL. Text conditions depend on the tokenizers of the indexes. */
+  Predicate<Point> matcher(Tree source) {
+    var filter = parse(source, () -> json.filter(source.toMap()));
+    return point ->
+        FilterPlan.of(filter, new OnePoint(point, indexes), Deadline.in("replay", FILTER_TIMEOUT))
+            .newTest(_ -> point.payload())
+            .test(0);
+  }
+
+  private static <T> T parse(Tree source, Supplier<T> parser) {
+    try {
+      return parser.get();
+    } catch (IllegalArgumentException e) {
+      throw UnreadableException.unsupported(
+          source.path(), "an unknown or invalid value (" + e.getMessage() + ")");
+    }
+  }
+}

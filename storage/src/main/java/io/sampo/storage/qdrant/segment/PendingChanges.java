@@ -1,0 +1,55 @@
+package io.sampo.storage.qdrant.segment;
+
+import io.sampo.storage.payload.Payloads;
+import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.SourceFolder;
+import io.sampo.storage.qdrant.source.Tree;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Changes that reached a segment while it was frozen for an optimization or a snapshot. Qdrant logs
+ * them beside its files, as JSON after a 32-bit length, and may then drop them from the WAL.
+ */
+record PendingChanges(SourceFolder segment, HeapAccount heap) {
+  void readDeletions(IdEvents events) {
+    forEach(
+        "DeletePoint",
+        change ->
+            events.deleted(
+                change.get("point_id").pointId(),
+                change.get("versions").get("operation_version").integer(0, Long.MAX_VALUE)));
+  }
+
+  /** Removes the names of vectors that were deleted or replaced after this segment version. */
+  void removeDroppedVectors(Set<String> names, long version) {
+    forEach(
+        "VectorNameChange",
+        change -> {
+          for (var intent : change.get("intent").members().values()) {
+            boolean drops =
+                intent.name().equals("Absent")
+                    || intent.get("supersedes_wrapped").as(Boolean.class);
+            if (drops && intent.get("version").integer(0, Long.MAX_VALUE) > version) {
+              names.remove(change.get("vector_name").text());
+            }
+          }
+        });
+  }
+
+  private void forEach(String type, Consumer<Tree> action) {
+    for (var name : segment.names()) {
+      if (name.startsWith("pending_changes")) {
+        var rest = segment.file(name);
+        while (rest.has(0, Integer.BYTES) && rest.has(Integer.BYTES, rest.u32(0))) {
+          var entry = rest.slice(Integer.BYTES, rest.u32(0));
+          var change = Tree.borrowed(entry, Payloads.JSON, heap).get(type);
+          if (!change.isNull()) {
+            action.accept(change);
+          }
+          rest = rest.from(Integer.BYTES + entry.size());
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.sampo.storage.qdrant.segment;
+
+import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.SourceFile;
+import io.sampo.storage.qdrant.source.SourceFolder;
+import io.sampo.storage.qdrant.source.Tree;
+import io.sampo.storage.qdrant.source.UnreadableException;
+import java.util.Optional;
+
+/** An array of records of one size, in any of Qdrant's three layouts. Thread-safe. */
+@FunctionalInterface
+interface Records {
+  /** Returns a record, or empty if the vector was added to the segment after that row. */
+  Optional<SourceFile> get(long index);
+
+  /** Records that follow each other in one file. It has all rows of its segment, or none. */
+  static Records flat(SourceFile file, int recordBytes) {
+    return index ->
+        file.size() == 0
+            ? Optional.empty()
+            : Optional.of(file.slice(index * recordBytes, recordBytes));
+  }
+
+  /** Records in preallocated chunks, with their count in a status file. */
+  static Records chunked(SourceFolder folder, int recordBytes, HeapAccount heap) {
+    var file = folder.file("config.json");
+    var config = Tree.json(file, heap);
+    long perChunk = config.get("chunk_size_vectors").integer(1, Integer.MAX_VALUE);
+    file.require(
+        config.get("chunk_size_bytes").unsigned() == perChunk * recordBytes,
+        "its sizes differ from the settings of the vector");
+    long count = folder.file("status.dat").count(0);
+    var chunks = new NumberedFiles(folder, "chunk_", ".mmap");
+    return index ->
+        index < count
+            ? Optional.of(
+                chunks.get(index / perChunk).slice(index % perChunk * recordBytes, recordBytes))
+            : Optional.empty();
+  }
+
+  /**
+   * Records inside an HNSW graph, where each starts its row's links on the lowest level. The file
+   * has a header, 8 bytes per level, 4 per row, the aligned links, and their offsets. Those come in
+   * bit-packed groups: one full offset, then the distances of the others from it.
+   */
+  static Records inGraph(SourceFile graph, int recordBytes) {
+    if (graph.i64(8) != 0xFFFF_FFFF_FFFF_FF02L) {
+      throw UnreadableException.unsupported(graph.path(), "a newer format of inline storage");
+    }
+    int headerBytes = 80;
+    long rows = graph.count(0);
+    long levels = graph.count(16);
+    long linkBytes = graph.i64(24);
+    int offsetBits = graph.u8(40);
+    int distanceBits = graph.u8(41);
+    int groupShift = graph.u8(42);
+    long vectorBytes = graph.i64(59);
+    int alignment = Math.max(graph.u8(67), graph.u8(76));
+    graph.require(
+        vectorBytes == recordBytes
+            && alignment > 0
+            && Math.max(offsetBits, distanceBits) <= Long.SIZE
+            && groupShift < Byte.SIZE,
+        "its header is invalid");
+    long tables = headerBytes + levels * Long.BYTES + rows * Integer.BYTES;
+    long start = Math.ceilDiv(tables, alignment) * alignment;
+    var links = graph.slice(start, linkBytes);
+    var offsets = graph.from(start + linkBytes);
+    int perGroup = 1 << groupShift;
+    int groupBytes = Math.ceilDiv(offsetBits + (perGroup - 1) * distanceBits, Byte.SIZE);
+    return index -> {
+      graph.require(index < rows, "it lacks a row");
+      var group = offsets.slice(index / perGroup * groupBytes, groupBytes);
+      long member = index % perGroup;
+      long distance =
+          member == 0 ? 0 : group.bits(offsetBits + (member - 1) * distanceBits, distanceBits);
+      return Optional.of(links.slice(group.bits(0, offsetBits) + distance, recordBytes));
+    };
+  }
+}

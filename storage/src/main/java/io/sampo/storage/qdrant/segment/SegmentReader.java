@@ -1,0 +1,90 @@
+package io.sampo.storage.qdrant.segment;
+
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.payload.Payloads;
+import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.SourceFile;
+import io.sampo.storage.qdrant.source.SourceFolder;
+import io.sampo.storage.qdrant.source.UnreadableException;
+import io.sampo.storage.shard.HeapSizes;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Reads the ids and rows of one segment. Qdrant's indexes are ignored. Thread-safe. */
+public final class SegmentReader {
+  private final SourceFolder folder;
+  private final HeapAccount heap;
+  private final PendingChanges pending;
+  private final Gridstore payloads;
+  private final Map<String, VectorStorage> vectors = new LinkedHashMap<>();
+
+  /**
+   * Opens a segment.
+   *
+   * @param formats the collection's vectors by name
+   * @param deletedAt the WAL index of the last deletion of each vector name
+   */
+  public SegmentReader(
+      SegmentState state,
+      Map<String, VectorFormat> formats,
+      Map<String, Long> deletedAt,
+      HeapAccount heap) {
+    this.folder = state.folder();
+    this.heap = heap;
+    this.pending = new PendingChanges(folder, heap);
+    this.payloads = new Gridstore(folder.folder("payload_storage"), heap);
+    var dense = state.dense();
+    var sparse = state.sparse();
+    for (var names : List.of(dense.keySet(), sparse.keySet())) {
+      names.removeIf(name -> deletedAt.getOrDefault(name, -1L) > state.version());
+      pending.removeDroppedVectors(names, state.version());
+    }
+    dense.forEach((name, its) -> vectors.put(name, VectorStorage.dense(folder, name, its, heap)));
+    sparse.forEach((name, its) -> vectors.put(name, VectorStorage.sparse(folder, name, its, heap)));
+    // A name is added or deleted in the collection first, so one side may have more.
+    boolean hadMore = vectors.keySet().retainAll(formats.keySet());
+    if ((hadMore && vectors.size() < formats.size())
+        || vectors.entrySet().stream()
+            .anyMatch(each -> !each.getValue().format().equals(formats.get(each.getKey())))) {
+      throw damaged("its vectors differ from the settings of its collection");
+    }
+  }
+
+  public void readIds(IdEvents events) {
+    IdTracker.read(folder, events);
+    pending.readDeletions(events);
+  }
+
+  /** Reads the vectors and the payload in a row. */
+  public Point read(PointId id, int row) {
+    var payload = payloads.get(row).map(SegmentReader::payload).orElse(Payload.EMPTY);
+    var values = new LinkedHashMap<String, VectorValue>();
+    vectors.forEach(
+        (name, storage) -> {
+          storage.get(row).ifPresent(value -> values.put(name, value));
+          heap.borrow(folder.path(), 2 * HeapSizes.of(payload, values));
+        });
+    return new Point(id, values, payload);
+  }
+
+  /** Converts a payload as Qdrant stores it. */
+  public static Payload payload(SourceFile json) {
+    try (var parser = Payloads.JSON.createParser(json.stream())) {
+      parser.nextToken();
+      var payload = Payloads.fromJson(parser);
+      json.require(parser.nextToken() == null, "data follows a payload");
+      return payload;
+    } catch (IOException _) {
+      throw json.damaged("a payload is not valid JSON");
+    }
+  }
+
+  public UnreadableException damaged(String detail) {
+    return UnreadableException.damaged(folder.path(), detail);
+  }
+}

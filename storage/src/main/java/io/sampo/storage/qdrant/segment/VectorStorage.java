@@ -1,0 +1,131 @@
+package io.sampo.storage.qdrant.segment;
+
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.SourceFile;
+import io.sampo.storage.qdrant.source.SourceFolder;
+import io.sampo.storage.qdrant.source.Tree;
+import io.sampo.storage.qdrant.source.UnreadableException;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+
+/**
+ * The values of one named vector in a segment. Thread-safe.
+ *
+ * @param deleted true for rows without this vector, which may hold a placeholder
+ */
+record VectorStorage(
+    VectorFormat format, LongFunction<Optional<SourceFile>> stored, LongPredicate deleted) {
+  /** The first record, the number of records and the capacity of a multivector, in 32 bits each. */
+  private static final int RANGE_BYTES = 12;
+
+  Optional<VectorValue> get(int row) {
+    return deleted.test(row) ? Optional.empty() : stored.apply(row).map(format::decode);
+  }
+
+  static VectorStorage dense(SourceFolder segment, String name, Tree params, HeapAccount heap) {
+    var format = DenseFormat.of(params);
+    var folder = folder(segment, "vector_storage", name);
+    var type = params.get("storage_type").textOr("Memory");
+    var prefix = format.isTurbo() ? "tq_" : "";
+    int bytes = format.recordBytes();
+    Supplier<Records> chunks =
+        () -> Records.chunked(folder.folder(prefix + "vectors"), bytes, heap);
+    Supplier<Records> layout =
+        switch (type) {
+          case "ChunkedMmap", "InRamChunkedMmap", "Empty" -> chunks;
+          case "Mmap", "InRamMmap" -> () -> Records.flat(matrix(folder, format), bytes);
+          case "GraphInline" ->
+              () ->
+                  Records.inGraph(
+                      folder(segment, "vector_index", name).file("links_comp_vec.bin"), bytes);
+          case "Memory" -> throw UnreadableException.unsupported(segment.path(), "RocksDB");
+          default -> throw unknownType(segment, type);
+        };
+    if (folder.names().isEmpty() && params.get("index").get("type").text().equals("plain")) {
+      return empty(format);
+    }
+    if (!format.multivector()) {
+      return new VectorStorage(format, layout.get()::get, deletedRows(folder));
+    }
+    var ranges = Records.chunked(folder.folder(prefix + "offsets"), RANGE_BYTES, heap);
+    var records = chunks.get();
+    return new VectorStorage(
+        format,
+        row -> ranges.get(row).flatMap(range -> joined(records, range, format, heap)),
+        deletedRows(folder));
+  }
+
+  static VectorStorage sparse(SourceFolder segment, String name, Tree params, HeapAccount heap) {
+    var folder = folder(segment, "vector_storage", name);
+    var type = params.get("storage_type").textOr("on_disk");
+    return switch (type) {
+      case "mmap", "empty" ->
+          folder.names().isEmpty()
+              ? empty(new SparseFormat())
+              : new VectorStorage(
+                  new SparseFormat(),
+                  new Gridstore(folder.folder("store"), heap)::get,
+                  deletedRows(folder));
+      case "on_disk" -> throw UnreadableException.unsupported(segment.path(), "RocksDB");
+      default -> throw unknownType(segment, type);
+    };
+  }
+
+  /** A vector that was added after its segment was sealed has no files. */
+  private static VectorStorage empty(VectorFormat format) {
+    return new VectorStorage(format, _ -> Optional.empty(), _ -> true);
+  }
+
+  private static UnreadableException unknownType(SourceFolder segment, String type) {
+    return UnreadableException.unsupported(segment.path(), "the vector storage `" + type + "`");
+  }
+
+  private static SourceFolder folder(SourceFolder segment, String kind, String vector) {
+    return segment.folder(vector.isEmpty() ? kind : kind + "-" + vector);
+  }
+
+  private static SourceFile matrix(SourceFolder folder, DenseFormat format) {
+    if (format.isTurbo()) {
+      return folder.file("tq_vectors.dat");
+    }
+    var matrix = folder.file("matrix.dat");
+    matrix.requireMagic("data");
+    return matrix.from(Integer.BYTES);
+  }
+
+  private static Optional<SourceFile> joined(
+      Records records, SourceFile range, DenseFormat format, HeapAccount heap) {
+    long first = range.u32(0);
+    long count = range.u32(4);
+    range.require(count <= range.u32(8), "a multivector exceeds its capacity");
+    int bytes = format.recordBytes();
+    heap.borrow(range.path(), count * (2L * bytes + (long) Float.BYTES * format.size()));
+    var joined = new byte[(int) count * bytes];
+    for (int i = 0; i < count; i++) {
+      records
+          .get(first + i)
+          .orElseThrow(() -> range.damaged("a multivector is out of range"))
+          .read(0, joined, i * bytes, bytes);
+    }
+    return count == 0 ? Optional.empty() : Optional.of(SourceFile.of(range.path(), joined));
+  }
+
+  /** Reads a fixed bitmap, or a growing one whose status holds its length and its current file. */
+  private static LongPredicate deletedRows(SourceFolder storage) {
+    if (storage.has("matrix.dat") && !storage.has("deleted")) {
+      var fixed = storage.file("deleted.dat");
+      fixed.requireMagic("drop");
+      boolean hasRows = storage.file("matrix.dat").size() > Integer.BYTES;
+      return row -> hasRows && fixed.bits(Long.SIZE + row, 1) == 1;
+    }
+    var folder = storage.folder("deleted");
+    FormatVersion.rejectServerless(folder, "compact_flags.dat");
+    var status = folder.file("status.dat");
+    long count = status.count(0);
+    var flags = folder.file(status.u8(Long.BYTES) == 0 ? "flags_a.dat" : "flags_b.dat");
+    return row -> row < count && flags.bits(row, 1) == 1;
+  }
+}

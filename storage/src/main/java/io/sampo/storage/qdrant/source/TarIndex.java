@@ -1,0 +1,166 @@
+package io.sampo.storage.qdrant.source;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarConstants;
+import org.apache.commons.compress.archivers.tar.TarUtils;
+import org.apache.commons.compress.archivers.zip.ZipEncoding;
+import org.apache.commons.compress.archivers.zip.ZipEncodingHelper;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists the files of a tar archive so that they can be read in place. Nothing is extracted, so no
+ * name in it reaches the file system. Qdrant writes GNU headers with long names and sparse files;
+ * PAX headers come from other tools.
+ */
+public final class TarIndex {
+  static final int BLOCK = TarConstants.DEFAULT_RCDSIZE;
+
+  /** The limit for a long name or a PAX header. */
+  private static final int MAX_EXTENSION_BYTES = 8 << 10;
+
+  private static final int HEAP_BYTES_PER_ENTRY = 160;
+
+  /** The offset of the four extents in a sparse file's header; each further block has 21. */
+  private static final int EXTENTS_IN_HEADER = 386;
+
+  private static final int NUMBER_BYTES = 12;
+  private static final Pattern PAX_RECORD = Pattern.compile("(?md)^\\d+ ([\\w.]+)=(.*)$");
+  private static final ZipEncoding UTF_8 = ZipEncodingHelper.getZipEncoding(StandardCharsets.UTF_8);
+
+  private record Extent(long offset, long length) {}
+
+  private final SourceFile archive;
+  private final HeapAccount heap;
+  private final NavigableMap<String, SourceFile> files = new TreeMap<>();
+  private long position;
+
+  // Extension headers set these for the entry that follows them.
+  private @Nullable String nextName;
+  private @Nullable Long nextSize;
+
+  private TarIndex(SourceFile archive, HeapAccount heap) {
+    this.archive = archive;
+    this.heap = heap;
+  }
+
+  /** Returns the root folder of an archive. */
+  public static SourceFolder open(SourceFile archive, HeapAccount heap) {
+    var index = new TarIndex(archive, heap);
+    try {
+      index.readEntries();
+    } catch (IOException | IllegalArgumentException _) {
+      throw archive.damaged("a tar header is invalid");
+    }
+    return new ArchiveFolder(archive.path(), index.files, "");
+  }
+
+  private void readEntries() throws IOException {
+    var zeros = new byte[BLOCK];
+    for (var block = nextBlock(); !Arrays.equals(block, zeros); block = nextBlock()) {
+      archive.require(TarUtils.verifyCheckSum(block), "a tar header is invalid");
+      var header = new TarArchiveEntry(block, UTF_8);
+      if (header.isGNULongNameEntry()) {
+        nextName = extension(header).replace("\0", "");
+      } else if (header.isPaxHeader()) {
+        readPax(extension(header));
+      } else {
+        readEntry(header, block);
+      }
+    }
+    archive.require(Arrays.equals(nextBlock(), zeros), "a tar header is invalid");
+    // A zeroed range looks like the end marker, but data follows it.
+    while (position + BLOCK <= archive.storedBytes()) {
+      archive.require(Arrays.equals(nextBlock(), zeros), "data follows the end of the archive");
+    }
+  }
+
+  private void readEntry(TarArchiveEntry header, byte[] block) {
+    var name = Objects.requireNonNullElse(nextName, header.getName()).replaceFirst("^\\./", "");
+    long size = Objects.requireNonNullElse(nextSize, header.getSize());
+    nextName = null;
+    nextSize = null;
+    var file = header.isOldGNUSparse() ? sparse(block, size, header.getRealSize()) : next(size);
+    if (header.isLink() || header.isSymbolicLink()) {
+      throw archive.damaged("`" + name + "` is a link");
+    }
+    if (!header.isDirectory() && !header.isGlobalPaxHeader()) {
+      heap.retain(HEAP_BYTES_PER_ENTRY + 2L * name.length());
+      files.put(name, file); // as in tar, the last of a name wins
+    }
+  }
+
+  private SourceFile sparse(byte[] header, long storedSize, long fullSize) {
+    var extents = new ArrayList<Extent>();
+    boolean more = readExtents(header, EXTENTS_IN_HEADER, 4, extents);
+    while (more) {
+      more = readExtents(nextBlock(), 0, 21, extents);
+    }
+    var stored = next(storedSize);
+    var parts = new TreeMap<Long, SourceFile>();
+    long used = 0;
+    long end = 0;
+    for (var extent : extents) {
+      archive.require(
+          extent.offset() >= end && extent.length() <= fullSize - extent.offset(),
+          "the map of a sparse file is invalid");
+      parts.put(extent.offset(), stored.slice(used, extent.length()));
+      used += extent.length();
+      end = extent.offset() + extent.length();
+    }
+    archive.require(used == storedSize && fullSize >= 0, "the map of a sparse file is invalid");
+    return stored.withHoles(parts, fullSize);
+  }
+
+  /** Adds the non-empty extents of a block, and returns true if another block of them follows. */
+  private boolean readExtents(byte[] block, int from, int count, List<Extent> into) {
+    int end = from + count * 2 * NUMBER_BYTES;
+    for (int at = from; at < end; at += 2 * NUMBER_BYTES) {
+      long length = TarUtils.parseOctalOrBinary(block, at + NUMBER_BYTES, NUMBER_BYTES);
+      if (length != 0) {
+        heap.retain(HEAP_BYTES_PER_ENTRY);
+        into.add(new Extent(TarUtils.parseOctalOrBinary(block, at, NUMBER_BYTES), length));
+      }
+    }
+    return block[end] != 0;
+  }
+
+  private void readPax(String records) {
+    for (var record = PAX_RECORD.matcher(records); record.find(); ) {
+      var key = record.group(1);
+      if (key.equals("path")) {
+        nextName = record.group(2);
+      } else if (key.equals("size")) {
+        nextSize = Long.parseLong(record.group(2));
+      } else if (key.startsWith("GNU.sparse.")) {
+        throw UnreadableException.unsupported(archive.path(), "the sparse files of PAX archives");
+      }
+    }
+  }
+
+  private String extension(TarArchiveEntry header) {
+    archive.require(header.getSize() <= MAX_EXTENSION_BYTES, "a tar header is too long");
+    var content = next(header.getSize());
+    return StandardCharsets.UTF_8.decode(content.read(0, (int) content.size())).toString();
+  }
+
+  private byte[] nextBlock() {
+    var block = new byte[BLOCK];
+    next(BLOCK).read(0, block, 0, BLOCK);
+    return block;
+  }
+
+  private SourceFile next(long size) {
+    var content = archive.slice(position, size);
+    position += Math.ceilDiv(size, BLOCK) * BLOCK;
+    return content;
+  }
+}

@@ -1,0 +1,135 @@
+package io.sampo.storage.qdrant.wal;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import io.sampo.storage.payload.Payloads;
+import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.SourceFile;
+import io.sampo.storage.qdrant.source.Tree;
+import io.sampo.storage.qdrant.source.UnreadableException;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/**
+ * A CBOR value in a file, whose parts are located without decoding them. An entry can hold a whole
+ * upload, of which only one point at a time may be on the heap.
+ *
+ * @param bytes starts with the value, and may extend beyond it
+ */
+public record CborItem(SourceFile bytes, HeapAccount heap) {
+  /** The levels that an operation adds around a payload or a filter. */
+  private static final int ENVELOPE_DEPTH = 8;
+
+  private static final int NULL = 0xF6;
+  private static final int MAP_TYPE = 5;
+  private static final int HEAP_BYTES_PER_MEMBER = 200;
+
+  private static final JsonFactory CBOR =
+      CBORFactory.builder()
+          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+          .streamReadConstraints(
+              Payloads.JSON
+                  .streamReadConstraints()
+                  .rebuild()
+                  .maxNestingDepth(Payloads.MAX_DEPTH + ENVELOPE_DEPTH)
+                  .build())
+          .build();
+
+  /** Decodes the value for brief use. */
+  Tree tree() {
+    return Tree.borrowed(bytes, CBOR, heap);
+  }
+
+  /** Decodes the value for use until the reader closes. */
+  public Tree retainedTree() {
+    return Tree.retained(bytes, CBOR, heap);
+  }
+
+  boolean isNull() {
+    return bytes.u8(0) == NULL;
+  }
+
+  boolean isMap() {
+    return bytes.u8(0) >> 5 == MAP_TYPE;
+  }
+
+  /** Returns the first member of a map without reading its value: the variant of a Rust enum. */
+  Map.Entry<String, CborItem> firstMember() {
+    try (var parser = open(JsonToken.START_OBJECT)) {
+      bytes.require(parser.nextToken() == JsonToken.FIELD_NAME, "an operation is empty");
+      var name = parser.currentName();
+      parser.nextToken();
+      return Map.entry(name, part(offset(parser), bytes.size()));
+    } catch (IOException _) {
+      throw invalid();
+    }
+  }
+
+  /** Returns a member of a map, which is null if it is absent. */
+  CborItem get(String name) {
+    var absent = SourceFile.of(bytes.path(), new byte[] {(byte) NULL});
+    return members().getOrDefault(name, new CborItem(absent, heap));
+  }
+
+  Map<String, CborItem> members() {
+    var members = new LinkedHashMap<String, CborItem>();
+    long heapBytes = 0;
+    try (var parser = open(JsonToken.START_OBJECT)) {
+      for (parser.nextToken(); parser.hasToken(JsonToken.FIELD_NAME); ) {
+        var name = parser.currentName();
+        heapBytes += HEAP_BYTES_PER_MEMBER + 2L * name.length();
+        heap.borrow(bytes.path(), heapBytes);
+        parser.nextToken();
+        long start = offset(parser);
+        parser.skipChildren().nextToken();
+        members.put(name, part(start, offset(parser)));
+      }
+      return members;
+    } catch (IOException _) {
+      throw invalid();
+    }
+  }
+
+  /** Returns the elements of an array. Only their offsets are on the heap. */
+  List<CborItem> elements() {
+    var found = IntStream.builder();
+    try (var parser = open(JsonToken.START_ARRAY)) {
+      while (parser.nextToken() != JsonToken.END_ARRAY) {
+        bytes.require(parser.hasCurrentToken(), "an operation is cut short");
+        heap.retain(2L * Integer.BYTES);
+        found.add((int) offset(parser));
+        parser.skipChildren();
+      }
+      found.add((int) offset(parser));
+    } catch (IOException _) {
+      throw invalid();
+    }
+    var offsets = found.build().toArray();
+    return new LazyList<>(offsets.length - 1, i -> part(offsets[i], offsets[i + 1]));
+  }
+
+  private JsonParser open(JsonToken expected) throws IOException {
+    var parser = CBOR.createParser(bytes.stream());
+    if (parser.nextToken() != expected) {
+      throw invalid();
+    }
+    return parser;
+  }
+
+  private static long offset(JsonParser parser) {
+    return parser.currentTokenLocation().getByteOffset();
+  }
+
+  private CborItem part(long start, long end) {
+    return new CborItem(bytes.slice(start, end - start), heap);
+  }
+
+  UnreadableException invalid() {
+    return bytes.damaged("an operation is invalid");
+  }
+}

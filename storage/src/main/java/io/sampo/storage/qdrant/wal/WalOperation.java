@@ -1,0 +1,25 @@
+package io.sampo.storage.qdrant.wal;
+
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The effect of a WAL entry on any one point. No operation of Qdrant looks at other points, so the
+ * WAL can be replayed point by point. An empty {@code Optional} is a point that does not exist.
+ *
+ * @param ids the points that it lists, or {@code null} if it concerns all
+ * @param condition tested once, on the point as it is before the operation
+ */
+public record WalOperation(
+    long index, @Nullable List<PointId> ids, Predicate<Optional<Point>> condition, Edit edit) {
+  /** Computes the new state of a point. */
+  @FunctionalInterface
+  public interface Edit {
+    /** Applies the edit for one position in the operation's ids, if it has any. */
+    Optional<Point> apply(Optional<Point> point, int position);
+  }
+}
