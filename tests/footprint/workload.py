@@ -99,9 +99,10 @@ def throughput(server: Server, queries: Matrix) -> float:
     (server.folder / "search.lua").write_text(
         """
         local all, sent = {}, 0
+        local headers = {["Content-Type"] = "application/json"}
         function init()
           for body in io.lines("bodies") do
-            table.insert(all, wrk.format("POST", nil, {["Content-Type"] = "application/json"}, body))
+            table.insert(all, wrk.format("POST", nil, headers, body))
           end
         end
         function request() sent = sent + 1; return all[1 + sent % #all] end
