@@ -51,7 +51,11 @@
 
     <!-- Flags that every Sampo JVM needs: the server, the tests and the tools. -->
     <jvm.flags>--add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
-    <test.jvm.flags/>
+    <!-- Most tests end before the optimizing compiler pays off. Modules with hot loops override this. -->
+    <test.jvm.flags>-XX:TieredStopAtLevel=1</test.jvm.flags>
+    <forkCount>2</forkCount>
+    <!-- Slow tests, and those that need Python or namespaces; -Dexcluded.tags= runs them too. -->
+    <excluded.tags>long</excluded.tags>
 
     <format.mode>check</format.mode>
     <format.skip>false</format.skip>
@@ -221,7 +225,8 @@
           <!-- With several forks, 3.5 loads the test classes in Maven's own JVM, which may be too old for them. -->
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
           <configuration>
-            <argLine>${jvm.flags} ${test.jvm.flags} -ea</argLine>
+            <argLine>${jvm.flags} ${test.jvm.flags} -XX:+UseSerialGC -ea</argLine>
+            <excludedGroups>${excluded.tags}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -284,6 +289,14 @@
               <argument>${format.mode}</argument>
               <argument>${project.build.directory}/google-java-format-${google-java-format.version}-all-deps.jar</argument>
             </arguments>
+          </configuration>
+        </execution><execution>
+          <id>jit-options</id><phase>generate-test-resources</phase><goals><goal>exec</goal></goals>
+          <configuration>
+            <skip>${maven.test.skip}</skip>
+            <executable>bash</executable>
+            <arguments><argument>${project.basedir}/.ci/jit-options</argument></arguments>
+            <outputFile>${project.build.directory}/jit-options</outputFile>
           </configuration>
         </execution></executions>
       </plugin>

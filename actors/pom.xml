@@ -5,9 +5,8 @@
   <artifactId>sampo-actors</artifactId>
   <description>What many peers agree on: catalog, coordinator, routing.</description>
   <properties>
-    <!-- The simulations keep one processor busy. -->
-    <forkCount>2</forkCount>
-    <test.jvm.flags>-XX:+UseSerialGC</test.jvm.flags>
+    <!-- The simulations need the optimizing compiler. -->
+    <test.jvm.flags>@../target/jit-options</test.jvm.flags>
   </properties>
   <dependencies>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

@@ -5,9 +5,8 @@
   <artifactId>sampo-storage</artifactId>
   <description>One node's data: model, vectors, payloads, segments, journal.</description>
   <properties>
-    <!-- Each of these tests keeps one processor busy. -->
-    <forkCount>2</forkCount>
-    <test.jvm.flags>-XX:+UseSerialGC</test.jvm.flags>
+    <!-- The vector kernels need the optimizing compiler. -->
+    <test.jvm.flags>@../target/jit-options</test.jvm.flags>
   </properties>
   <dependencies>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>

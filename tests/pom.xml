@@ -15,16 +15,17 @@
     <dependency><groupId>org.commonmark</groupId><artifactId>commonmark</artifactId><scope>test</scope></dependency>
   </dependencies>
 
-  <properties>
-    <!-- Slow cluster tests, and those that need Python or namespaces; -Dexcluded.tags= runs them too. -->
-    <excluded.tags>long</excluded.tags>
-  </properties>
-
   <build>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-        <configuration><excludedGroups>${excluded.tags}</excludedGroups></configuration>
+        <configuration>
+          <!-- The servers that tests start are short-lived. SampoProcess.PRODUCTION undoes both settings. -->
+          <environmentVariables>
+            <JAVA_OPTS>-XX:TieredStopAtLevel=1</JAVA_OPTS>
+            <QDRANT__STORAGE__WARM_UP>false</QDRANT__STORAGE__WARM_UP>
+          </environmentVariables>
+        </configuration>
       </plugin>
       <plugin>
         <!-- What ./dev runs programs of this module with. -->

@@ -14,9 +14,13 @@ import com.sun.source.util.Trees;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import javax.lang.model.element.ElementKind;
 import javax.lang.model.element.Modifier;
 import javax.lang.model.type.DeclaredType;
+import javax.tools.Diagnostic;
+import javax.tools.DiagnosticCollector;
+import javax.tools.JavaFileObject;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 
@@ -25,8 +29,16 @@ import org.junit.jupiter.api.Test;
  * would hide a case added later.
  */
 class ExhaustiveSwitchTest {
+  /** Selects the few files that are worth compiling. */
+  private static final Pattern DEFAULT_LABEL = Pattern.compile("\\bdefault\\s*(->|:|/)");
+
   @Test
   void noSwitchOverOurTypesHasADefault() throws IOException {
+    var candidates =
+        Sources.ofProduct().stream()
+            .filter(file -> DEFAULT_LABEL.matcher(Sources.read(file)).find())
+            .toList();
+    var diagnostics = new DiagnosticCollector<JavaFileObject>();
     var compiler = ToolProvider.getSystemJavaCompiler();
     try (var files = compiler.getStandardFileManager(null, null, null)) {
       var task =
@@ -34,7 +46,7 @@ class ExhaustiveSwitchTest {
               compiler.getTask(
                   null,
                   files,
-                  _ -> {},
+                  diagnostics,
                   List.of(
                       "-proc:none",
                       "--add-modules",
@@ -42,9 +54,11 @@ class ExhaustiveSwitchTest {
                       "-classpath",
                       System.getProperty("java.class.path")),
                   null,
-                  files.getJavaFileObjectsFromPaths(Sources.ofProduct()));
+                  files.getJavaFileObjectsFromPaths(candidates));
       var units = task.parse();
       task.analyze();
+      assertThat(diagnostics.getDiagnostics())
+          .noneMatch(one -> one.getKind() == Diagnostic.Kind.ERROR);
       var found = new ArrayList<String>();
       for (var unit : units) {
         new Scanner(Trees.instance(task), unit, found).scan(unit, null);

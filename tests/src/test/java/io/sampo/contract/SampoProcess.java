@@ -20,6 +20,13 @@ import org.jspecify.annotations.Nullable;
  * thread-safe. A process still running when the tests end is killed.
  */
 public final class SampoProcess implements AutoCloseable {
+  /**
+   * Restores the optimizing compiler and the warm-up, which the build turns off for the servers of
+   * tests. Without that compiler, the vector kernels are about a hundred times slower.
+   */
+  public static final Map<String, String> PRODUCTION =
+      Map.of("SAMPO_BUILD", "never", "JAVA_OPTS", "", "QDRANT__STORAGE__WARM_UP", "true");
+
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
   private static final int POLL_MILLIS = 20;

@@ -304,7 +304,7 @@ class LauncherTest {
   @Test
   void aServerSaysInOneLineThatItsAotCacheDoesNotFit() throws IOException {
     var complaint = "the AOT cache does not fit";
-    try (var server = SampoProcess.start(folder, AS_BUILT)) {
+    try (var server = SampoProcess.start(folder, SampoProcess.PRODUCTION)) {
       assertThat(server.output()).doesNotContain(complaint);
       assertThat(server.stop()).isZero();
       server.environment(Map.of("SAMPO_JAVA_OPTS", "-XX:+UseZGC"));
@@ -376,7 +376,7 @@ class LauncherTest {
     try {
       for (var i = 0; i < 5; i++) {
         var own = Files.createDirectory(folder.resolve("node-" + i));
-        servers.add(SampoProcess.launched(own, AS_BUILT));
+        servers.add(SampoProcess.launched(own, SampoProcess.PRODUCTION));
       }
       servers.forEach(SampoProcess::awaitReady);
       var took = servers.stream().map(SampoProcess::cpuTime).reduce(Duration.ZERO, Duration::plus);

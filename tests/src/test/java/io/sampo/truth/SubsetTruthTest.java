@@ -6,7 +6,6 @@ import io.sampo.contract.SampoProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,7 +23,7 @@ class SubsetTruthTest {
   void exactSearchFindsWhatBruteForceFindsAlsoAfterAKill() throws IOException {
     var data = DataSet.read(DATA);
     var check = new GroundTruthCheck(data, new GroundTruthQueries(data, 20).all(), BATCH);
-    try (var server = SampoProcess.start(folder, Map.of("SAMPO_BUILD", "never"))) {
+    try (var server = SampoProcess.start(folder, SampoProcess.PRODUCTION)) {
       try (var grpc = new GrpcProtocolClient(server.grpcPort());
           var rest = new RestProtocolClient(server.url())) {
         for (var door : List.of(grpc, rest)) {

@@ -22,8 +22,8 @@ public final class FreePortAllocator {
 
   private static final int COUNT = FIRST_EPHEMERAL - FIRST;
 
-  /** A prime that spreads the first ports of processes with adjacent process ids. */
-  private static final int SPREAD = 7_919;
+  /** {@link #COUNT} divided by the golden ratio, so that nearby process ids start far apart. */
+  private static final int SPREAD = 14_071;
 
   /** The counter that selects the next port, so that none is reused before all have been used. */
   private static final AtomicLong TURN = new AtomicLong(ProcessHandle.current().pid() * SPREAD);
