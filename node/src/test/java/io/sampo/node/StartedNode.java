@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
+import io.sampo.node.config.PeerUri;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -24,6 +25,12 @@ record StartedNode(Node node, int restPort, int grpcPort) implements AutoCloseab
 
   static StartedNode start(Path folder, Map<String, String> variables)
       throws IOException, StartFailure {
+    return start(folder, variables, Optional.empty());
+  }
+
+  private static StartedNode start(
+      Path folder, Map<String, String> variables, Optional<PeerUri> uri)
+      throws IOException, StartFailure {
     int rest = FreePortAllocator.next();
     int grpc = FreePortAllocator.next();
     var environment = new HashMap<>(variables);
@@ -32,18 +39,10 @@ record StartedNode(Node node, int restPort, int grpcPort) implements AutoCloseab
     environment.put("QDRANT__SERVICE__GRPC_PORT", Integer.toString(grpc));
     var loaded = ConfigLoader.load(folder, environment, Optional.empty());
     assertThat(loaded).isInstanceOf(ConfigLoadResult.Valid.class);
-    var nothing =
-        new CommandLineArguments(
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            List.of(),
-            Optional.empty(),
-            false,
-            false);
     var node =
         Node.start(
-            ((ConfigLoadResult.Valid) loaded).settings(), ClusterArguments.of(nothing, false));
+            ((ConfigLoadResult.Valid) loaded).settings(),
+            new ClusterArguments(uri, Optional.empty(), false, List.of()));
     return new StartedNode(node, rest, grpc);
   }
 
@@ -59,6 +58,17 @@ record StartedNode(Node node, int restPort, int grpcPort) implements AutoCloseab
       request.headers(headers);
     }
     return CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+  }
+
+  /** Starts the only peer of a new cluster. */
+  static StartedNode startPeer(Path folder, Map<String, String> variables)
+      throws IOException, StartFailure {
+    int port = FreePortAllocator.next();
+    var environment = new HashMap<>(variables);
+    environment.put("QDRANT__CLUSTER__ENABLED", "true");
+    environment.put("QDRANT__CLUSTER__P2P__HOST", "127.0.0.1");
+    environment.put("QDRANT__CLUSTER__P2P__PORT", Integer.toString(port));
+    return start(folder, environment, Optional.of(PeerUri.parse("http://127.0.0.1:" + port)));
   }
 
   @Override

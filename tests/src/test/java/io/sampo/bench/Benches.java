@@ -23,6 +23,8 @@ public final class Benches {
           Map.of(
               "features",
               FeaturesBench::run,
+              "import",
+              ImportBench::run,
               "index",
               IndexBench::run,
               "quantization",

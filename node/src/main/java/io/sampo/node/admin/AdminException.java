@@ -24,6 +24,10 @@ public final class AdminException extends Exception {
     REJECTED,
     /** The server failed or is overloaded. */
     UNAVAILABLE,
+    /** A rate limit or a lack of memory makes the server defer the request. */
+    THROTTLED,
+    /** The request or its response exceeds a size limit. */
+    TOO_LARGE,
     /** The operation was cancelled on the server before it finished. */
     ABORTED,
     /** The operation did not finish in time, and may still be running on the server. */
@@ -32,8 +36,16 @@ public final class AdminException extends Exception {
     /** Returns true if the same request may succeed later. */
     public boolean isTransient() {
       return switch (this) {
-        case UNREACHABLE, DISCONNECTED, REQUEST_TIMEOUT, UNAVAILABLE -> true;
-        case TLS, BAD_RESPONSE, DENIED, NOT_FOUND, REJECTED, ABORTED, OPERATION_TIMEOUT -> false;
+        case UNREACHABLE, DISCONNECTED, REQUEST_TIMEOUT, UNAVAILABLE, THROTTLED -> true;
+        case TLS,
+            BAD_RESPONSE,
+            DENIED,
+            NOT_FOUND,
+            REJECTED,
+            TOO_LARGE,
+            ABORTED,
+            OPERATION_TIMEOUT ->
+            false;
       };
     }
   }

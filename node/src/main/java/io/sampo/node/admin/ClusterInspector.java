@@ -138,7 +138,7 @@ public final class ClusterInspector {
       }
       return info;
     } catch (AdminException e) {
-      if (e.kind() != Kind.UNAVAILABLE) {
+      if (e.kind() != Kind.UNAVAILABLE && e.kind() != Kind.THROTTLED) {
         throw e;
       }
       found.add(serverError(Health.UNAVAILABLE, name, e.getMessage()));

@@ -107,7 +107,7 @@ public record CollectionLayout(
   }
 
   /** Returns the number of shards of a key, or of the whole collection for a missing node. */
-  int shardsOf(JsonNode key) {
+  public int shardsOf(JsonNode key) {
     return key.isMissingNode()
         ? shardCount
         : (int)

@@ -4,12 +4,18 @@ import io.sampo.node.admin.AdminException.Kind;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Paces the requests of one long operation: polling, retries, the deadline and progress. */
+/**
+ * Paces the requests of one long operation: polling, retries, the deadline and progress.
+ * Thread-safe.
+ */
 public final class Poller {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   /** Long enough for a leader election or the restart of a peer. */
   private static final Duration MAX_OUTAGE = Duration.ofSeconds(60);
+
+  /** Rate limits are per minute, and other clients compete for them. */
+  private static final Duration MAX_THROTTLING = Duration.ofMinutes(10);
 
   /** One or more requests that are safe to repeat. */
   @FunctionalInterface
@@ -21,7 +27,7 @@ public final class Poller {
   private final Duration timeout;
   private final Consumer<Progress> listener;
   private final long startNanos;
-  private Progress last = Progress.indeterminate("");
+  private volatile Progress last = Progress.indeterminate("");
 
   /**
    * Starts the operation's clock.
@@ -36,7 +42,7 @@ public final class Poller {
     this.startNanos = ticker.nanoTime();
   }
 
-  /** Sends a request, and repeats it after transient failures for up to a minute. */
+  /** Sends a request, and repeats it after transient failures for a limited time. */
   public <T> T retry(Request<T> request) throws AdminException, InterruptedException {
     long firstNanos = ticker.nanoTime();
     while (true) {
@@ -44,7 +50,7 @@ public final class Poller {
         return request.send();
       } catch (AdminException e) {
         if (!e.kind().isTransient()
-            || hasPassed(firstNanos, MAX_OUTAGE)
+            || hasPassed(firstNanos, e.kind() == Kind.THROTTLED ? MAX_THROTTLING : MAX_OUTAGE)
             || hasPassed(startNanos, timeout)) {
           throw e;
         }
@@ -56,15 +62,20 @@ public final class Poller {
 
   /** Waits until the next poll is due, or fails if the operation has timed out. */
   void pause() throws AdminException, InterruptedException {
+    checkTimeout();
+    ticker.sleep(INTERVAL);
+  }
+
+  /** Fails if the operation has timed out. */
+  public void checkTimeout() throws AdminException {
     if (hasPassed(startNanos, timeout)) {
       throw new AdminException(
           Kind.OPERATION_TIMEOUT,
           "Not finished after %s s. %s".formatted(timeout.toSeconds(), last.summary()).strip());
     }
-    ticker.sleep(INTERVAL);
   }
 
-  void report(Progress progress) {
+  public synchronized void report(Progress progress) {
     if (!progress.equals(last)) {
       last = progress;
       listener.accept(progress);

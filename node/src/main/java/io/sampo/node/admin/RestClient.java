@@ -2,11 +2,11 @@ package io.sampo.node.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.node.admin.AdminException.Kind;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.ProtocolException;
 import java.net.URI;
@@ -72,6 +72,15 @@ public final class RestClient implements AutoCloseable {
     return URLEncoder.encode(name, UTF_8).replace("+", "%20").replace(".", "%2E");
   }
 
+  /** Returns the address of the server, without a trailing slash. */
+  public String base() {
+    return base;
+  }
+
+  public Duration requestTimeout() {
+    return requestTimeout;
+  }
+
   public JsonNode get(String path) throws AdminException, InterruptedException {
     return send(request(path).GET(), requestTimeout);
   }
@@ -96,6 +105,20 @@ public final class RestClient implements AutoCloseable {
     return send(request(path).header("Content-Type", "application/json").POST(json), timeout);
   }
 
+  /** Sends JSON that is already encoded, and returns the whole body of a successful response. */
+  public byte[] exchange(String method, String path, byte[] json, int maxResponseBytes)
+      throws AdminException, InterruptedException {
+    var request =
+        request(path)
+            .header("Content-Type", "application/json")
+            .method(method, BodyPublishers.ofByteArray(json));
+    var response = receive(request, requestTimeout, maxResponseBytes);
+    if (response.statusCode() != 200) {
+      throw failure(response);
+    }
+    return response.body();
+  }
+
   private HttpRequest.Builder request(String path) {
     var request = HttpRequest.newBuilder(URI.create(base + path));
     apiKey.ifPresent(key -> request.header("api-key", key));
@@ -104,13 +127,22 @@ public final class RestClient implements AutoCloseable {
 
   private JsonNode send(HttpRequest.Builder request, Duration timeout)
       throws AdminException, InterruptedException {
+    var response = receive(request, timeout, MAX_RESPONSE_BYTES);
+    var body = parse(response.body());
+    if (response.statusCode() != 200 || !body.has("result")) {
+      throw failure(response);
+    }
+    return body.path("result");
+  }
+
+  private HttpResponse<byte[]> receive(HttpRequest.Builder request, Duration timeout, int maxBytes)
+      throws AdminException, InterruptedException {
     var response =
         http.sendAsync(
-            request.build(),
-            BodyHandlers.limiting(BodyHandlers.ofString(UTF_8), MAX_RESPONSE_BYTES));
+            request.build(), BodyHandlers.limiting(BodyHandlers.ofByteArray(), maxBytes));
     try {
       // The timeout of HttpRequest would cover only the response's headers.
-      return result(response.get(timeout.toMillis(), TimeUnit.MILLISECONDS));
+      return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       throw new AdminException(
           Kind.REQUEST_TIMEOUT,
@@ -140,31 +172,32 @@ public final class RestClient implements AutoCloseable {
         case ProtocolException _ -> {
           return new AdminException(Kind.BAD_RESPONSE, base + " does not speak HTTP/1.1");
         }
+        // The JDK has no exception type for the limit of a body handler.
+        case IOException e when String.valueOf(e.getMessage()).contains("exceeds capacity") -> {
+          return new AdminException(Kind.TOO_LARGE, "A response of " + base + " is too large");
+        }
         default -> {}
       }
     }
     return new AdminException(Kind.DISCONNECTED, "Lost the connection to " + target);
   }
 
-  private JsonNode result(HttpResponse<String> response) throws AdminException {
-    int status = response.statusCode();
-    var body = parse(response.body());
-    if (status == 200 && body.has("result")) {
-      return body.path("result");
-    }
-    var error = body.at("/status/error");
+  private static AdminException failure(HttpResponse<byte[]> response) {
+    var error = parse(response.body()).at("/status/error");
     var kind =
-        switch (status) {
+        switch (response.statusCode()) {
           case 401, 403 -> Kind.DENIED;
-          case 408, 429, 500, 502, 503, 504 -> Kind.UNAVAILABLE;
+          case 413 -> Kind.TOO_LARGE;
+          case 429 -> Kind.THROTTLED;
+          case 408, 500, 502, 503, 504 -> Kind.UNAVAILABLE;
           case 404 -> error.isTextual() ? Kind.NOT_FOUND : Kind.BAD_RESPONSE;
           default -> error.isTextual() ? Kind.REJECTED : Kind.BAD_RESPONSE;
         };
-    throw new AdminException(kind, error.isTextual() ? error.asText() : describe(response));
+    return new AdminException(kind, error.isTextual() ? error.asText() : describe(response));
   }
 
-  private static String describe(HttpResponse<String> response) {
-    var text = response.body().strip().lines().findFirst().orElse("no body");
+  private static String describe(HttpResponse<byte[]> response) {
+    var text = new String(response.body(), UTF_8).strip().lines().findFirst().orElse("no body");
     return "%s returned HTTP %s: %s"
         .formatted(
             response.uri(),
@@ -172,10 +205,10 @@ public final class RestClient implements AutoCloseable {
             text.substring(0, Math.min(text.length(), MAX_QUOTED_CHARS)));
   }
 
-  private static JsonNode parse(String body) {
+  private static JsonNode parse(byte[] body) {
     try {
       return JSON.readTree(body);
-    } catch (JsonProcessingException e) {
+    } catch (IOException e) {
       return MissingNode.getInstance();
     }
   }

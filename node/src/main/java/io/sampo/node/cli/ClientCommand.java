@@ -20,7 +20,9 @@ abstract class ClientCommand {
   final CommandExit execute(CommandContext context) throws CommandFailure, InterruptedException {
     var url = connection.url(context.environment());
     try (var client = connection.client(context.environment())) {
-      return run(new Session(url, client, context.terminal(), context.ticker(), json));
+      return run(
+          new Session(
+              url, client, context.terminal(), context.environment(), context.ticker(), json));
     } catch (AdminException e) {
       throw CommandFailure.of(e);
     }

@@ -10,7 +10,8 @@ enum CommandExit {
   TIMEOUT(5, "A timeout expired. The operation may still be running."),
   NOT_CONFIRMED(6, "The operation was not confirmed. Nothing changed."),
   DEGRADED(7, "status: all data is served, but a peer or a replica is missing."),
-  UNAVAILABLE(8, "status: a shard is not served, or the cluster has no leader.");
+  UNAVAILABLE(8, "status: a shard is not served, or the cluster has no leader."),
+  DIFFERENT(9, "import: the target differs from the source.");
 
   private final int code;
   private final String meaning;

@@ -37,27 +37,36 @@ final class CommandFailure extends Exception {
     return switch (cause.kind()) {
       case UNREACHABLE, DISCONNECTED, REQUEST_TIMEOUT, OPERATION_TIMEOUT ->
           new CommandFailure(exit(cause.kind()), cause.getMessage(), ifUnfinished);
-      case TLS, BAD_RESPONSE, DENIED, NOT_FOUND, REJECTED, UNAVAILABLE, ABORTED -> of(cause);
+      case TLS,
+          BAD_RESPONSE,
+          DENIED,
+          NOT_FOUND,
+          REJECTED,
+          UNAVAILABLE,
+          THROTTLED,
+          TOO_LARGE,
+          ABORTED ->
+          of(cause);
     };
   }
 
-  private static CommandExit exit(Kind kind) {
+  static CommandExit exit(Kind kind) {
     return switch (kind) {
       case UNREACHABLE, TLS, DISCONNECTED, BAD_RESPONSE -> CommandExit.UNREACHABLE;
       case DENIED -> CommandExit.DENIED;
       case REQUEST_TIMEOUT, OPERATION_TIMEOUT -> CommandExit.TIMEOUT;
-      case NOT_FOUND, REJECTED, UNAVAILABLE, ABORTED -> CommandExit.FAILED;
+      case NOT_FOUND, REJECTED, UNAVAILABLE, THROTTLED, TOO_LARGE, ABORTED -> CommandExit.FAILED;
     };
   }
 
-  private static String hint(Kind kind) {
+  static String hint(Kind kind) {
     return switch (kind) {
       case UNREACHABLE -> "Check that the server is running, or name another peer with --url.";
       case TLS ->
           "Check the scheme and host in --url. A private CA needs --ca-cert, and mutual TLS needs"
               + " --client-cert and --client-key.";
       case DISCONNECTED, BAD_RESPONSE ->
-          "Check that --url names Sampo's REST port. TLS needs https://, and mutual TLS needs"
+          "Check that --url names the REST port. TLS needs https://, and mutual TLS needs"
               + " --client-cert and --client-key.";
       case DENIED ->
           "Pass a key with --api-key-file, SAMPO_API_KEY or --api-key. Changes need full access.";
@@ -66,6 +75,8 @@ final class CommandFailure extends Exception {
       case NOT_FOUND -> "'sampo status' lists collections, and 'sampo backup list' lists backups.";
       case REJECTED, UNAVAILABLE ->
           "'sampo status' shows the peers, running operations and problems.";
+      case THROTTLED -> "Wait until the server is less busy, or raise its rate limits.";
+      case TOO_LARGE -> "Check the server's heap, and the size limits of the server and any proxy.";
       case ABORTED -> "The server's log has the details. Run the command again to resume.";
     };
   }

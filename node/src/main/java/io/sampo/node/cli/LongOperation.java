@@ -20,6 +20,12 @@ final class LongOperation {
   }
 
   @FunctionalInterface
+  interface InteractiveWork<T> {
+    T run(Poller poller, ProgressDisplay display)
+        throws CommandFailure, AdminException, InterruptedException;
+  }
+
+  @FunctionalInterface
   interface Action {
     void run(Poller poller) throws CommandFailure, AdminException, InterruptedException;
   }
@@ -35,6 +41,13 @@ final class LongOperation {
    */
   <T> T await(Session session, String title, String ifUnfinished, Work<T> work)
       throws CommandFailure, InterruptedException {
+    return awaitWithDisplay(session, title, ifUnfinished, (poller, _) -> work.run(poller));
+  }
+
+  /** Like {@link #await}, for work that hides the progress bar to ask a question. */
+  <T> T awaitWithDisplay(
+      Session session, String title, String ifUnfinished, InteractiveWork<T> work)
+      throws CommandFailure, InterruptedException {
     var display = new ProgressDisplay(session.terminal(), session.ticker());
     var onSignal =
         new Thread(
@@ -45,7 +58,7 @@ final class LongOperation {
     Runtime.getRuntime().addShutdownHook(onSignal);
     try (display) {
       display.show(Progress.indeterminate(title));
-      return work.run(new Poller(session.ticker(), timeout, display::show));
+      return work.run(new Poller(session.ticker(), timeout, display::show), display);
     } catch (AdminException e) {
       throw CommandFailure.of(e, ifUnfinished);
     } finally {

@@ -23,11 +23,12 @@ import picocli.CommandLine.UnmatchedArgumentException;
       ReshardCommand.class,
       BackupCommands.class,
       RestoreCommand.class,
+      ImportCommand.class,
       CompletionCommand.class
     })
 public final class OperatorCommands {
   /** Wide enough for the longest option, so that each description starts on its line. */
-  private static final int OPTIONS_WIDTH = 24;
+  private static final int OPTIONS_WIDTH = 26;
 
   @Option(
       names = {"-h", "--help"},

@@ -25,6 +25,7 @@ final class ProgressDisplay implements AutoCloseable {
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
   private @Nullable Progress current;
+  private boolean started;
 
   ProgressDisplay(Terminal terminal, Ticker ticker) {
     this.terminal = terminal;
@@ -36,7 +37,8 @@ final class ProgressDisplay implements AutoCloseable {
     if (terminal.columns() == 0) {
       terminal.note(progress.summary());
     } else if (!timer.isShutdown()) {
-      if (current == null) {
+      if (!started) {
+        started = true;
         timer.scheduleWithFixedDelay(this::draw, FRAME_MILLIS, FRAME_MILLIS, TimeUnit.MILLISECONDS);
       }
       current = progress;
@@ -78,6 +80,11 @@ final class ProgressDisplay implements AutoCloseable {
   @Override
   public synchronized void close() {
     timer.shutdown();
+    hide();
+  }
+
+  /** Erases the bar until the next progress is shown, so that other text can be printed. */
+  synchronized void hide() {
     if (current != null) {
       current = null;
       replaceLine("");

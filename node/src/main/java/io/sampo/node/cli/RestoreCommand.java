@@ -65,7 +65,7 @@ final class RestoreCommand extends ClientCommand {
             e.getMessage(),
             "If a collection's shards or vectors differ from the backup, reshard or delete it first, or name only the other collections.");
       }
-      if (e.kind() == Kind.UNAVAILABLE) {
+      if (e.kind() == Kind.UNAVAILABLE || e.kind() == Kind.THROTTLED) {
         throw CommandFailure.failed(
             e.getMessage(),
             "The restore may be incomplete. Fix what 'sampo status' shows, and run it again.");

@@ -4,9 +4,16 @@ import io.sampo.node.admin.RestClient;
 import io.sampo.node.admin.Ticker;
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
 
 /** A running command's server and output. */
-record Session(URI url, RestClient client, Terminal terminal, Ticker ticker, boolean json) {
+record Session(
+    URI url,
+    RestClient client,
+    Terminal terminal,
+    Map<String, String> environment,
+    Ticker ticker,
+    boolean json) {
   /** Prints the command's result: the value with {@code --json}, and the lines otherwise. */
   void result(Object value, List<String> lines) {
     if (json) {

@@ -1,6 +1,8 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.http.json.JsonEnumNames;
+import io.sampo.http.json.JsonValueWriter;
 import io.sampo.storage.model.Alias;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.CollectionInfo.IndexInfo;
@@ -11,6 +13,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /** Writes collection info, collection lists and aliases as JSON. */
 public final class CollectionInfoWriter {
@@ -109,6 +112,13 @@ public final class CollectionInfoWriter {
       out.writeEndObject();
     }
     out.writeEndArray();
+  }
+
+  /** Returns a payload index as the {@code field_schema} of the request that creates it. */
+  public static JsonValueWriter fieldSchema(FieldSchema schema) {
+    return schema.withParams()
+        ? out -> JsonObjectWriter.object(out, members -> params(schema, members))
+        : out -> out.writeString(JsonEnumNames.of(schema.type()));
   }
 
   private static void index(IndexInfo index, JsonObjectWriter members) throws IOException {

@@ -1,0 +1,105 @@
+package io.sampo.node.cli;
+
+import io.sampo.node.admin.RestClient;
+import io.sampo.node.tls.ClientSslContexts;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/** The key and certificates of one connection. Each option wins over its environment variable. */
+record ClientCredentials(
+    OptionNames names,
+    @Nullable String apiKey,
+    @Nullable Path apiKeyFile,
+    @Nullable Path caCert,
+    @Nullable Path clientCert,
+    @Nullable Path clientKey) {
+  /** Far more than an access token needs. */
+  private static final int MAX_KEY_BYTES = 64 << 10;
+
+  /** Validates the options, reads their files and creates a client. */
+  RestClient client(URI base, Map<String, String> environment, Duration requestTimeout)
+      throws CommandFailure {
+    return new RestClient(base, key(environment), tls(base, environment), requestTimeout);
+  }
+
+  private Optional<String> key(Map<String, String> environment) throws CommandFailure {
+    var variables = apiKey == null && apiKeyFile == null ? environment : Map.<String, String>of();
+    var text = Optional.ofNullable(apiKey).or(() -> variable(variables, "SAMPO_API_KEY"));
+    var file = file(apiKeyFile, variables, "SAMPO_API_KEY_FILE");
+    if (text.isPresent() && file.isPresent()) {
+      throw CommandFailure.usage("Both an API key and an API key file are given", "Use only one.");
+    }
+    var key = (file.isPresent() ? Optional.of(readKey(file.get())) : text).map(String::strip);
+    if (key.isPresent() && !key.get().matches("[ -~]{1," + MAX_KEY_BYTES + "}")) {
+      throw CommandFailure.usage(
+          "The API key is empty or malformed", "A key is one line of printable ASCII characters.");
+    }
+    return key;
+  }
+
+  private String readKey(Path file) throws CommandFailure {
+    try (var in = Files.newInputStream(file)) {
+      return new String(in.readNBytes(MAX_KEY_BYTES + 1), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw CommandFailure.usage(
+          "Cannot read the API key: " + describe(e),
+          names.in("Check --api-key-file or SAMPO_API_KEY_FILE."));
+    }
+  }
+
+  private Optional<SSLContext> tls(URI base, Map<String, String> environment)
+      throws CommandFailure {
+    var authority = file(caCert, environment, "SAMPO_CA_CERT");
+    var certificate = file(clientCert, environment, "SAMPO_CLIENT_CERT");
+    var key = file(clientKey, environment, "SAMPO_CLIENT_KEY");
+    if (certificate.isPresent() != key.isPresent()) {
+      throw CommandFailure.usage(
+          "A client certificate and its private key are needed together",
+          names.in("Pass both --client-cert and --client-key."));
+    }
+    if (authority.isEmpty() && certificate.isEmpty()) {
+      return Optional.empty();
+    }
+    if (base.getScheme().equals("http")) {
+      throw CommandFailure.usage(
+          "Certificates are given, but " + base + " is not encrypted",
+          "Use an https:// URL, or remove the certificate options and variables.");
+    }
+    try {
+      var identity =
+          certificate.map(chain -> new ClientSslContexts.Identity(chain, key.orElseThrow()));
+      return Optional.of(ClientSslContexts.create(authority, identity));
+    } catch (IOException | GeneralSecurityException e) {
+      throw CommandFailure.usage(
+          "Cannot load the TLS files: " + describe(e),
+          names.in("--ca-cert, --client-cert and --client-key take unencrypted PEM files."));
+    }
+  }
+
+  private Optional<Path> file(@Nullable Path option, Map<String, String> environment, String name) {
+    return Optional.ofNullable(option).or(() -> variable(environment, name).map(Path::of));
+  }
+
+  private Optional<String> variable(Map<String, String> environment, String name) {
+    return Optional.ofNullable(environment.get(names.in(name))).filter(value -> !value.isEmpty());
+  }
+
+  private static String describe(Exception failure) {
+    return switch (failure) {
+      case NoSuchFileException e -> e.getFile() + " does not exist";
+      case AccessDeniedException e -> "no permission to read " + e.getFile();
+      default -> String.valueOf(failure.getMessage());
+    };
+  }
+}

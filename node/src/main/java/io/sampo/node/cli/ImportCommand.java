@@ -1,0 +1,175 @@
+package io.sampo.node.cli;
+
+import io.sampo.node.admin.Poller;
+import io.sampo.node.importer.FileSource;
+import io.sampo.node.importer.ImportException;
+import io.sampo.node.importer.ImportException.Side;
+import io.sampo.node.importer.ImportPlan;
+import io.sampo.node.importer.ImportReport;
+import io.sampo.node.importer.ImportSource;
+import io.sampo.node.importer.Importer;
+import io.sampo.node.importer.RemoteServer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code sampo import}. */
+@Command(
+    name = "import",
+    description = "Copy collections from a server, snapshot or Qdrant folder.")
+final class ImportCommand extends ClientCommand {
+  private static final String IF_UNFINISHED = "Run the command again to resume.";
+
+  /** As many batches as the default heap holds. */
+  private static final int MAX_PARALLEL = 16;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "SOURCE",
+      converter = NameConverter.class,
+      description =
+          "The REST address of Qdrant or Sampo, a snapshot, or the storage folder of a stopped Qdrant. It is only read; the target is --url.")
+  private String source = "";
+
+  @Parameters(
+      index = "1..*",
+      paramLabel = "COLLECTION",
+      converter = NameConverter.class,
+      description = "Collections to copy. Default: all")
+  private List<String> collections = new ArrayList<>();
+
+  @Option(
+      names = "--as",
+      paramLabel = "NAME",
+      converter = NameConverter.class,
+      description = "Another name for a single collection.")
+  private @Nullable String newName;
+
+  @Option(names = "--verify", description = "Only compare, and change nothing.")
+  private boolean verify;
+
+  @Option(
+      names = "--passes",
+      paramLabel = "N",
+      description = "Passes that may copy changes. Default: 2")
+  private int passes = 2;
+
+  @Option(names = "--parallel", paramLabel = "N", description = "Batches in flight. Default: 4")
+  private int parallel = 4;
+
+  @Mixin private Confirmation confirmation = new Confirmation();
+  @Mixin private LongOperation operation = new LongOperation();
+
+  @ArgGroup(validate = false, heading = "%nConnection to the source:%n")
+  private SourceOptions sourceOptions = new SourceOptions();
+
+  @Override
+  CommandExit run(Session session) throws CommandFailure, InterruptedException {
+    if (passes < 1) {
+      throw CommandFailure.usage("--passes must be at least 1", "--verify only compares.");
+    }
+    if (parallel < 1 || parallel > MAX_PARALLEL) {
+      throw CommandFailure.usage(
+          "--parallel must be from 1 to " + MAX_PARALLEL, "The default is 4.");
+    }
+    var report =
+        operation.awaitWithDisplay(
+            session,
+            "Reading the source",
+            IF_UNFINISHED,
+            (poller, display) -> {
+              try {
+                return openAndImport(session, poller, display);
+              } catch (ImportException e) {
+                throw failure(e);
+              } catch (OutOfMemoryError e) {
+                throw CommandFailure.failed(
+                    "The points are too large for the command's heap",
+                    "Raise it, as with SAMPO_CLI_OPTS=-Xmx2g, or lower --parallel. "
+                        + IF_UNFINISHED);
+              }
+            });
+    session.result(report, ImportView.lines(report));
+    if (report.equal()) {
+      return CommandExit.OK;
+    }
+    session
+        .terminal()
+        .note(
+            verify
+                ? "hint: Run the command without --verify to copy the differences."
+                : "hint: Stop all writes, fix what the target rejected, and run the command again. It copies only the differences.");
+    return CommandExit.DIFFERENT;
+  }
+
+  private ImportReport openAndImport(Session session, Poller poller, ProgressDisplay display)
+      throws CommandFailure, ImportException, InterruptedException {
+    if (source.contains("://")) {
+      try (var client = sourceOptions.client(source, session)) {
+        return importFrom(
+            RemoteServer.connect(Side.SOURCE, client, poller), session, poller, display);
+      }
+    }
+    var path = Path.of(source);
+    if (!Files.isReadable(path)) {
+      throw CommandFailure.usage(
+          "SOURCE is neither a URL nor a readable file or folder",
+          "Check the path and its permissions. A server's address starts with http:// or https://.");
+    }
+    var temporary =
+        session.environment().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir"));
+    try (var files = FileSource.open(path, Path.of(temporary))) {
+      return importFrom(files, session, poller, display);
+    }
+  }
+
+  private ImportReport importFrom(
+      ImportSource from, Session session, Poller poller, ProgressDisplay display)
+      throws CommandFailure, ImportException, InterruptedException {
+    var target = RemoteServer.connect(Side.TARGET, session.client(), poller);
+    var plan = ImportPlan.of(from, target, collections, Optional.ofNullable(newName));
+    display.hide();
+    plan.warnings().forEach(warning -> session.terminal().note("warning: " + warning));
+    if (!verify && !plan.overwrites().isEmpty()) {
+      confirmation.require(
+          session,
+          Stream.concat(
+                  Stream.of("The import will:"),
+                  plan.overwrites().stream().map(line -> "  " + line))
+              .toList());
+    }
+    return new Importer(from, target, poller, parallel).run(plan, verify ? 0 : passes);
+  }
+
+  private static CommandFailure failure(ImportException cause) {
+    boolean ofSource = cause.side() == Side.SOURCE;
+    var usual =
+        (ofSource ? OptionNames.SOURCE : OptionNames.SERVER).in(CommandFailure.hint(cause.kind()));
+    var hint =
+        switch (cause.kind()) {
+          case TLS, BAD_RESPONSE, DENIED -> usual;
+          case UNREACHABLE,
+              DISCONNECTED,
+              REQUEST_TIMEOUT,
+              OPERATION_TIMEOUT,
+              THROTTLED,
+              TOO_LARGE ->
+              usual + " " + IF_UNFINISHED;
+          case NOT_FOUND, REJECTED, UNAVAILABLE, ABORTED ->
+              "Fix this on that server, or name only the other collections. " + IF_UNFINISHED;
+        };
+    return new CommandFailure(
+        CommandFailure.exit(cause.kind()),
+        (ofSource ? "Source: " : "Target: ") + cause.getMessage(),
+        cause.hint().orElse(hint));
+  }
+}

@@ -1,0 +1,98 @@
+package io.sampo.node.importer;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * A collection without its points. Settings stay JSON, so that those of other versions pass
+ * through.
+ *
+ * @param config as in the response to {@code GET /collections/NAME}
+ * @param indexes the schema of each indexed field, as the request that creates it takes it
+ * @param shardKeys the number of shards of each key
+ * @param points an estimate
+ * @param deferredPoints points that are stored, but hidden from reads until they are indexed
+ * @param partial true if the source has only some shards, so that nothing counts as deleted
+ */
+record CollectionDefinition(
+    String name,
+    JsonNode config,
+    Map<String, JsonNode> indexes,
+    Map<JsonNode, Integer> shardKeys,
+    long points,
+    long deferredPoints,
+    boolean partial) {
+
+  static boolean hasCustomSharding(JsonNode config) {
+    return config.at("/params/sharding_method").asText().equals("custom");
+  }
+
+  /** Returns the shard keys, or a single JSON null with automatic sharding. */
+  List<JsonNode> partitions() {
+    return hasCustomSharding(config)
+        ? List.copyOf(shardKeys.keySet())
+        : List.of(NullNode.getInstance());
+  }
+
+  /** Returns the parameters of the dense vectors. The unnamed one has the empty name. */
+  Map<String, JsonNode> denseVectors() {
+    var vectors = config.at("/params/vectors");
+    if (vectors.path("size").isNumber()) {
+      return Map.of("", vectors);
+    }
+    var byName = new TreeMap<String, JsonNode>();
+    vectors.forEachEntry(byName::put);
+    return byName;
+  }
+
+  /** Returns a limit of strict mode, or a missing node unless strict mode is on. */
+  JsonNode strictLimit(String limit) {
+    var strict = config.path("strict_mode_config");
+    return strict.path("enabled").asBoolean() ? strict.path(limit) : MissingNode.getInstance();
+  }
+
+  /** Describes what must be equal for two collections to hold the same points. */
+  Set<String> shape() {
+    var shape = new TreeSet<String>();
+    denseVectors()
+        .forEach(
+            (vector, params) ->
+                shape.add(
+                    "%s '%s' (%s, %s, %s)"
+                        .formatted(
+                            params.hasNonNull("multivector_config") ? "multivector" : "vector",
+                            vector,
+                            params.path("size"),
+                            params.path("distance").asText(),
+                            params.path("datatype").asText("float32"))));
+    config
+        .at("/params/sparse_vectors")
+        .forEachEntry((vector, _) -> shape.add("sparse vector '" + vector + "'"));
+    if (hasCustomSharding(config)) {
+      shape.add("custom sharding");
+    }
+    return shape;
+  }
+
+  /** Returns a copy without the settings that would reject, throttle or hide imported points. */
+  CollectionDefinition unrestricted() {
+    ObjectNode changed = config.deepCopy();
+    switchOff(changed.path("strict_mode_config"), "enabled");
+    switchOff(changed.path("optimizer_config"), "prevent_unoptimized");
+    return new CollectionDefinition(
+        name, changed, indexes, shardKeys, points, deferredPoints, partial);
+  }
+
+  private static void switchOff(JsonNode section, String flag) {
+    if (section instanceof ObjectNode object && object.path(flag).asBoolean()) {
+      object.put(flag, false);
+    }
+  }
+}

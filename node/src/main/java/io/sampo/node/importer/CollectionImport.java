@@ -1,0 +1,113 @@
+package io.sampo.node.importer;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The steps of importing one collection. Each reads the definitions anew, as they may change. */
+record CollectionImport(
+    ImportSource source,
+    String sourceName,
+    RemoteServer target,
+    String name,
+    CollectionTally tally) {
+  long estimatedPoints() throws ImportException, InterruptedException {
+    return source.describe(sourceName).points();
+  }
+
+  /** Creates the collection unless it exists, and marks it as unfinished. */
+  void begin(boolean exists) throws ImportException, InterruptedException {
+    if (!exists) {
+      target.create(name, source.describe(sourceName).unrestricted());
+    }
+    target.putAlias(ResumeMarker.of(source, sourceName, name), name);
+  }
+
+  /** Submits the work of a pass, which is complete when the workers are idle. */
+  void start(Pass pass, Workers workers, VerifiedPoints verified)
+      throws ImportException, InterruptedException {
+    var wanted = source.describe(sourceName);
+    if (pass.writes()) {
+      applyDefinition(wanted.unrestricted());
+    }
+    var present = target.describe(name);
+    tally.startPass();
+    for (var key : wanted.partitions()) {
+      new PointSync(
+              source.points(wanted, key),
+              target.points(present, key),
+              pass,
+              workers,
+              verified,
+              tally)
+          .start(wanted.partial());
+    }
+  }
+
+  /** Applies the final settings and the aliases, and removes the marker. */
+  void finish() throws ImportException, InterruptedException {
+    applyDefinition(source.describe(sourceName));
+    var present = aliasesOnTarget();
+    var wanted = wantedAliases(present);
+    for (var alias : without(wanted, present)) {
+      target.putAlias(alias, name);
+    }
+    for (var alias : without(present, wanted)) {
+      target.deleteAlias(alias);
+    }
+  }
+
+  /** Compares the definitions and aliases, and adds what the last pass found. */
+  ImportReport.CollectionResult result() throws ImportException, InterruptedException {
+    var wanted = source.describe(sourceName);
+    var differences = new ArrayList<String>();
+    SchemaChange.between(wanted, target.describe(name))
+        .forEach(change -> differences.add(change.description()));
+    var present = aliasesOnTarget();
+    var aliases = wantedAliases(present);
+    without(aliases, present).forEach(alias -> differences.add("alias '" + alias + "' is missing"));
+    without(present, aliases)
+        .forEach(
+            alias ->
+                differences.add(
+                    ResumeMarker.matches(alias)
+                        ? "an import is unfinished"
+                        : "alias '" + alias + "' is only on the target"));
+    if (wanted.deferredPoints() > 0) {
+      differences.add(
+          "the source hides " + wanted.deferredPoints() + " points until it has indexed them");
+    }
+    return tally.result(name, differences);
+  }
+
+  private void applyDefinition(CollectionDefinition wanted)
+      throws ImportException, InterruptedException {
+    var present = target.describe(name);
+    TargetCheck.requireSameShape(wanted, present);
+    for (var change : SchemaChange.between(wanted, present)) {
+      target.apply(name, change);
+    }
+  }
+
+  private List<String> aliasesOnTarget() throws ImportException, InterruptedException {
+    return ownAliases(target.aliases().orElseThrow());
+  }
+
+  /** A renamed copy keeps its aliases, as does one whose source records none. */
+  private List<String> wantedAliases(List<String> present)
+      throws ImportException, InterruptedException {
+    var aliases =
+        source.aliases().filter(_ -> name.equals(sourceName)).map(this::ownAliases).orElse(present);
+    return aliases.stream().filter(alias -> !ResumeMarker.matches(alias)).toList();
+  }
+
+  private List<String> ownAliases(Map<String, String> aliases) {
+    return aliases.keySet().stream().filter(alias -> name.equals(aliases.get(alias))).toList();
+  }
+
+  private static List<String> without(List<String> names, List<String> others) {
+    var excluded = Set.copyOf(others);
+    return names.stream().filter(alias -> !excluded.contains(alias)).toList();
+  }
+}

@@ -1,0 +1,109 @@
+package io.sampo.node.importer;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.node.importer.ImportException.Side;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.snapshot.BadSnapshotException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** A snapshot of Qdrant or Sampo, or a storage folder of Qdrant. Its files are only read. */
+public final class FileSource extends ImportSource implements AutoCloseable {
+  private final Path path;
+  private final Map<String, StoredCollection> collections = new TreeMap<>();
+  private final Map<String, CollectionDefinition> definitions = new HashMap<>();
+  private final Optional<Map<String, String>> aliases;
+  private final Deque<Runnable> cleanup;
+
+  private FileSource(Path path, StoredData data, Deque<Runnable> cleanup) {
+    this.path = path;
+    this.aliases = data.aliases();
+    this.cleanup = cleanup;
+    data.collections().forEach(collection -> collections.put(collection.name(), collection));
+  }
+
+  /**
+   * Opens the files.
+   *
+   * @param temporary where to create a scratch folder, which closing or a signal deletes
+   */
+  public static FileSource open(Path path, Path temporary) throws ImportException {
+    var cleanup = new ArrayDeque<Runnable>();
+    try {
+      var real = path.toRealPath();
+      var scratch = createScratch(temporary, cleanup).resolve("data");
+      var data = SampoFiles.open(real, scratch, cleanup::push);
+      return new FileSource(real, data, cleanup);
+    } catch (BadSnapshotException | IOException | StorageException e) {
+      cleanup.forEach(Runnable::run);
+      throw unreadable(e);
+    }
+  }
+
+  private static Path createScratch(Path temporary, Deque<Runnable> cleanup) throws IOException {
+    var scratch = Files.createTempDirectory(temporary, "sampo-import-");
+    Runnable delete = () -> LocalDisk.INSTANCE.delete(scratch);
+    var onSignal = new Thread(delete);
+    Runtime.getRuntime().addShutdownHook(onSignal);
+    cleanup.push(() -> Runtime.getRuntime().removeShutdownHook(onSignal));
+    cleanup.push(delete);
+    return scratch;
+  }
+
+  static ImportException unreadable(Exception cause) {
+    return cause instanceof BadSnapshotException
+        ? ImportException.rejected(
+            Side.SOURCE,
+            "This cannot be imported: " + cause.getMessage(),
+            "Use a complete snapshot or the storage folder of a stopped Qdrant, or import from the running server's URL.")
+        : ImportException.rejected(
+            Side.SOURCE,
+            "Cannot read or unpack the files: " + cause.getMessage(),
+            "Check their permissions, and that TMPDIR names a folder with free space.");
+  }
+
+  @Override
+  String location() {
+    return path.toString();
+  }
+
+  @Override
+  List<String> collections() {
+    return List.copyOf(collections.keySet());
+  }
+
+  @Override
+  Optional<Map<String, String>> aliases() {
+    return aliases;
+  }
+
+  @Override
+  CollectionDefinition describe(String collection) throws ImportException, InterruptedException {
+    var definition = definitions.get(collection);
+    if (definition == null) {
+      definition = Objects.requireNonNull(collections.get(collection)).scan();
+      definitions.put(collection, definition);
+    }
+    return definition;
+  }
+
+  @Override
+  PointReader points(CollectionDefinition collection, JsonNode shardKey) {
+    return Objects.requireNonNull(collections.get(collection.name())).points(shardKey);
+  }
+
+  @Override
+  public void close() {
+    cleanup.forEach(Runnable::run);
+  }
+}

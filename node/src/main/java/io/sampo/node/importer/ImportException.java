@@ -1,0 +1,49 @@
+package io.sampo.node.importer;
+
+import io.sampo.node.admin.AdminException.Kind;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** An import that cannot start or continue. The message is meant for operators. */
+public final class ImportException extends Exception {
+  private static final long serialVersionUID = 1;
+
+  /** One of the two ends of an import. */
+  public enum Side {
+    SOURCE,
+    TARGET
+  }
+
+  private final Side side;
+  private final Kind kind;
+  private final @Nullable String hint;
+
+  ImportException(Side side, Kind kind, String message, @Nullable String hint) {
+    super(message);
+    this.side = side;
+    this.kind = kind;
+    this.hint = hint;
+  }
+
+  static ImportException rejected(Side side, String message, String hint) {
+    return new ImportException(side, Kind.REJECTED, message, hint);
+  }
+
+  public Side side() {
+    return side;
+  }
+
+  public Kind kind() {
+    return kind;
+  }
+
+  /** Returns what to do next, unless that follows from the kind. */
+  public Optional<String> hint() {
+    return Optional.ofNullable(hint);
+  }
+
+  @Override
+  public String getMessage() {
+    return String.valueOf(super.getMessage());
+  }
+}

@@ -1,0 +1,109 @@
+package io.sampo.node.importer;
+
+import io.sampo.node.importer.ImportException.Side;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The collections of an import, checked against the target before anything changes.
+ *
+ * @param targetNames the name on the target of each collection of the source
+ * @param all true if the operator named no collections
+ * @param points an estimate of all points
+ * @param overwrites what the import destroys on the target, for the operator to confirm
+ * @param warnings what the operator should know in any case
+ */
+public record ImportPlan(
+    Map<String, String> targetNames,
+    boolean all,
+    long points,
+    List<String> overwrites,
+    List<String> warnings) {
+  /**
+   * Reads both sides, and rejects an import that cannot succeed.
+   *
+   * @param requested collections or their aliases; empty for all
+   * @param newName another name for the only collection
+   */
+  public static ImportPlan of(
+      ImportSource source, RemoteServer target, List<String> requested, Optional<String> newName)
+      throws ImportException, InterruptedException {
+    var aliases = source.aliases().orElse(Map.of());
+    var names = select(source.collections(), aliases, requested, newName);
+    boolean renames =
+        names.entrySet().stream().anyMatch(pair -> !pair.getKey().equals(pair.getValue()));
+    if (!renames && source instanceof RemoteServer server && server.isSameAs(target)) {
+      throw ImportException.rejected(
+          Side.TARGET,
+          "This is the same server or cluster as the source",
+          "Name the target with --url, or copy one collection under another name with --as.");
+    }
+    var check = new TargetCheck(target);
+    var warnings = new ArrayList<String>();
+    long points = 0;
+    for (var pair : names.entrySet()) {
+      var collection = source.describe(pair.getKey());
+      if (source instanceof RemoteServer) {
+        requireScrollable(collection);
+      }
+      check.collection(
+          collection, pair.getValue(), ResumeMarker.of(source, pair.getKey(), pair.getValue()));
+      points += collection.points();
+      if (collection.partial()) {
+        warnings.add(
+            "The source may hold only some shards of '%s', so nothing is deleted from it. Import the other shards or peers too."
+                .formatted(pair.getValue()));
+      }
+    }
+    for (var alias : aliases.entrySet()) {
+      if (!renames && names.containsKey(alias.getValue())) {
+        check.alias(alias.getKey(), alias.getValue());
+      }
+    }
+    return new ImportPlan(names, requested.isEmpty(), points, check.overwrites(), warnings);
+  }
+
+  private static Map<String, String> select(
+      List<String> available,
+      Map<String, String> aliases,
+      List<String> requested,
+      Optional<String> newName)
+      throws ImportException {
+    var names = new TreeMap<String, String>();
+    for (var given : requested.isEmpty() ? available : requested) {
+      var name = aliases.getOrDefault(given, given);
+      if (!available.contains(name)) {
+        throw ImportException.rejected(
+            Side.SOURCE,
+            "There is no collection '" + name + "'",
+            "Name one of " + available + ", or none to import all.");
+      }
+      names.put(name, newName.orElse(name));
+    }
+    if (names.isEmpty()) {
+      throw ImportException.rejected(
+          Side.SOURCE,
+          "There are no collections",
+          "The argument names the source, and --url the target.");
+    }
+    if (newName.isPresent() && names.size() > 1) {
+      throw ImportException.rejected(
+          Side.SOURCE, "--as needs a single collection", "Name one of " + names.keySet() + ".");
+    }
+    return names;
+  }
+
+  private static void requireScrollable(CollectionDefinition collection) throws ImportException {
+    if (collection.strictLimit("require_tenant_filter").asBoolean()
+        && collection.indexes().values().stream()
+            .anyMatch(index -> index.path("is_tenant").asBoolean())) {
+      throw ImportException.rejected(
+          Side.SOURCE,
+          "Strict mode forbids listing the points of '" + collection.name() + "'",
+          "Turn off its require_tenant_filter during the import, or import a snapshot.");
+    }
+  }
+}

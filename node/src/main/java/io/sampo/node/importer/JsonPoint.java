@@ -1,0 +1,18 @@
+package io.sampo.node.importer;
+
+import io.sampo.storage.model.PointId;
+
+/**
+ * A point whose vectors and payload stay the JSON that the source wrote, so that copying converts
+ * no number.
+ */
+@SuppressWarnings("ArrayRecordComponent") // never modified, and compared by PointComparator
+record JsonPoint(PointId id, byte[] vector, byte[] payload) {
+  /** The most that a UUID, the field names and the punctuation take in a request. */
+  private static final int FRAME_BYTES = 72;
+
+  /** Returns an upper bound of the point's size in a request. */
+  int sizeBytes() {
+    return FRAME_BYTES + vector.length + payload.length;
+  }
+}

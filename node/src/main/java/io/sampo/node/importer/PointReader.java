@@ -1,0 +1,23 @@
+package io.sampo.node.importer;
+
+import io.sampo.storage.model.PointId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The points of a collection, or of one of its shard keys. Thread-safe. */
+interface PointReader {
+  /** Ids in ascending order, and the first id of the next page if there is one. */
+  record IdPage(List<PointId> ids, @Nullable PointId next) {}
+
+  /** Lists ids from {@code first} on, or from the start if that is null. */
+  IdPage ids(@Nullable PointId first) throws ImportException, InterruptedException;
+
+  /**
+   * Returns those of the points that exist.
+   *
+   * @param ids in ascending order
+   * @throws ImportException of kind {@code TOO_LARGE} if their JSON exceeds {@code maxBytes}
+   */
+  List<JsonPoint> fetch(List<PointId> ids, int maxBytes)
+      throws ImportException, InterruptedException;
+}

@@ -1,0 +1,81 @@
+package io.sampo.node.importer;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sampo.node.admin.RestClient;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A difference between the definitions of a collection, with the request that removes it.
+ *
+ * @param path relative to the collection
+ */
+record SchemaChange(String description, String method, String path, JsonNode body) {
+  /** Returns the changes that the target needs, in the order in which to apply them. */
+  static List<SchemaChange> between(CollectionDefinition wanted, CollectionDefinition target) {
+    var changes = new ArrayList<SchemaChange>();
+    var settings = CollectionSettings.update(wanted, target);
+    if (!settings.isEmpty()) {
+      changes.add(
+          new SchemaChange("the target lacks the settings " + settings, "PATCH", "", settings));
+    }
+    wanted
+        .shardKeys()
+        .forEach(
+            (key, shards) -> {
+              if (!target.shardKeys().containsKey(key)) {
+                changes.add(
+                    new SchemaChange(
+                        "shard key " + key + " is missing",
+                        "PUT",
+                        "/shards",
+                        PointJson.object().put("shards_number", shards).set("shard_key", key)));
+              }
+            });
+    wanted
+        .indexes()
+        .forEach(
+            (field, schema) -> {
+              var present = target.indexes().get(field);
+              if (present == null || !CollectionSettings.includes(present, schema)) {
+                changes.add(
+                    new SchemaChange(
+                        "the index on '"
+                            + field
+                            + "' "
+                            + (present == null ? "is missing" : "differs"),
+                        "PUT",
+                        "/index?wait=true",
+                        PointJson.object().put("field_name", field).set("field_schema", schema)));
+              }
+            });
+    if (!wanted.partial()) {
+      target.shardKeys().keySet().stream()
+          .filter(key -> !wanted.shardKeys().containsKey(key))
+          .map(SchemaChange::dropShardKey)
+          .forEach(changes::add);
+      target.indexes().keySet().stream()
+          .filter(field -> !wanted.indexes().containsKey(field))
+          .map(SchemaChange::dropIndex)
+          .forEach(changes::add);
+    }
+    return changes;
+  }
+
+  private static SchemaChange dropShardKey(JsonNode key) {
+    return new SchemaChange(
+        "shard key " + key + " is only on the target",
+        "POST",
+        "/shards/delete",
+        PointJson.object().set("shard_key", key));
+  }
+
+  private static SchemaChange dropIndex(String field) {
+    return new SchemaChange(
+        "the index on '" + field + "' is only on the target",
+        "DELETE",
+        "/index/" + RestClient.segment(field) + "?wait=true",
+        MissingNode.getInstance());
+  }
+}

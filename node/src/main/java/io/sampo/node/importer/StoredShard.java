@@ -1,0 +1,18 @@
+package io.sampo.node.importer;
+
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.snapshot.BadSnapshotException;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The points of a shard in a snapshot or storage folder. Thread-safe. */
+interface StoredShard {
+  /** Returns up to {@code limit} ids in ascending order, from {@code first} on. */
+  List<PointId> ids(@Nullable PointId first, int limit) throws BadSnapshotException;
+
+  /** Passes those of the points that exist to the visitor, until it returns false. */
+  void read(NavigableSet<PointId> ids, Predicate<Point> visitor) throws BadSnapshotException;
+}

@@ -1,0 +1,61 @@
+package io.sampo.node.importer;
+
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
+
+/**
+ * Remembers checksums of the source points that were found equal on the target, so that later
+ * passes need not read them from the target again. A direct-mapped cache: a point that is evicted
+ * is only compared once more. Thread-safe.
+ */
+final class VerifiedPoints {
+  /** Takes 32 MiB. */
+  private static final int MAX_SLOTS = 1 << 22;
+
+  private static final int MIN_SLOTS = 1 << 10;
+  private static final int SLOTS_PER_POINT = 32;
+
+  /** A version of a point. All versions of one point have the same slot. */
+  record Entry(int slot, long checksum) {}
+
+  private final AtomicLongArray checksums;
+
+  VerifiedPoints(long expectedPoints) {
+    checksums =
+        new AtomicLongArray(Math.clamp(expectedPoints * SLOTS_PER_POINT, MIN_SLOTS, MAX_SLOTS));
+  }
+
+  /** Returns the entry of a point; {@code scope} identifies its collection and shard key. */
+  Entry entry(String scope, JsonPoint point) {
+    var key = PointJson.utf8(point.id() + " " + scope);
+    // The lowest bit is set, so that no checksum equals an empty slot.
+    return new Entry(
+        Math.floorMod(checksum(key), checksums.length()),
+        checksum(key, point.vector(), point.payload()) | 1);
+  }
+
+  boolean contains(Entry entry) {
+    return checksums.get(entry.slot()) == entry.checksum();
+  }
+
+  void add(Entry entry) {
+    checksums.set(entry.slot(), entry.checksum());
+  }
+
+  /** Forgets whichever version of the point was verified. */
+  void invalidate(Entry entry) {
+    checksums.set(entry.slot(), 0);
+  }
+
+  /** Joins two CRCs with different polynomials, both of which the JVM computes in hardware. */
+  private static long checksum(byte[]... parts) {
+    var high = new CRC32();
+    var low = new CRC32C();
+    for (var part : parts) {
+      high.update(part);
+      low.update(part);
+    }
+    return high.getValue() << 32 | low.getValue();
+  }
+}
