@@ -6,7 +6,7 @@
   <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Sampo</name>
-  <description>A distributed vector database on Apache Pekko, wire-compatible with Qdrant 1.20.</description>
+  <description>A distributed vector database on Apache Pekko, wire-compatible with Qdrant 1.21.</description>
   <licenses>
     <license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0</url></license>
   </licenses>

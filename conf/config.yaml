@@ -213,6 +213,10 @@ storage:
     payload_m: null
     # Stores quantized vectors beside the links, for faster searches and a larger index.
     inline_storage: null
+    # `hnsw` inserts points one by one. If unset or `auto`, large segments are built in bulk.
+    indexing_algorithm: null
+    # Replaces the default `ef_construct` with 64, 100, 200 or 400.
+    indexing_effort: null
 
   # Defaults for new collections.
   collection:

@@ -78,6 +78,7 @@ WIDE_LIMITS = models.StrictModeConfig(
     max_collection_payload_size_bytes=10**7,
     filter_max_conditions=1_000,
     condition_max_size=1_000,
+    require_tenant_filter=True,
 )
 
 
@@ -116,6 +117,11 @@ class Case:
             optimizers_config={"indexing_threshold": 1} if self.has_graphs else None,
             quantization_config=self.quantization,
             strict_mode_config=WIDE_LIMITS if self.seed % 3 == 0 else None,
+            rescoring_strategy=self.random.choice([None, *models.RescoringStrategy]),
+            hnsw_config=models.HnswConfigDiff(
+                indexing_algorithm=self.random.choice([None, *models.IndexingAlgorithm]),
+                indexing_effort=self.random.choice([None, *models.IndexingEffort]),
+            ),
         )
 
     def rescored(self, asked):
@@ -182,6 +188,7 @@ class Case:
             "title": self.text(),
             "offers": [{"kind": r.choice(WORDS), "cost": r.randint(1, 9)} for _ in range(r.randint(0, 3))],
             "rare": r.randint(-3, 3),
+            "stops": [{"lon": r.randint(-170, 170), "lat": r.randint(-80, 80)} for _ in range(r.randint(1, 3))],
         }
         return {key: value for key, value in payload.items() if r.random() > (0.7 if key == "rare" else 0.03)}
 

@@ -74,6 +74,14 @@ class Client:
     def query_all(self, requests):
         return [answer.points for answer in self.client.query_batch_points(self.collection, requests)]
 
+    def outcomes(self, requests: list[models.QueryRequest]) -> list[tuple]:
+        """Returns the ids and the error of each query in a batch that continues after errors."""
+        results = self.client.query_batch_points(self.collection, requests, on_error=models.BatchErrorMode.QUERY)
+        return [
+            ([hit.id for hit in one.points], one.error and (one.error.code, one.error.point_id))
+            for one in results
+        ]
+
     def query_older(self, endpoint, requests):
         over = older.over_grpc if self.speaks_grpc() else older.over_rest
         return over(self.client, self.collection, endpoint, requests)

@@ -14,6 +14,8 @@ def near(one, other):
         return one.keys() == other.keys() and all(near(one[name], other[name]) for name in one)
     if isinstance(one, models.SparseVector) and isinstance(other, models.SparseVector):
         return one.indices == other.indices and near(one.values, other.values)
+    if isinstance(one, models.PrefetchResult) and isinstance(other, models.PrefetchResult):
+        return near(one.score, other.score) and near(one.prefetch, other.prefetch)
     return one == other
 
 
@@ -70,6 +72,8 @@ def content(expected, found):
             return f"payload of {hit.id} is {hit.payload}, not {one.payload}"
         if one and not near(one.vector, hit.vector):
             return f"vector of {hit.id} is {hit.vector}, not {one.vector}"
+        if one and one.prefetch and not near(one.prefetch, hit.prefetch):
+            return f"prefetch scores of {hit.id} are {hit.prefetch}, not {one.prefetch}"
     return None
 
 

@@ -98,6 +98,9 @@ class Engine:
         hits = self.shard.facet(edge.FacetRequest(key, limit=100, exact=True, filter=words(condition)))
         return {hit.value: hit.count for hit in hits if hit.count}
 
+    def outcomes(self, requests):
+        raise Unable("batches")
+
     def groups(self, asked, grouping):
         raise Unable("groups")
 
@@ -108,12 +111,13 @@ class Engine:
         if asked.lookup_from:
             raise Unable("lookups")
         query, used = self._query(asked.query, asked.using or "", asked.limit)
+        prefetches = [self._prefetch(stage, used) for stage in stages(asked.prefetch)]
         hits = self.shard.query(
             edge.QueryRequest(
                 limit=asked.limit,
                 offset=asked.offset,
                 query=query,
-                prefetches=[self._prefetch(stage) for stage in stages(asked.prefetch)],
+                prefetches=prefetches,
                 filter=without(words(asked.filter), used),
                 with_payload=selector(asked.with_payload),
                 with_vector=asked.with_vector,
@@ -123,13 +127,14 @@ class Engine:
         )
         return [self._hit(hit, asked.with_vector) for hit in hits]
 
-    def _prefetch(self, stage):
+    def _prefetch(self, stage, excluded):
         query, used = self._query(stage.query, stage.using or "", stage.limit)
+        excluded.update(used)
         return edge.Prefetch(
             limit=stage.limit,
             query=query,
-            prefetches=[self._prefetch(inner) for inner in stages(stage.prefetch)],
-            filter=without(words(stage.filter), used),
+            prefetches=[self._prefetch(inner, excluded) for inner in stages(stage.prefetch)],
+            filter=words(stage.filter),
         )
 
     def _query(self, query, using, limit):
@@ -184,7 +189,9 @@ class Engine:
                 made = edge.TextQuery(using, text.query, edge.Bm25Params(k=bm25.k, b=bm25.b))
             case models.FusionQuery(fusion=models.Fusion.RRF):
                 made = edge.Fusion.Rrf(k=2)
-            case models.FusionQuery():
+            case models.DbsfQuery(dbsf=dbsf) if dbsf.weights:
+                raise Unable("weighted DBSF")
+            case models.FusionQuery() | models.DbsfQuery():
                 made = edge.Fusion.Dbsf()
             case models.RrfQuery(rrf=rrf):
                 made = edge.Fusion.Rrf(k=rrf.k, weights=rrf.weights)

@@ -8,6 +8,15 @@ LOOKUP = "shelf"  # a second collection, for lookups; its vectors are named by t
 ORDERS = ["n", "price", "at", "rare"]
 
 
+def pruned(request: models.QueryRequest) -> models.QueryRequest:
+    """Applies `max_sparse_dims` to the query's vector, because the judges ignore the parameter."""
+    if not (request.params and request.params.max_sparse_dims):
+        return request
+    heaviest = sorted(zip(request.query.indices, request.query.values), key=lambda term: -abs(term[1]))
+    indices, values = zip(*heaviest[: request.params.max_sparse_dims])
+    return request.model_copy(update={"query": models.SparseVector(indices=indices, values=values)})
+
+
 class Queries:
     def __init__(self, case):
         self.case = case
@@ -65,11 +74,9 @@ class Queries:
         # Scores beyond thousands, as of bytes, are all the same to recommendations and the like.
         if self.staged and self.field.kind == "sparse" or self.field.datatype == models.Datatype.UINT8:
             return self.input()
-        kinds = [self.input, self.input, self.recommend, self.discover]
+        kinds = [self.input, self.input, self.recommend, self.discover, self.feedback]
         if not self.staged:
             kinds.append(self.context)
-        if self.field.kind == "dense":
-            kinds.append(self.feedback)
         return self.random.choice(kinds)()
 
     def text(self):
@@ -89,7 +96,9 @@ class Queries:
             lambda: "rare",
             lambda: models.FieldCondition(key="word", match=models.MatchValue(value=r.choice(WORDS))),
             lambda: models.GeoDistance(
-                geo_distance=models.GeoDistanceParams(origin=models.GeoPoint(lon=10, lat=50), to="place")
+                geo_distance=models.GeoDistanceParams(
+                    origin=models.GeoPoint(lon=10, lat=50), to=r.choice(["place", "stops"])
+                )
             ),
             lambda: models.DatetimeKeyExpression(datetime_key="at"),
         ]
@@ -123,6 +132,7 @@ class Queries:
 
     def formula(self):
         defaults = {"rare": 2, "price": 1.5, "place": {"lon": 1, "lat": 2}, "at": "2020-02-02T00:00:00Z"}
+        defaults["stops"] = defaults["place"]
         return models.FormulaQuery(formula=models.SumExpression(sum=[self.expression()]), defaults=defaults)
 
     def fusion(self, sources):
@@ -133,6 +143,7 @@ class Queries:
                 models.FusionQuery(fusion=models.Fusion.RRF),
                 models.RrfQuery(rrf=models.Rrf(k=r.randint(1, 60), weights=weights)),
                 models.FusionQuery(fusion=models.Fusion.DBSF),
+                models.DbsfQuery(dbsf=models.Dbsf(weights=r.choice([None, weights, [0, *weights[1:]]]))),
             ]
         )
 
@@ -172,9 +183,29 @@ class Queries:
         kinds = ["vectors"] * 3 + ["fusion", "formula", "mmr", "rescore", "scroll", "sample", "lookup"]
         kinds += ["order"] if self.case.indexed.intersection(ORDERS) else []
         kinds += ["text"] if self.can_rank_text() else []
-        return getattr(self, "ask_" + r.choice(kinds))(
+        request = getattr(self, "ask_" + r.choice(kinds))(
             dict(filter=self.case.filter(), limit=r.randint(1, 30), **self.selection())
         )
+        request.with_prefetch_scores = r.choice([None, False, True, True])
+        return request
+
+    def faulty_batch(self) -> list[models.QueryRequest]:
+        """Returns valid queries among ones that fail by themselves."""
+        using = self.case.dense.name or None
+        missing = self.case.id(self.random.randint(1000, 1007))
+        fusion = models.DbsfQuery(dbsf=models.Dbsf())
+        requests = [
+            models.QueryRequest(limit=3),
+            models.QueryRequest(filter=self.case.filter()),
+            models.QueryRequest(query=missing, using=using),
+            models.QueryRequest(prefetch=[models.Prefetch(query=missing, using=using)], query=fusion),
+            models.QueryRequest(prefetch=[models.Prefetch()], query=fusion, using="dense"),
+            models.QueryRequest(prefetch=[models.Prefetch()]),
+            models.QueryRequest(score_threshold=0.5),
+        ]
+        without_vector = [id for id in self.case.ids if id not in self.case.holders[self.case.dense.name]]
+        requests += [models.QueryRequest(query=id, using=using) for id in without_vector[:1]]
+        return self.random.sample(requests, 4)
 
     def params(self, counts_words):
         """None of them changes what is found, but where words are counted."""
@@ -186,17 +217,22 @@ class Queries:
     def ask_vectors(self, asked):
         self.by_id, self.staged = True, False
         using, query = self.using(), self.by_vectors()
+        params = self.params(self.field.idf)
+        if isinstance(query, models.SparseVector) and not self.field.idf and self.random.random() < 0.6:
+            params = models.SearchParams(max_sparse_dims=self.random.randint(1, 4))
         return models.QueryRequest(
             query=query,
             using=using,
             offset=self.random.choice([None, 3]),
-            params=self.params(self.field.idf),
+            params=params,
             score_threshold=self.threshold(query),
             **asked,
         )
 
     def threshold(self, query):
-        """For a search by one vector."""
+        """For a search by one vector, or one by discovery, where more is better with any distance."""
+        if isinstance(query, models.DiscoverQuery):
+            return self.random.choice([None, self.random.gauss(0, 1)])
         is_vector = isinstance(query, (list, models.SparseVector))
         if not is_vector or self.field.datatype == models.Datatype.UINT8 or self.random.random() < 0.7:
             return None
@@ -208,8 +244,7 @@ class Queries:
         return models.QueryRequest(query=self.text(), using="title", offset=offset, params=params, **asked)
 
     def prefetches(self, most, by_text=False):
-        # A point that one stage refers to is left out by all; a judge leaves it out in one.
-        self.by_id, self.staged = False, True
+        self.by_id, self.staged = self.random.random() < 0.3, True
         return [self.prefetch(by_text=by_text) for _ in range(self.random.randint(1, most))]
 
     def ask_fusion(self, asked):
@@ -221,6 +256,9 @@ class Queries:
 
     def ask_rescore(self, asked):
         prefetch = self.prefetches(2, by_text=True)
+        if self.random.random() < 0.3:
+            unscored = self.random.choice([None, models.SampleQuery(sample="random")])
+            prefetch.append(models.Prefetch(query=unscored, filter=self.case.narrowing(), limit=100))
         using = self.using()
         return models.QueryRequest(prefetch=prefetch, query=self.by_vectors(), using=using, **asked)
 

@@ -8,7 +8,7 @@ from qdrant_client import QdrantClient, models
 from differential import comparison, older
 from differential.cases import INDEXES, Case, plain
 from differential.client import Client
-from differential.queries import LOOKUP, ORDERS, Queries
+from differential.queries import LOOKUP, ORDERS, Queries, pruned
 from differential.writes import Writes
 
 try:
@@ -145,10 +145,12 @@ class Trial:
         asking = Queries(self.case)
         yield from self.query([self.case.rescored(asking.next()) for _ in range(self.queries // 2)])
         yield from self.gather(asking)
+        batch = asking.faulty_batch()
+        yield from self.compare(("batch", batch), lambda one: one.outcomes(batch), unequal)
 
     def query(self, requests):
         self.asked["queries"] += len(requests)
-        judged = [[answer(judge.query, asked) for judge in self.heard] for asked in requests]
+        judged = [[answer(judge.query, pruned(asked)) for judge in self.heard] for asked in requests]
         for name, client in self.sampo.items():
             for asked, expected, found in zip(requests, judged, together(client, requests, judged)):
                 unlike = list(self.verdict((name, asked), expected, found, hits_of(asked)))
@@ -164,6 +166,8 @@ class Trial:
         if isinstance(asked.query, models.NearestQuery) and asked.query.mmr and self.case.rounds():
             return True
         for inner in asked.prefetch or []:
+            if inner.query is None or isinstance(inner.query, models.SampleQuery):
+                continue
             alone = models.QueryRequest(**{name: part for name, part in inner if part is not None})
             for hits in (answer(judge.query, alone) for judge in self.heard):
                 scores = [] if hits is None or isinstance(hits, Refused) else [hit.score for hit in hits]

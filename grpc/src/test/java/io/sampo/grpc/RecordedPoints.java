@@ -1,6 +1,8 @@
 package io.sampo.grpc;
 
 import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.data.collection.api.QueryBatchRequest;
+import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.storage.model.DistanceMatrix;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.FacetRequest;
@@ -94,8 +96,8 @@ final class RecordedPoints implements PointsApi {
   }
 
   @Override
-  public CompletionStage<List<List<ScoredPoint>>> queryBatch(
-      String collection, List<QueryRequest> requests, ReadOptions options) {
-    return respond(requests, options, List.of());
+  public CompletionStage<List<QueryResult>> queryBatch(
+      String collection, QueryBatchRequest batch, ReadOptions options) {
+    return respond(batch.queries(), options, List.of());
   }
 }

@@ -120,8 +120,8 @@ record ResponseBuilder(LongSupplier nanoClock, @Nullable UsageAccount usage) {
     if (usage != null && !usage.sums().isEmpty()) {
       out.writeObjectFieldStart("usage");
       out.writeObjectFieldStart("hardware");
-      for (var sum : usage.sums().entrySet()) {
-        out.writeNumberField(sum.getKey().label(), sum.getValue());
+      for (var sum : usage.report().entrySet()) {
+        out.writeNumberField(sum.getKey(), sum.getValue());
       }
       out.writeEndObject();
       out.writeNullField("inference");

@@ -19,6 +19,7 @@ import io.sampo.cluster.operations.telemetry.TelemetrySource;
 import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.operations.upkeep.QuotaConfig;
 import io.sampo.cluster.operations.upkeep.ResourceUsage;
+import io.sampo.shard.model.ReplicaHistory;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.JsonPath;
@@ -252,7 +253,8 @@ public final class TelemetryFixture {
                         new FieldIndexStats(FieldSchema.of(FieldSchema.FieldType.KEYWORD), 30)))),
             new Usage(1, 2, 3, 4, 5, 6, 7)),
         9,
-        77);
+        77,
+        new ReplicaHistory(7, new UUID(0, 1)));
   }
 
   private static Remote remote() {

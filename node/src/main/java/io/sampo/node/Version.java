@@ -10,7 +10,7 @@ final class Version {
   static final String SAMPO = "0.2.0";
 
   /** The Qdrant API version that is served. Official clients compare it with their own. */
-  static final String WIRE = "1.20.0";
+  static final String WIRE = "1.21.0";
 
   private Version() {}
 

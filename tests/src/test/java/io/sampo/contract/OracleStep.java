@@ -66,6 +66,8 @@ public record OracleStep(String file, int line, JsonNode json) {
   public List<String> ignored() {
     var ignored = new ArrayList<>(texts(json.path("ignore")));
     ignored.add("result.created_at"); // added in 1.20, after the recording
+    ignored.addAll(
+        List.of("result.collections.**.rescoring_strategy", "**.local.history")); // added in 1.21
     return ignored;
   }
 

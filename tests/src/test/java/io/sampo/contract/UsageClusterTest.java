@@ -68,7 +68,9 @@ class UsageClusterTest {
 
     assertThat(written.at("/usage/hardware/vector_io_write").asInt()).isEqualTo(VECTOR_BYTES);
     assertThat(searched.at("/usage/hardware/cpu").asInt()).isEqualTo(VECTOR_BYTES);
-    assertThat(searched.at("/usage/hardware")).hasSize(7);
+    assertThat(searched.at("/usage/hardware")).hasSize(10);
+    assertThat(written.at("/usage/hardware/updated_bytes").asInt())
+        .isEqualTo(VECTOR_BYTES + written.at("/usage/hardware/payload_io_write").asInt());
     assertThat(streamed.at("/usage/hardware/vector_io_read").asInt())
         .isGreaterThanOrEqualTo(VECTOR_BYTES);
     assertThat(comparedOverGrpc(reporting)).isEqualTo(VECTOR_BYTES);

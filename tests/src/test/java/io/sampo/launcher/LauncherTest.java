@@ -45,7 +45,7 @@ class LauncherTest {
       assertThat(get(http, "/"))
           .matches(
               "200 \\{\"title\":\"qdrant - vector search"
-                  + " engine\",\"version\":\"1.20.0\",\"commit\":\"[0-9a-f]{40}\"}");
+                  + " engine\",\"version\":\"1.21.0\",\"commit\":\"[0-9a-f]{40}\"}");
       awaitLine(server, "All shards are ready");
       assertThat(folder.resolve(".qdrant-initialized")).isEmptyFile();
     }

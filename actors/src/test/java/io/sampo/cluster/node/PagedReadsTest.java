@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.data.collection.api.QueryBatchRequest;
+import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Condition;
@@ -257,11 +259,28 @@ class PagedReadsTest {
     requests.set(1, query(List.of(), NEAREST, ALL, ALL, PayloadSelector.ALL, null));
     requests.set(399, nearest(30, PayloadSelector.ALL));
 
-    var lists = get(points().queryBatch("c", requests, new ReadOptions(null, Duration.ofDays(1))));
+    var missing = PointId.num(Long.MAX_VALUE);
+    requests.set(
+        398,
+        query(
+            List.of(),
+            new Query.Nearest(new VectorInput.OfPoint(missing), null),
+            1,
+            0,
+            PayloadSelector.NONE,
+            null));
+    var batch = new QueryBatchRequest(requests, QueryBatchRequest.OnError.FAIL_QUERY);
+
+    var results = get(points().queryBatch("c", batch, new ReadOptions(null, Duration.ofDays(1))));
+
+    var lists = results.stream().map(QueryResult::hits).toList();
+    assertThat(results)
+        .filteredOn(result -> result.error() != null)
+        .containsExactly(results.get(398));
 
     assertThat(lists).hasSize(400);
     assertThat(lists.get(1)).isEmpty();
-    assertThat(lists.subList(2, 399)).allMatch(hits -> hits.size() == POINTS);
+    assertThat(lists.subList(2, 398)).allMatch(hits -> hits.size() == POINTS);
     assertThat(ids(lists.getLast())).isEqualTo(IDS.subList(0, 30));
   }
 

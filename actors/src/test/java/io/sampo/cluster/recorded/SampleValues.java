@@ -7,6 +7,7 @@ import io.sampo.storage.digest.DigestBuilder;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PrefetchResult;
 import io.sampo.storage.model.VectorValue;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -142,6 +143,7 @@ final class SampleValues {
         entry(Duration.class, () -> Duration.ofMillis(++last)),
         entry(Instant.class, () -> Instant.ofEpochMilli(++last)),
         entry(JsonPath.class, () -> JsonPath.of("a.b" + ++last)),
+        entry(PrefetchResult.class, () -> PrefetchResult.MISS),
         entry(Payload.class, () -> PAYLOAD),
         entry(Digest.class, this::digest),
         entry(VectorValue.Dense.class, () -> new VectorValue.Dense(new float[] {++last, 0.1f})),

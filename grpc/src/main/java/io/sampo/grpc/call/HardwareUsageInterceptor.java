@@ -3,7 +3,6 @@ package io.sampo.grpc.call;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.sampo.proto.Points;
-import io.sampo.storage.model.UsageAccount;
 import io.sampo.storage.shard.InMemoryUsageAccount;
 import java.util.Map;
 
@@ -31,11 +30,11 @@ public final class HardwareUsageInterceptor {
               .apply(call.chargedTo(account))
               .thenApply(
                   response ->
-                      response instanceof Message known ? with(known, account.sums()) : response);
+                      response instanceof Message known ? with(known, account.report()) : response);
         });
   }
 
-  private static Message with(Message response, Map<UsageAccount.Counter, Long> sums) {
+  private static Message with(Message response, Map<String, Long> sums) {
     var field = response.getDescriptorForType().findFieldByName("usage");
     if (field == null || sums.isEmpty()) {
       return response;
@@ -43,8 +42,7 @@ public final class HardwareUsageInterceptor {
     var hardware = Points.HardwareUsage.newBuilder();
     sums.forEach(
         (counter, bytes) ->
-            hardware.setField(
-                hardware.getDescriptorForType().findFieldByName(counter.label()), bytes));
+            hardware.setField(hardware.getDescriptorForType().findFieldByName(counter), bytes));
     return response.toBuilder()
         .setField(field, Points.Usage.newBuilder().setHardware(hardware).build())
         .build();

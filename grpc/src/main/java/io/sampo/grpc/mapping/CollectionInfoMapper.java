@@ -80,6 +80,9 @@ public final class CollectionInfoMapper {
         quantization -> result.setQuantizationConfig(QuantizationMapper.config(quantization)));
     set(config.strictMode(), strict -> result.setStrictModeConfig(StrictModeMapper.config(strict)));
     set(
+        config.rescoring(),
+        strategy -> result.setRescoringStrategy(IndexConfigMapper.rescoring(strategy)));
+    set(
         config.metadata(),
         metadata ->
             metadata.forEach(

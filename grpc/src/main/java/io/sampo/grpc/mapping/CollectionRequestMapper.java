@@ -37,7 +37,10 @@ public final class CollectionRequestMapper {
             : null,
         create.hasStrictModeConfig() ? StrictModeMapper.config(create.getStrictModeConfig()) : null,
         metadata(create.getMetadataMap()),
-        MemorySettingMapper.memory(create.getIdTracker()));
+        MemorySettingMapper.memory(create.getIdTracker()),
+        create.hasRescoringStrategy()
+            ? IndexConfigMapper.rescoring(create.getRescoringStrategy())
+            : null);
   }
 
   private static ShardingMethod sharding(Collections.CreateCollection create) {
@@ -76,7 +79,10 @@ public final class CollectionRequestMapper {
             ? QuantizationMapper.diff(update.getQuantizationConfig())
             : null,
         update.hasStrictModeConfig() ? StrictModeMapper.config(update.getStrictModeConfig()) : null,
-        metadata(update.getMetadataMap()));
+        metadata(update.getMetadataMap()),
+        update.hasRescoringStrategy()
+            ? IndexConfigMapper.rescoring(update.getRescoringStrategy())
+            : null);
   }
 
   public static List<AliasAction> aliases(Collections.ChangeAliases change) {

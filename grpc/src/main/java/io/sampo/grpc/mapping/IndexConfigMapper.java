@@ -9,10 +9,11 @@ import io.sampo.proto.Collections;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
+import io.sampo.storage.schema.RescoringStrategy;
 import io.sampo.storage.schema.WalConfig;
 import org.jspecify.annotations.Nullable;
 
-/** Maps HNSW, optimizer and WAL settings between protobuf and the model. */
+/** Maps HNSW, rescoring, optimizer and WAL settings between protobuf and the model. */
 final class IndexConfigMapper {
   private IndexConfigMapper() {}
 
@@ -25,7 +26,9 @@ final class IndexConfigMapper {
         bool(hnsw.hasOnDisk(), hnsw.getOnDisk()),
         number(hnsw.hasPayloadM(), hnsw.getPayloadM()),
         bool(hnsw.hasInlineStorage(), hnsw.getInlineStorage()),
-        MemorySettingMapper.memory(hnsw.hasMemory(), hnsw.getMemoryValue()));
+        MemorySettingMapper.memory(hnsw.hasMemory(), hnsw.getMemoryValue()),
+        hnsw.hasIndexingAlgorithm() ? algorithm(hnsw.getIndexingAlgorithm()) : null,
+        hnsw.hasIndexingEffort() ? effort(hnsw.getIndexingEffort()) : null);
   }
 
   static Collections.HnswConfigDiff hnsw(HnswConfig hnsw) {
@@ -38,7 +41,62 @@ final class IndexConfigMapper {
     set(hnsw.payloadM(), result::setPayloadM);
     set(hnsw.inlineStorage(), result::setInlineStorage);
     MemorySettingMapper.set(hnsw.memory(), result::setMemory);
+    set(hnsw.indexingAlgorithm(), value -> result.setIndexingAlgorithm(algorithm(value)));
+    set(hnsw.indexingEffort(), value -> result.setIndexingEffort(effort(value)));
     return result.build();
+  }
+
+  private static HnswConfig.Algorithm algorithm(Collections.IndexingAlgorithm algorithm) {
+    return switch (algorithm) {
+      case IndexingAlgorithmAuto -> HnswConfig.Algorithm.AUTO;
+      case IndexingAlgorithmHnsw -> HnswConfig.Algorithm.HNSW;
+      case IndexingAlgorithmUnknown, UNRECOGNIZED ->
+          throw new InvalidArgumentException("Malformed indexing algorithm");
+    };
+  }
+
+  private static Collections.IndexingAlgorithm algorithm(HnswConfig.Algorithm algorithm) {
+    return switch (algorithm) {
+      case AUTO -> Collections.IndexingAlgorithm.IndexingAlgorithmAuto;
+      case HNSW -> Collections.IndexingAlgorithm.IndexingAlgorithmHnsw;
+    };
+  }
+
+  private static HnswConfig.Effort effort(Collections.IndexingEffort effort) {
+    return switch (effort) {
+      case IndexingEffortLow -> HnswConfig.Effort.LOW;
+      case IndexingEffortMedium -> HnswConfig.Effort.MEDIUM;
+      case IndexingEffortHigh -> HnswConfig.Effort.HIGH;
+      case IndexingEffortXHigh -> HnswConfig.Effort.XHIGH;
+      case IndexingEffortUnknown, UNRECOGNIZED ->
+          throw new InvalidArgumentException("Malformed indexing effort");
+    };
+  }
+
+  private static Collections.IndexingEffort effort(HnswConfig.Effort effort) {
+    return switch (effort) {
+      case LOW -> Collections.IndexingEffort.IndexingEffortLow;
+      case MEDIUM -> Collections.IndexingEffort.IndexingEffortMedium;
+      case HIGH -> Collections.IndexingEffort.IndexingEffortHigh;
+      case XHIGH -> Collections.IndexingEffort.IndexingEffortXHigh;
+    };
+  }
+
+  static RescoringStrategy rescoring(Collections.RescoringStrategy rescoring) {
+    return switch (rescoring) {
+      case RescoringAuto -> RescoringStrategy.AUTO;
+      case RescoringBySegment -> RescoringStrategy.BY_SEGMENT;
+      case RescoringByShard -> RescoringStrategy.BY_SHARD;
+      case UNRECOGNIZED -> throw new InvalidArgumentException("Malformed rescoring strategy");
+    };
+  }
+
+  static Collections.RescoringStrategy rescoring(RescoringStrategy rescoring) {
+    return switch (rescoring) {
+      case AUTO -> Collections.RescoringStrategy.RescoringAuto;
+      case BY_SEGMENT -> Collections.RescoringStrategy.RescoringBySegment;
+      case BY_SHARD -> Collections.RescoringStrategy.RescoringByShard;
+    };
   }
 
   static OptimizersConfig optimizers(Collections.OptimizersConfigDiff optimizers) {

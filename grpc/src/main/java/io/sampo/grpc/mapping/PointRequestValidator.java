@@ -258,6 +258,12 @@ public final class PointRequestValidator {
     if (params.hasHnswEf()) {
       v.atLeast(path + ".hnsw_ef", params.getHnswEf(), 1);
     }
+    if (params.hasMaxSparseDims()) {
+      v.atLeast(path + ".max_sparse_dims", params.getMaxSparseDims(), 1);
+      if (params.getExact()) {
+        v.add(path + ".max_sparse_dims", RequestLimits.NOT_WITH_EXACT);
+      }
+    }
     if (params.getQuantization().hasOversampling()) {
       RequestLimits.OVERSAMPLING.check(
           v, path + ".quantization.oversampling", params.getQuantization().getOversampling());

@@ -1,5 +1,6 @@
 package io.sampo.grpc.mapping;
 
+import io.sampo.cluster.data.collection.api.QueryBatchRequest;
 import io.sampo.cluster.data.collection.api.RequestLimits;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Points;
@@ -11,8 +12,6 @@ import io.sampo.storage.model.Query;
 import io.sampo.storage.model.QueryRequest;
 import io.sampo.storage.model.QueryRequest.LookupLocation;
 import io.sampo.storage.model.QueryRequest.Prefetch;
-import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.VectorInput;
 import io.sampo.storage.payload.Datetimes;
@@ -40,7 +39,20 @@ public final class QueryMapper {
             query.hasWithPayload(), query.getWithPayload(), PayloadSelector.NONE),
         PointAndFieldSelectorMapper.vectors(query.hasWithVectors(), query.getWithVectors()),
         query.hasLookupFrom() ? lookup(query.getLookupFrom()) : null,
-        query.hasShardKeySelector() ? ShardKeyMapper.selector(query.getShardKeySelector()) : null);
+        query.hasShardKeySelector() ? ShardKeyMapper.selector(query.getShardKeySelector()) : null,
+        query.getWithPrefetchScores().getEnable());
+  }
+
+  public static QueryBatchRequest batch(Points.QueryBatchPoints batch) {
+    return new QueryBatchRequest(
+        batch.getQueryPointsList().stream().map(QueryMapper::query).toList(),
+        switch (batch.getOnError()) {
+          case FailBatch -> QueryBatchRequest.OnError.FAIL_BATCH;
+          case FailQuery -> QueryBatchRequest.OnError.FAIL_QUERY;
+          case UNRECOGNIZED ->
+              throw new InvalidArgumentException(
+                  "unknown BatchErrorMode value " + batch.getOnErrorValue());
+        });
   }
 
   /** Maps a legacy {@code Search} request to a nearest-neighbor query. */
@@ -110,7 +122,8 @@ public final class QueryMapper {
             ? new SearchParams.Acorn(
                 acorn.getEnable(), acorn.hasMaxSelectivity() ? acorn.getMaxSelectivity() : null)
             : null,
-        params.hasIdf() ? corpus(params.getIdf()) : null);
+        params.hasIdf() ? corpus(params.getIdf()) : null,
+        OptionalProtoFields.number(params.hasMaxSparseDims(), params.getMaxSparseDims()));
   }
 
   private static Filter corpus(Points.IdfParams idf) {
@@ -189,11 +202,7 @@ public final class QueryMapper {
   }
 
   private static Query recommend(Points.RecommendInput recommend) {
-    if (recommend.getPositiveCount() == 0
-        && recommend.getStrategy() == Points.RecommendStrategy.AverageVector) {
-      throw new RejectedException(
-          new Rejection.BadInput("Positive vectors should not be empty with `average` strategy"));
-    }
+
     return new Query.Recommend(
         VectorMapper.inputs(recommend.getPositiveList()),
         VectorMapper.inputs(recommend.getNegativeList()),

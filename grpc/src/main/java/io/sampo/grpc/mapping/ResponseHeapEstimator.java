@@ -4,6 +4,7 @@ import io.sampo.storage.model.DistanceMatrix;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.PointGroup;
 import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.PrefetchResult;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorValue;
@@ -28,6 +29,7 @@ public final class ResponseHeapEstimator {
   private static final long OFFSET_BYTES = 32;
 
   private static final long SCALAR_BYTES = 64;
+  private static final long PREFETCH_RESULT_BYTES = 128;
   private static final long STRING_BYTES = 96;
   private static final long LIST_BYTES = 200;
   private static final long STRUCT_BYTES = 320;
@@ -52,6 +54,12 @@ public final class ResponseHeapEstimator {
     }
     if (bytes > MAX_UNRESERVED_BYTES) {
       reserve(memory, lists.stream().flatMap(List::stream).map(ScoredPoint::toRecord));
+      memory.grow(
+          PREFETCH_RESULT_BYTES
+              * lists.stream()
+                  .flatMap(List::stream)
+                  .mapToLong(hit -> PrefetchResult.count(hit.prefetch()))
+                  .sum());
     }
   }
 

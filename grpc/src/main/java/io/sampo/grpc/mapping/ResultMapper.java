@@ -1,8 +1,11 @@
 package io.sampo.grpc.mapping;
 
+import io.sampo.cluster.data.collection.api.QueryError;
+import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.proto.Points;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.PrefetchResult;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.ScrollPage;
 import io.sampo.storage.model.UpdateResult;
@@ -44,6 +47,9 @@ public final class ResultMapper {
     }
     OptionalProtoFields.set(hit.shardKey(), key -> result.setShardKey(ShardKeyMapper.key(key)));
     OptionalProtoFields.set(hit.orderValue(), value -> result.setOrderValue(order(value)));
+    if (hit.prefetch() != null) {
+      hit.prefetch().forEach(prefetch -> result.addPrefetch(prefetch(prefetch)));
+    }
     return result.build();
   }
 
@@ -51,11 +57,40 @@ public final class ResultMapper {
     return hits.stream().map(hit -> hit(hit, form)).toList();
   }
 
-  public static List<Points.BatchResult> batch(
-      List<List<ScoredPoint>> batch, VectorOutputFormat form) {
+  public static List<Points.BatchResult> batch(List<QueryResult> batch, VectorOutputFormat form) {
     return batch.stream()
-        .map(hits -> Points.BatchResult.newBuilder().addAllResult(hits(hits, form)).build())
+        .map(
+            query -> {
+              var result = Points.BatchResult.newBuilder().addAllResult(hits(query.hits(), form));
+              OptionalProtoFields.set(query.error(), error -> result.setError(error(error)));
+              return result.build();
+            })
         .toList();
+  }
+
+  private static Points.QueryBatchError error(QueryError error) {
+    var result =
+        Points.QueryBatchError.newBuilder()
+            .setMessage(error.message())
+            .setCode(
+                switch (error.code()) {
+                  case POINT_NOT_FOUND -> Points.QueryBatchErrorCode.PointNotFound;
+                  case NOT_FOUND -> Points.QueryBatchErrorCode.NotFound;
+                  case BAD_REQUEST -> Points.QueryBatchErrorCode.BadRequest;
+                });
+    OptionalProtoFields.set(error.point(), id -> result.setPointId(PointIdMapper.id(id)));
+    return result.build();
+  }
+
+  private static Points.PrefetchResult prefetch(PrefetchResult prefetch) {
+    var result = Points.PrefetchResult.newBuilder();
+    if (prefetch.score() != null) {
+      result.setScore(prefetch.score());
+    } else if (prefetch.isHit()) {
+      result.setUnscored(Points.PrefetchResultUnscored.getDefaultInstance());
+    }
+    prefetch.inner().forEach(inner -> result.addPrefetch(prefetch(inner)));
+    return result.build();
   }
 
   private static Points.OrderValue order(OrderValue value) {

@@ -39,7 +39,8 @@ final class StrictModeMapper {
         strict.hasMultivectorConfig() ? multi(strict.getMultivectorConfig()) : null,
         strict.hasSparseConfig() ? sparse(strict.getSparseConfig()) : null,
         number(strict.hasMaxPayloadIndexCount(), strict.getMaxPayloadIndexCount()),
-        unsigned(strict.hasMaxResidentMemoryPercent(), strict.getMaxResidentMemoryPercent()));
+        unsigned(strict.hasMaxResidentMemoryPercent(), strict.getMaxResidentMemoryPercent()),
+        bool(strict.hasRequireTenantFilter(), strict.getRequireTenantFilter()));
   }
 
   private static @Nullable Map<String, Long> multi(Collections.StrictModeMultivectorConfig config) {
@@ -91,6 +92,7 @@ final class StrictModeMapper {
     set(strict.conditionMaxSize(), result::setConditionMaxSize);
     set(strict.maxPayloadIndexCount(), result::setMaxPayloadIndexCount);
     setInt(strict.maxResidentMemoryPercent(), result::setMaxResidentMemoryPercent);
+    set(strict.requireTenantFilter(), result::setRequireTenantFilter);
     if (strict.multivectorMaxVectors() != null) {
       var multi = result.getMultivectorConfigBuilder();
       strict

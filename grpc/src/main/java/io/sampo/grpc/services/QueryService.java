@@ -4,6 +4,8 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.data.collection.api.QueryBatchRequest;
+import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.grpc.call.Call;
 import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.grpc.mapping.AggregationMapper;
@@ -135,7 +137,7 @@ public final class QueryService {
     return batch(
         call,
         m.getCollectionName(),
-        m.getQueryPointsList().stream().map(QueryMapper::query).toList(),
+        QueryMapper.batch(m),
         results ->
             Points.QueryBatchResponse.newBuilder()
                 .addAllResult(results)
@@ -150,7 +152,7 @@ public final class QueryService {
     return batch(
         call,
         m.getCollectionName(),
-        m.getSearchPointsList().stream().map(QueryMapper::search).toList(),
+        new QueryBatchRequest(m.getSearchPointsList().stream().map(QueryMapper::search).toList()),
         results ->
             Points.SearchBatchResponse.newBuilder()
                 .addAllResult(results)
@@ -165,7 +167,8 @@ public final class QueryService {
     return batch(
         call,
         m.getCollectionName(),
-        m.getRecommendPointsList().stream().map(LegacyQueryMapper::recommend).toList(),
+        new QueryBatchRequest(
+            m.getRecommendPointsList().stream().map(LegacyQueryMapper::recommend).toList()),
         results ->
             Points.RecommendBatchResponse.newBuilder()
                 .addAllResult(results)
@@ -180,7 +183,8 @@ public final class QueryService {
     return batch(
         call,
         m.getCollectionName(),
-        m.getDiscoverPointsList().stream().map(LegacyQueryMapper::discover).toList(),
+        new QueryBatchRequest(
+            m.getDiscoverPointsList().stream().map(LegacyQueryMapper::discover).toList()),
         results ->
             Points.DiscoverBatchResponse.newBuilder()
                 .addAllResult(results)
@@ -191,14 +195,16 @@ public final class QueryService {
   private <A extends MessageLite> CompletionStage<A> batch(
       Call<? extends Message> call,
       String collection,
-      List<QueryRequest> queries,
+      QueryBatchRequest queries,
       Function<List<Points.BatchResult>, A> buildResponse) {
     return points
         .queryBatch(collection, queries, RequestOptionsMapper.read(call))
         .thenApply(
             batch ->
                 VectorOutputFormat.ofBatch(
-                    call, batch, form -> buildResponse.apply(ResultMapper.batch(batch, form))));
+                    call,
+                    batch.stream().map(QueryResult::hits).toList(),
+                    form -> buildResponse.apply(ResultMapper.batch(batch, form))));
   }
 
   // Grouped queries.

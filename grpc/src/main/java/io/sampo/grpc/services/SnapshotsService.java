@@ -1,5 +1,6 @@
 package io.sampo.grpc.services;
 
+import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.operations.snapshot.SnapshotEntry;
@@ -19,12 +20,19 @@ import io.sampo.proto.SnapshotsService.ListFullSnapshotsRequest;
 import io.sampo.proto.SnapshotsService.ListSnapshotsRequest;
 import io.sampo.proto.SnapshotsService.ListSnapshotsResponse;
 import io.sampo.proto.SnapshotsService.SnapshotDescription;
+import io.sampo.storage.shard.Failures;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The {@code qdrant.Snapshots} service. */
 public final class SnapshotsService {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotsService.class);
+
   private final SnapshotsApi snapshots;
 
   private SnapshotsService(SnapshotsApi snapshots) {
@@ -77,15 +85,17 @@ public final class SnapshotsService {
     return new SnapshotScope.OfCollection(name);
   }
 
-  private CompletionStage<CreateSnapshotResponse> create(Call<?> call, SnapshotScope scope) {
-    return snapshots
-        .create(scope)
+  private CompletionStage<CreateSnapshotResponse> create(
+      Call<? extends Message> call, SnapshotScope scope) {
+    return awaited(call, snapshots.create(scope))
         .thenApply(
-            made ->
-                CreateSnapshotResponse.newBuilder()
-                    .setSnapshotDescription(description(made))
-                    .setTime(call.seconds())
-                    .build());
+            created -> {
+              var response = CreateSnapshotResponse.newBuilder().setTime(call.seconds());
+              created
+                  .map(SnapshotsService::description)
+                  .ifPresent(response::setSnapshotDescription);
+              return response.build();
+            });
   }
 
   private CompletionStage<ListSnapshotsResponse> list(Call<?> call, SnapshotScope scope) {
@@ -101,10 +111,29 @@ public final class SnapshotsService {
   }
 
   private CompletionStage<DeleteSnapshotResponse> delete(
-      Call<?> call, SnapshotScope scope, String name) {
-    return snapshots
-        .delete(scope, name)
+      Call<? extends Message> call, SnapshotScope scope, String name) {
+    return awaited(call, snapshots.delete(scope, name))
         .thenApply(_ -> DeleteSnapshotResponse.newBuilder().setTime(call.seconds()).build());
+  }
+
+  /**
+   * Returns the work's result. With {@code wait=false}, returns none at once and logs a failure.
+   */
+  private static <T> CompletionStage<Optional<T>> awaited(
+      Call<? extends Message> call, CompletionStage<T> work) {
+    var request = call.message();
+    var wait = request.getDescriptorForType().findFieldByName("wait");
+    if (!request.hasField(wait) || (Boolean) request.getField(wait)) {
+      return work.thenApply(Optional::of);
+    }
+    work.whenComplete(
+        (_, failure) -> {
+          if (failure != null) {
+            LOG.warn(
+                "A background snapshot operation failed: {}", Failures.cause(failure).getMessage());
+          }
+        });
+    return CompletableFuture.completedStage(Optional.empty());
   }
 
   /** Maps a snapshot's description. Its wall-clock creation time is sent as UTC, to match REST. */

@@ -13,12 +13,14 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** The endpoints for the cluster, its peers and its metadata. */
 public final class ClusterRoutes {
   private static final String KEY = "/cluster/metadata/keys/{key}";
+  private static final String SHARED_INDEXING = "/cluster/settings/shared_indexing";
 
   private final ClusterApi cluster;
 
@@ -41,6 +43,8 @@ public final class ClusterRoutes {
             RequiredAccess.MANAGE, "DELETE", "/cluster/peer/{peer_id}/drain", routes::cancelDrain),
         Route.withoutBody(RequiredAccess.READ_ALL, "GET", "/cluster/plan", routes::plan),
         Route.withBody(RequiredAccess.MANAGE, "PUT", "/cluster/plan", routes::balance),
+        Route.withoutBody(RequiredAccess.READ_ALL, "GET", SHARED_INDEXING, _ -> sharedIndexing()),
+        Route.withoutBody(RequiredAccess.MANAGE, "PUT", SHARED_INDEXING, _ -> sharedIndexing()),
         Route.withoutBody(
             RequiredAccess.READ_ALL, "GET", "/cluster/metadata/keys", routes::metadataKeys),
         Route.withoutBody(RequiredAccess.READ_ALL, "GET", KEY, routes::metadata),
@@ -159,5 +163,10 @@ public final class ClusterRoutes {
   private CompletionStage<RestResponse> collection(RestCall call) {
     return RestResponseFactory.later(
         cluster.collection(RequestParamParser.collection(call)), ClusterStatusWriter::collection);
+  }
+
+  private static CompletionStage<RestResponse> sharedIndexing() {
+    return CompletableFuture.failedStage(
+        new RejectedException(new Rejection.NotImplemented("the shared indexing service")));
   }
 }

@@ -2,6 +2,7 @@ package io.sampo.http.routes;
 
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.data.collection.api.QueryBatchRequest;
 import io.sampo.http.json.JsonPageWriter;
 import io.sampo.http.json.request.AggregationReader;
 import io.sampo.http.json.request.LegacySearchReader;
@@ -151,7 +152,11 @@ public final class PointRoutes {
   }
 
   private Route searchBatch(String path, RequestBodyParser.Parser<List<QueryRequest>> form) {
-    return read(path, form, points::queryBatchPages, PagedResultWriter::hitLists);
+    return read(
+        path,
+        (json, at) -> new QueryBatchRequest(form.read(json, at)),
+        points::queryBatchPages,
+        PagedResultWriter::hitLists);
   }
 
   private Route groups(String path, RequestBodyParser.Parser<GroupRequest> form) {

@@ -260,7 +260,7 @@ class ClusterRoutesTest {
     peers.put(TWO, new ClusterTelemetry.Peer("http://127.0.0.1:23006/", Optional.empty()));
     var replica =
         new ClusterTelemetry.Replica(
-            ONE, ReplicaState.ACTIVE, "green", 0, 608, 4864, 38, 38, Map.of("", 38L));
+            ONE, ReplicaState.ACTIVE, "green", 0, 608, 4864, 38, 38, Map.of("", 38L), null);
     cluster.telemetry =
         new ClusterTelemetry(
             new TreeMap<>(

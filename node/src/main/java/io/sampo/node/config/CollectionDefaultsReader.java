@@ -101,15 +101,29 @@ final class CollectionDefaultsReader {
   }
 
   private static HnswConfig hnsw(MergedConfig from) {
-    return new HnswConfig(
-        from.whole("storage.hnsw_index.m"),
-        from.whole("storage.hnsw_index.ef_construct"),
-        from.whole("storage.hnsw_index.full_scan_threshold_kb"),
-        from.whole("storage.hnsw_index.max_indexing_threads"),
-        from.flag("storage.hnsw_index.on_disk"),
-        from.wholeOrNull("storage.hnsw_index.payload_m"),
-        from.flagOrNull("storage.hnsw_index.inline_storage"),
-        from.wordOrNull("storage.hnsw_index.memory", Memory.class));
+    var method =
+        new HnswConfig(
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            from.wordOrNull("storage.hnsw_index.indexing_algorithm", HnswConfig.Algorithm.class),
+            from.wordOrNull("storage.hnsw_index.indexing_effort", HnswConfig.Effort.class));
+    // Applied as a change, so that the effort replaces the default ef_construct.
+    return method.over(
+        new HnswConfig(
+            from.whole("storage.hnsw_index.m"),
+            from.whole("storage.hnsw_index.ef_construct"),
+            from.whole("storage.hnsw_index.full_scan_threshold_kb"),
+            from.whole("storage.hnsw_index.max_indexing_threads"),
+            from.flag("storage.hnsw_index.on_disk"),
+            from.wholeOrNull("storage.hnsw_index.payload_m"),
+            from.flagOrNull("storage.hnsw_index.inline_storage"),
+            from.wordOrNull("storage.hnsw_index.memory", Memory.class)));
   }
 
   private static StrictModeConfig strictMode(MergedConfig from, String section) {
@@ -134,6 +148,7 @@ final class CollectionDefaultsReader {
         null,
         null,
         from.wholeOrNull(section + "max_payload_index_count"),
-        from.wholeOrNull(section + "max_resident_memory_percent"));
+        from.wholeOrNull(section + "max_resident_memory_percent"),
+        from.flagOrNull(section + "require_tenant_filter"));
   }
 }

@@ -2,6 +2,7 @@ package io.sampo.node.config;
 
 import io.sampo.node.config.ConfigKey.Support;
 import io.sampo.storage.engine.Scrubber;
+import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.QuantizationConfig;
 import java.util.Arrays;
@@ -179,6 +180,9 @@ final class ConfigKeyRegistry {
         "storage.hnsw_index.payload_m", new ConfigValueType.IntegerRange(0, 10_000), EFFECTIVE);
     optional("storage.hnsw_index.inline_storage", new ConfigValueType.Flag(), EFFECTIVE);
     optional("storage.hnsw_index.memory", oneOf(Memory.values()), EFFECTIVE);
+    optional(
+        "storage.hnsw_index.indexing_algorithm", oneOf(HnswConfig.Algorithm.values()), EFFECTIVE);
+    optional("storage.hnsw_index.indexing_effort", oneOf(HnswConfig.Effort.values()), EFFECTIVE);
     optional("storage.hnsw_global_config", new ConfigValueType.Tree(), LATER);
     for (var section : List.of("storage.optimizers.", "storage.optimizers_overwrite.")) {
       for (var size : List.of("max_segment_size", "memmap_threshold", "indexing_threshold")) {
@@ -441,7 +445,8 @@ final class ConfigKeyRegistry {
             "enabled",
             "unindexed_filtering_retrieve",
             "unindexed_filtering_update",
-            "search_allow_exact")) {
+            "search_allow_exact",
+            "require_tenant_filter")) {
       optional(section + flag, new ConfigValueType.Flag(), EFFECTIVE);
     }
     for (var limit :

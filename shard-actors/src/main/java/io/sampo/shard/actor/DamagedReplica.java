@@ -94,6 +94,11 @@ record DamagedReplica(ReplicaState state, String why) implements ReplicaHandle {
   }
 
   @Override
+  public VersionVector versionVector() {
+    return VersionVector.NONE;
+  }
+
+  @Override
   public CompletionStage<ReplicaFsmState> replica() {
     return rejectedLater("Get Info");
   }

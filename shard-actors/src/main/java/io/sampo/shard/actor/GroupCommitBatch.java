@@ -72,6 +72,11 @@ final class GroupCommitBatch {
     return last.lastOperation();
   }
 
+  /** Returns the replica's state once the events are persisted. */
+  ReplicaFsmState lastState() {
+    return last;
+  }
+
   /** Sends the operations that originate at this replica to the shard's other replicas. */
   void send(ReplicaId replica, Replicator copying) {
     var fresh = new ArrayList<OperationLogged>();

@@ -67,7 +67,7 @@ final class LocalReplica implements ReplicaHandle {
   private volatile boolean closed;
   private volatile boolean confirmed;
   private volatile boolean paused;
-  private volatile long lastOperation;
+  private volatile ReplicaFsmState logged = ReplicaFsmState.NEW;
   private final AtomicInteger epoch = new AtomicInteger();
   private int lastClock;
 
@@ -134,14 +134,14 @@ final class LocalReplica implements ReplicaHandle {
     actor = self;
     actorEnded = false;
     paused = false;
-    logged(replica.lastOperation());
+    logged(replica);
     become(replica.state());
     dependencies.onOpened().accept(id);
   }
 
-  /** Records the sequence number of the last event in the WAL. */
-  void logged(long operation) {
-    lastOperation = operation;
+  /** Records the state after the last event in the WAL. */
+  void logged(ReplicaFsmState state) {
+    logged = state;
   }
 
   /** Makes updates wait while the actor is restarted on new files. */
@@ -307,7 +307,12 @@ final class LocalReplica implements ReplicaHandle {
 
   @Override
   public long lastOperation() {
-    return lastOperation;
+    return logged.lastOperation();
+  }
+
+  @Override
+  public VersionVector versionVector() {
+    return logged.versionVector();
   }
 
   @Override

@@ -180,7 +180,7 @@ final class ReplicaCommandHandler {
 
   private void logged(GroupCommitBatch group) {
     persisting = null;
-    replica.logged(group.lastOperation());
+    replica.logged(group.lastState());
     group.logged(worker);
     if (flushes.logged(group.bytes())) {
       shell.tell(new Command.FlushDue());
@@ -200,13 +200,13 @@ final class ReplicaCommandHandler {
       case ReplicaCommandResult.Accepted(var event) ->
           new Step.Persist(
               List.of(event),
-              _ -> {
+              after -> {
                 LOG.info(
                     "{}: {} -> {} (replica state)",
                     worker.folder(),
                     state.state().label(),
                     next.label());
-                replica.logged(event.operation());
+                replica.logged(after);
                 publish.run();
               });
       case ReplicaCommandResult.Rejected(var why) ->
@@ -223,8 +223,8 @@ final class ReplicaCommandHandler {
     }
     return new Step.Persist(
         List.of(event),
-        _ -> {
-          replica.logged(event.operation());
+        after -> {
+          replica.logged(after);
           adopt.done().complete(null);
         });
   }

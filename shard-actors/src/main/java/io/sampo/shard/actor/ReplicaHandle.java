@@ -98,6 +98,9 @@ public interface ReplicaHandle {
   /** Returns the last WAL event's sequence number; 0 if there is none or before the replay. */
   long lastOperation();
 
+  /** Returns the replicated operations logged so far; none before the replay. */
+  VersionVector versionVector();
+
   /** Returns the FSM state after all events logged so far. Fails if the replica closes. */
   CompletionStage<ReplicaFsmState> replica();
 

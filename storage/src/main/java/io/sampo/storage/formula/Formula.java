@@ -2,11 +2,8 @@ package io.sampo.storage.formula;
 
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Expression;
-import io.sampo.storage.model.GeoPoint;
-import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.payload.Datetimes;
-import io.sampo.storage.payload.GeoPredicates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.DoubleBinaryOperator;
@@ -57,7 +54,7 @@ public final class Formula {
       case Expression.Constant(var value) -> _ -> value;
       case Expression.Variable(var name) -> variable(name);
       case Expression.Test(var condition) -> test(condition);
-      case Expression.GeoDistance(var origin, var to) -> distance(origin, to);
+      case Expression.GeoDistance(var origin, var to) -> values.distance(origin, to);
       case Expression.Datetime(var text) -> datetime(text);
       case Expression.DatetimeKey(var key) -> values.moment(key);
       case Expression.Mult(var factors) -> product(terms(factors));
@@ -90,14 +87,6 @@ public final class Formula {
     int number = conditions.size();
     conditions.add(condition);
     return point -> point.holds(number) ? 1 : 0;
-  }
-
-  private CompiledExpression distance(GeoPoint origin, JsonPath to) {
-    var place = values.place(to);
-    return point -> {
-      var found = place.of(point);
-      return GeoPredicates.metres(origin.lon(), origin.lat(), found.lon(), found.lat());
-    };
   }
 
   private static CompiledExpression datetime(String text) {

@@ -9,7 +9,8 @@ import io.sampo.storage.payload.GeoPredicates;
 import io.sampo.storage.payload.PathReader;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import java.util.List;
-import java.util.function.IntPredicate;
+import java.util.function.DoubleBinaryOperator;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class VariableResolver {
   private static final double MICROS_PER_SECOND = 1e6;
-  private static final int NOTHING = -1;
-  private static final int SEVERAL = -2;
+
   private static final String NUMBER = "number";
   private static final String NO_NUMBER = "Value is not a number";
 
@@ -31,13 +31,8 @@ final class VariableResolver {
   }
 
   /** Decodes the CBOR value at offset {@code at}, or returns {@code null} for another type. */
-  private interface ValueDecoder<T> {
-    @Nullable T read(byte[] bytes, int at);
-  }
-
-  /** Extracts a variable's value from a point. */
-  interface Value<T> {
-    T of(FormulaInputs point);
+  private interface ValueDecoder {
+    @Nullable Double read(byte[] bytes, int at);
   }
 
   /** Compiles a prefetch score variable. A point not in that prefetch gets the default, or 0. */
@@ -52,46 +47,78 @@ final class VariableResolver {
   }
 
   CompiledExpression number(JsonPath path) {
-    var value = value(path, NUMBER, NO_NUMBER, VariableResolver::numberAt);
-    return value::of;
+    return single(path, NUMBER, NO_NUMBER, VariableResolver::numberAt);
   }
 
   /** Compiles a datetime variable, evaluated as epoch seconds. */
   CompiledExpression moment(JsonPath path) {
-    var value = value(path, "datetime", "Value is not a datetime", VariableResolver::momentAt);
-    return value::of;
+    return single(path, "datetime", "Value is not a datetime", VariableResolver::momentAt);
   }
 
-  Value<GeoPoint> place(JsonPath path) {
-    return value(path, "geo point", "Value is not a geo point", VariableResolver::placeAt);
+  /** Compiles the distance in meters to the nearest geo point at a path. */
+  CompiledExpression distance(GeoPoint origin, JsonPath path) {
+    return value(
+        path,
+        "geo point",
+        "Value is not a geo point",
+        (bytes, at) -> {
+          var to = placeAt(bytes, at);
+          return to == null
+              ? null
+              : GeoPredicates.metres(origin.lon(), origin.lat(), to.lon(), to.lat());
+        },
+        Math::min);
   }
 
-  private <T> Value<T> value(JsonPath path, String type, String otherType, ValueDecoder<T> form) {
+  /** Compiles a variable for which several values are an error. */
+  private CompiledExpression single(
+      JsonPath path, String type, String otherType, ValueDecoder decoder) {
+    return value(
+        path,
+        type,
+        otherType,
+        decoder,
+        (_, _) -> {
+          throw FormulaErrors.noValue(type, path.text(), otherType);
+        });
+  }
+
+  private CompiledExpression value(
+      JsonPath path,
+      String type,
+      String otherType,
+      ValueDecoder decoder,
+      DoubleBinaryOperator combine) {
     var reader = new PathReader(path);
     var name = path.text();
-    var given = given(name, type, otherType, form);
+    var given = given(name, type, otherType, decoder);
     return point -> {
       var payload = point.payload();
       var index = point.indexType(path);
-      int at = only(reader, payload, value -> isIndexed(index, payload, value));
-      if (at == SEVERAL) {
-        throw FormulaErrors.noValue(type, name, otherType);
+      double[] result = {Double.NaN};
+      forEachValue(
+          reader,
+          payload,
+          at -> {
+            if (isIndexed(index, payload, at)) {
+              var found = decoder.read(payload, at);
+              if (found == null) {
+                throw FormulaErrors.noValue(type, name, otherType);
+              }
+              result[0] = Double.isNaN(result[0]) ? found : combine.applyAsDouble(result[0], found);
+            }
+          });
+      if (!Double.isNaN(result[0])) {
+        return result[0];
       }
-      if (at == NOTHING) {
-        if (given == null) {
-          throw FormulaErrors.noValue(type, name, "No value found in a payload nor defaults");
-        }
-        return given;
+      if (given == null) {
+        throw FormulaErrors.noValue(type, name, "No value found in a payload nor defaults");
       }
-      var found = form.read(payload, at);
-      if (found == null) {
-        throw FormulaErrors.noValue(type, name, otherType);
-      }
-      return found;
+      return given;
     };
   }
 
-  private <T> @Nullable T given(String name, String type, String otherType, ValueDecoder<T> form) {
+  private @Nullable Double given(String name, String type, String otherType, ValueDecoder form) {
     int at =
         new PathReader(new JsonPath(name, List.of(new JsonPath.Step.Key(name)))).first(defaults, 0);
     if (at < 0) {
@@ -104,12 +131,8 @@ final class VariableResolver {
     return value;
   }
 
-  /**
-   * Returns the offset of the only non-null value or array element at the path that {@code counts}
-   * accepts: -1 if there is none, -2 if there are several.
-   */
-  private static int only(PathReader reader, byte[] payload, IntPredicate counts) {
-    int[] found = {NOTHING};
+  /** Passes the offset of each non-null value or array element at the path to {@code action}. */
+  private static void forEachValue(PathReader reader, byte[] payload, IntConsumer action) {
     reader.visit(
         payload,
         0,
@@ -117,18 +140,13 @@ final class VariableResolver {
           boolean isArray = Cbor.isArray(bytes, at);
           int element = isArray ? Cbor.content(bytes, at) : at;
           for (int left = isArray ? Cbor.count(bytes, at) : 1; left > 0; left--) {
-            if (!Cbor.isNull(bytes, element) && counts.test(element)) {
-              if (found[0] != NOTHING) {
-                found[0] = SEVERAL;
-                return true;
-              }
-              found[0] = element;
+            if (!Cbor.isNull(bytes, element)) {
+              action.accept(element);
             }
             element = Cbor.skip(bytes, element);
           }
           return false;
         });
-    return found[0];
   }
 
   /** Returns false if a numeric, datetime or geo index skips the value at offset {@code at}. */

@@ -16,7 +16,38 @@ public record QueryRequest(
     PayloadSelector payload,
     VectorSelector vectors,
     @Nullable LookupLocation lookupFrom,
-    @Nullable ShardKeySelector shardKey) {
+    @Nullable ShardKeySelector shardKey,
+    boolean withPrefetchScores) {
+
+  /** Creates a request that returns no prefetch scores. */
+  public QueryRequest(
+      List<Prefetch> prefetch,
+      @Nullable Query query,
+      String using,
+      @Nullable Filter filter,
+      SearchParams params,
+      @Nullable Float scoreThreshold,
+      int limit,
+      int offset,
+      PayloadSelector payload,
+      VectorSelector vectors,
+      @Nullable LookupLocation lookupFrom,
+      @Nullable ShardKeySelector shardKey) {
+    this(
+        prefetch,
+        query,
+        using,
+        filter,
+        params,
+        scoreThreshold,
+        limit,
+        offset,
+        payload,
+        vectors,
+        lookupFrom,
+        shardKey,
+        false);
+  }
 
   public QueryRequest limitedTo(int other) {
     return new QueryRequest(
@@ -31,7 +62,8 @@ public record QueryRequest(
         payload,
         vectors,
         lookupFrom,
-        shardKey);
+        shardKey,
+        withPrefetchScores);
   }
 
   /** A sub-query whose results are the candidates of the enclosing query. */

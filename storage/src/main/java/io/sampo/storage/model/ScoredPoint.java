@@ -1,5 +1,6 @@
 package io.sampo.storage.model;
 
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version operation number of the point's last change
  * @param score the client-facing score: a similarity, or a distance for Euclid and Manhattan
+ * @param prefetch the results in the query's prefetches, in their order; never sent between peers
  */
 public record ScoredPoint(
     PointId id,
@@ -16,7 +18,21 @@ public record ScoredPoint(
     @Nullable Payload payload,
     @Nullable Map<String, VectorValue> vectors,
     @Nullable ShardKey shardKey,
-    @Nullable OrderValue orderValue) {
+    @Nullable OrderValue orderValue,
+    @Nullable List<PrefetchResult> prefetch) {
+
+  /** Creates a hit without prefetch results. */
+  public ScoredPoint(
+      PointId id,
+      long version,
+      float score,
+      @Nullable Payload payload,
+      @Nullable Map<String, VectorValue> vectors,
+      @Nullable ShardKey shardKey,
+      @Nullable OrderValue orderValue) {
+    this(id, version, score, payload, vectors, shardKey, orderValue, null);
+  }
+
   /** Returns a hit for a query without scoring, with score 1 and version 0. */
   public static ScoredPoint unscored(PointId id) {
     return new ScoredPoint(id, 0, 1, null, null, null, null);
@@ -30,12 +46,12 @@ public record ScoredPoint(
 
   /** Returns a copy without payload and vectors. */
   public ScoredPoint bare() {
-    return new ScoredPoint(id, version, score, null, null, shardKey, orderValue);
+    return new ScoredPoint(id, version, score, null, null, shardKey, orderValue, prefetch);
   }
 
   public ScoredPoint withContent(
       @Nullable Payload content, @Nullable Map<String, VectorValue> values) {
-    return new ScoredPoint(id, version, score, content, values, shardKey, orderValue);
+    return new ScoredPoint(id, version, score, content, values, shardKey, orderValue, prefetch);
   }
 
   /** Converts the hit to a record, dropping score and version. */
@@ -44,11 +60,15 @@ public record ScoredPoint(
   }
 
   public ScoredPoint with(float other) {
-    return new ScoredPoint(id, version, other, payload, vectors, shardKey, orderValue);
+    return new ScoredPoint(id, version, other, payload, vectors, shardKey, orderValue, prefetch);
   }
 
   /** Returns a copy labelled with a shard key, which is {@code null} with automatic sharding. */
   public ScoredPoint of(@Nullable ShardKey key) {
-    return new ScoredPoint(id, version, score, payload, vectors, key, orderValue);
+    return new ScoredPoint(id, version, score, payload, vectors, key, orderValue, prefetch);
+  }
+
+  public ScoredPoint withPrefetch(@Nullable List<PrefetchResult> results) {
+    return new ScoredPoint(id, version, score, payload, vectors, shardKey, orderValue, results);
   }
 }

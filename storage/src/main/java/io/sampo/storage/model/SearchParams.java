@@ -9,9 +9,21 @@ public record SearchParams(
     boolean indexedOnly,
     @Nullable Quantization quantization,
     @Nullable Acorn acorn,
-    @Nullable Filter idfCorpus) {
+    @Nullable Filter idfCorpus,
+    @Nullable Long maxSparseDims) {
 
   public static final SearchParams DEFAULT = new SearchParams(null, false, false, null, null, null);
+
+  /** Creates parameters that keep all dimensions of a sparse query. */
+  public SearchParams(
+      @Nullable Long hnswEf,
+      boolean exact,
+      boolean indexedOnly,
+      @Nullable Quantization quantization,
+      @Nullable Acorn acorn,
+      @Nullable Filter idfCorpus) {
+    this(hnswEf, exact, indexedOnly, quantization, acorn, idfCorpus, null);
+  }
 
   /** Controls how a search uses quantized vectors. */
   public record Quantization(

@@ -1,5 +1,6 @@
 package io.sampo.storage.model;
 
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
@@ -34,4 +35,23 @@ public interface UsageAccount {
 
   /** Returns the request's bytes per hardware usage counter; empty if nothing was counted. */
   Map<Counter, Long> sums();
+
+  /**
+   * Returns the counters of a response by name, with the derived ones; empty if nothing was
+   * counted. Shards are on local disks, so there is no remote IO.
+   */
+  default Map<String, Long> report() {
+    var sums = sums();
+    var report = new LinkedHashMap<String, Long>();
+    sums.forEach((counter, bytes) -> report.put(counter.label(), bytes));
+    if (!sums.isEmpty()) {
+      report.put("remote_io_cached_read", 0L);
+      report.put("remote_io_non_cached_read", 0L);
+      report.put(
+          "updated_bytes",
+          sums.getOrDefault(Counter.VECTOR_IO_WRITE, 0L)
+              + sums.getOrDefault(Counter.PAYLOAD_IO_WRITE, 0L));
+    }
+    return report;
+  }
 }

@@ -29,12 +29,33 @@ public sealed interface VectorValue {
         places[i] = (long) (indices[i] ^ Integer.MIN_VALUE) << Integer.SIZE | i;
       }
       Arrays.sort(places);
-      var sorted = new Sparse(new int[places.length], new float[places.length]);
-      for (int i = 0; i < places.length; i++) {
-        sorted.indices[i] = indices[(int) places[i]];
-        sorted.values[i] = values[(int) places[i]];
+      return select(places);
+    }
+
+    /**
+     * Returns the {@code count} dimensions of largest absolute weight, in their order. Earlier
+     * dimensions win ties.
+     */
+    public Sparse heaviest(long count) {
+      if (count >= indices.length) {
+        return this;
       }
-      return sorted;
+      // Non-negative floats sort like their bits.
+      var ranked = new long[indices.length];
+      Arrays.setAll(
+          ranked, i -> (long) -Float.floatToIntBits(Math.abs(values[i])) << Integer.SIZE | i);
+      Arrays.sort(ranked);
+      return select(Arrays.stream(ranked, 0, (int) count).map(key -> (int) key).sorted().toArray());
+    }
+
+    /** Returns the dimensions whose positions are in the low 32 bits of the keys. */
+    private Sparse select(long[] keys) {
+      var selected = new Sparse(new int[keys.length], new float[keys.length]);
+      for (int i = 0; i < keys.length; i++) {
+        selected.indices[i] = indices[(int) keys[i]];
+        selected.values[i] = values[(int) keys[i]];
+      }
+      return selected;
     }
 
     private boolean isSorted() {

@@ -3,7 +3,11 @@ package io.sampo.storage.schema;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A collection's configuration, including defaults and the user's JSON {@code metadata}. */
+/**
+ * A collection's configuration, including defaults and the user's JSON {@code metadata}.
+ *
+ * @param rescoring {@code null} for {@code auto}, which is neither stored nor reported
+ */
 public record CollectionConfig(
     CollectionParams params,
     HnswConfig hnsw,
@@ -11,15 +15,36 @@ public record CollectionConfig(
     WalConfig wal,
     @Nullable QuantizationConfig quantization,
     @Nullable StrictModeConfig strictMode,
-    @Nullable Map<String, @Nullable Object> metadata) {
+    @Nullable Map<String, @Nullable Object> metadata,
+    @Nullable RescoringStrategy rescoring) {
+
+  /** Creates a configuration with automatic rescoring. */
+  public CollectionConfig(
+      CollectionParams params,
+      HnswConfig hnsw,
+      OptimizersConfig optimizers,
+      WalConfig wal,
+      @Nullable QuantizationConfig quantization,
+      @Nullable StrictModeConfig strictMode,
+      @Nullable Map<String, @Nullable Object> metadata) {
+    this(params, hnsw, optimizers, wal, quantization, strictMode, metadata, null);
+  }
+
   public CollectionConfig withShardNumber(int shards) {
     return new CollectionConfig(
-        params.withShardNumber(shards), hnsw, optimizers, wal, quantization, strictMode, metadata);
+        params.withShardNumber(shards),
+        hnsw,
+        optimizers,
+        wal,
+        quantization,
+        strictMode,
+        metadata,
+        rescoring);
   }
 
   /** Returns a copy with the non-null optimizer settings of {@code over} applied. */
   public CollectionConfig withOptimizers(OptimizersConfig over) {
     return new CollectionConfig(
-        params, hnsw, over.over(optimizers), wal, quantization, strictMode, metadata);
+        params, hnsw, over.over(optimizers), wal, quantization, strictMode, metadata, rescoring);
   }
 }

@@ -12,7 +12,22 @@ public record CollectionDiff(
     @Nullable ParamsDiff params,
     @Nullable QuantizationDiff quantization,
     @Nullable StrictModeConfig strictMode,
-    @Nullable Map<String, @Nullable Object> metadata) {
+    @Nullable Map<String, @Nullable Object> metadata,
+    @Nullable RescoringStrategy rescoring) {
+
+  /** Creates a change that keeps the rescoring strategy. */
+  public CollectionDiff(
+      @Nullable Map<String, VectorDiff> vectors,
+      @Nullable Map<String, SparseVectorParams> sparseVectors,
+      @Nullable HnswConfig hnsw,
+      @Nullable OptimizersConfig optimizers,
+      @Nullable ParamsDiff params,
+      @Nullable QuantizationDiff quantization,
+      @Nullable StrictModeConfig strictMode,
+      @Nullable Map<String, @Nullable Object> metadata) {
+    this(
+        vectors, sparseVectors, hnsw, optimizers, params, quantization, strictMode, metadata, null);
+  }
 
   /** The changeable settings of one dense vector. */
   public record VectorDiff(

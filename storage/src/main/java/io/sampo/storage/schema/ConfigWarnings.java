@@ -8,7 +8,7 @@ import java.util.Optional;
 public final class ConfigWarnings {
   private ConfigWarnings() {}
 
-  /** Returns the warnings, in the order of the collection's vectors. */
+  /** Returns the warnings of a collection. */
   public static List<String> of(CollectionConfig config) {
     var warnings = new ArrayList<String>();
     config
@@ -24,14 +24,41 @@ public final class ConfigWarnings {
                                 "The `hnsw_config.inline_storage` option for vector '%s' %s."
                                         .formatted(name, why)
                                     + " This option will be ignored.")));
+    var vectors = config.params().vectors().byName();
+    vectors.forEach(
+        (name, vector) -> {
+          var hnsw = hnsw(config, vector);
+          if (hnsw.indexingEffort() != null && !hnsw.followsEffort()) {
+            warnings.add(
+                "The `hnsw_config.indexing_effort` option for vector '%s' is overridden by"
+                        .formatted(name)
+                    + " `ef_construct`. This option will be ignored.");
+          }
+        });
+    if (config.rescoring() != null
+        && vectors.values().stream().noneMatch(vector -> isRescorable(config, vector))) {
+      warnings.add(
+          "The `rescoring_strategy` option requires a quantized vector without `inline_storage`."
+              + " This option will be ignored.");
+    }
     return warnings;
+  }
+
+  private static HnswConfig hnsw(CollectionConfig config, VectorParams vector) {
+    return vector.hnswConfig() == null ? config.hnsw() : vector.hnswConfig().over(config.hnsw());
+  }
+
+  private static boolean isRescorable(CollectionConfig config, VectorParams vector) {
+    return (vector.quantizationConfig() != null || config.quantization() != null)
+        && !vector.multivector()
+        && vector.distance() != Distance.MANHATTAN
+        && !Boolean.TRUE.equals(hnsw(config, vector).inlineStorage());
   }
 
   /** Returns why {@code inline_storage} is ignored, or empty if it is off or takes effect. */
   private static Optional<String> whyNotInline(CollectionConfig config, VectorParams vector) {
-    var hnsw =
-        vector.hnswConfig() == null ? config.hnsw() : vector.hnswConfig().over(config.hnsw());
-    if (!Boolean.TRUE.equals(hnsw.inlineStorage())) {
+
+    if (!Boolean.TRUE.equals(hnsw(config, vector).inlineStorage())) {
       return Optional.empty();
     }
     if (vector.multivector()) {

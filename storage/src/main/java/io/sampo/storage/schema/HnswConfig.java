@@ -2,6 +2,7 @@ package io.sampo.storage.schema;
 
 import static io.sampo.storage.schema.SettingOverrides.later;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,9 @@ public record HnswConfig(
     @Nullable Boolean onDisk,
     @Nullable Long payloadM,
     @Nullable Boolean inlineStorage,
-    @Nullable Memory memory) {
+    @Nullable Memory memory,
+    @Nullable Algorithm indexingAlgorithm,
+    @Nullable Effort indexingEffort) {
 
   public static final HnswConfig UNSET =
       new HnswConfig(null, null, null, null, null, null, null, null);
@@ -31,16 +34,72 @@ public record HnswConfig(
   /** Minimum dimension at which {@code inline_storage} takes effect without quantization. */
   public static final int MIN_INLINE_DIMENSION = 64;
 
+  /** Creates settings without an algorithm and an effort. */
+  public HnswConfig(
+      @Nullable Long m,
+      @Nullable Long efConstruct,
+      @Nullable Long fullScanThreshold,
+      @Nullable Long maxIndexingThreads,
+      @Nullable Boolean onDisk,
+      @Nullable Long payloadM,
+      @Nullable Boolean inlineStorage,
+      @Nullable Memory memory) {
+    this(
+        m,
+        efConstruct,
+        fullScanThreshold,
+        maxIndexingThreads,
+        onDisk,
+        payloadM,
+        inlineStorage,
+        memory,
+        null,
+        null);
+  }
+
   /** Returns this configuration with unset fields taken from {@code base}. */
   public HnswConfig over(HnswConfig base) {
     return new HnswConfig(
         later(m, base.m),
-        later(efConstruct, base.efConstruct),
+        later(efConstruct, base.efConstructAt(indexingEffort)),
         later(fullScanThreshold, base.fullScanThreshold),
         later(maxIndexingThreads, base.maxIndexingThreads),
         later(onDisk, base.onDisk),
         later(payloadM, base.payloadM),
         later(inlineStorage, base.inlineStorage),
-        later(memory, base.memory));
+        later(memory, base.memory),
+        later(indexingAlgorithm, base.indexingAlgorithm),
+        later(indexingEffort, base.indexingEffort));
+  }
+
+  /** Returns true if {@code ef_construct} is the value of the effort, and so changes with it. */
+  boolean followsEffort() {
+    return efConstruct != null
+        && efConstruct == Objects.requireNonNullElse(indexingEffort, Effort.MEDIUM).efConstruct;
+  }
+
+  /** Returns {@code ef_construct} after a change of the effort, if there is one. */
+  private @Nullable Long efConstructAt(@Nullable Effort effort) {
+    return effort != null && followsEffort() ? Long.valueOf(effort.efConstruct) : efConstruct;
+  }
+
+  /** How a graph is built: in bulk where that applies, or by one search per point. */
+  public enum Algorithm {
+    AUTO,
+    HNSW
+  }
+
+  /** A preset of {@code ef_construct}, which controls the quality of both build methods. */
+  public enum Effort {
+    LOW(64),
+    MEDIUM(100),
+    HIGH(200),
+    XHIGH(400);
+
+    private final long efConstruct;
+
+    Effort(long efConstruct) {
+      this.efConstruct = efConstruct;
+    }
   }
 }

@@ -21,13 +21,14 @@ public record NewCollection(
     @Nullable QuantizationConfig quantization,
     @Nullable StrictModeConfig strictMode,
     @Nullable Map<String, @Nullable Object> metadata,
-    @Nullable Memory idTracker) {
+    @Nullable Memory idTracker,
+    @Nullable RescoringStrategy rescoring) {
 
   public NewCollection {
     sparseVectors = Collections.unmodifiableMap(new LinkedHashMap<>(sparseVectors));
   }
 
-  /** Creates a request without an {@code idTracker} setting. */
+  /** Creates a request without {@code idTracker} and {@code rescoring}. */
   public NewCollection(
       VectorsConfig vectors,
       Map<String, SparseVectorParams> sparseVectors,
@@ -58,6 +59,7 @@ public record NewCollection(
         quantization,
         strictMode,
         metadata,
+        null,
         null);
   }
 }

@@ -27,13 +27,14 @@ public record StrictModeConfig(
     @Nullable Map<String, Long> multivectorMaxVectors,
     @Nullable Map<String, Long> sparseMaxLength,
     @Nullable Long maxPayloadIndexCount,
-    @Nullable Long maxResidentMemoryPercent) {
+    @Nullable Long maxResidentMemoryPercent,
+    @Nullable Boolean requireTenantFilter) {
 
   /** A configuration with all fields unset. */
   public static final StrictModeConfig UNSET =
       new StrictModeConfig(
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-          null, null, null, null, null, null);
+          null, null, null, null, null, null, null);
 
   /** Returns this configuration with unset fields taken from {@code base}. */
   public StrictModeConfig over(StrictModeConfig base) {
@@ -58,6 +59,7 @@ public record StrictModeConfig(
         later(multivectorMaxVectors, base.multivectorMaxVectors),
         later(sparseMaxLength, base.sparseMaxLength),
         later(maxPayloadIndexCount, base.maxPayloadIndexCount),
-        later(maxResidentMemoryPercent, base.maxResidentMemoryPercent));
+        later(maxResidentMemoryPercent, base.maxResidentMemoryPercent),
+        later(requireTenantFilter, base.requireTenantFilter));
   }
 }

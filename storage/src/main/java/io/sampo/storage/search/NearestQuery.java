@@ -61,6 +61,14 @@ public record NearestQuery(
     return new NearestQuery(field, search, weights, minScore, deadline);
   }
 
+  /** Applies {@code max_sparse_dims}. Call it after IDF, before which BM25 terms weigh the same. */
+  NearestQuery pruned() {
+    var count = search.params().maxSparseDims();
+    return count != null && vector instanceof VectorValue.Sparse sparse
+        ? new NearestQuery(field, search, sparse.heaviest(count), minScore, deadline)
+        : this;
+  }
+
   /** Returns this query with its limit capped at {@code rows}, for sizing allocations. */
   NearestQuery limitedTo(int rows) {
     return search.limit() <= rows

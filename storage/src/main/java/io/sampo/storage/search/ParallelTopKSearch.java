@@ -31,9 +31,6 @@ final class ParallelTopKSearch {
     this.usage = usage;
   }
 
-  /** One task: a range of a searcher's work units. */
-  private record Part(SegmentSearchStrategy searcher, int from, int to) {}
-
   CompletionStage<List<ScoredPoint>> run(Executor executor, int parallelism) {
     var response = new CompletableFuture<List<ScoredPoint>>();
     executor.execute(
@@ -41,7 +38,7 @@ final class ParallelTopKSearch {
           try {
             query.deadline().check();
             var searchers = query.searchers(views);
-            var parts = parts(searchers);
+            var parts = SearchTask.of(searchers);
             if (parts.isEmpty()) {
               response.complete(List.of());
               return;
@@ -71,24 +68,10 @@ final class ParallelTopKSearch {
     return all - longest;
   }
 
-  private static List<Part> parts(List<SegmentSearchStrategy> searchers) {
-    var parts = new ArrayList<Part>();
-    for (var searcher : searchers) {
-      for (int from = 0; from < searcher.size(); from += searcher.unitsPerTask()) {
-        parts.add(
-            new Part(
-                searcher,
-                from,
-                (int) Math.min(searcher.size(), (long) from + searcher.unitsPerTask())));
-      }
-    }
-    return parts;
-  }
-
   /** The shared state of a search's threads. A late thread may find no task; none waits for it. */
   private final class Workers {
     private final List<SegmentSearchStrategy> searchers;
-    private final List<Part> parts;
+    private final List<SearchTask> parts;
     private final CompletableFuture<List<ScoredPoint>> response;
     private final AtomicInteger next = new AtomicInteger();
     private final AtomicInteger unfinished;
@@ -96,7 +79,7 @@ final class ParallelTopKSearch {
 
     Workers(
         List<SegmentSearchStrategy> searchers,
-        List<Part> parts,
+        List<SearchTask> parts,
         CompletableFuture<List<ScoredPoint>> response) {
       this.searchers = searchers;
       this.parts = parts;

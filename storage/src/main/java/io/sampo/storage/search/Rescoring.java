@@ -60,13 +60,29 @@ final class Rescoring implements SegmentSearchStrategy {
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
     var estimated = hits.another(wanted);
     estimating.search(from, to, estimated, tally);
+    rescore(estimated, hits, tally);
+  }
+
+  /** Returns the search that finds the candidates. */
+  SegmentSearchStrategy estimating() {
+    return estimating;
+  }
+
+  int wanted() {
+    return wanted;
+  }
+
+  /** Scores those candidates that are in this segment, and offers them to {@code hits}. */
+  void rescore(TopHits candidates, TopHits hits, UsageCounter tally) {
     var scorer = vectors.scorer(query);
-    for (int i = 0; i < estimated.size(); i++) {
-      float score = scorer.score(estimated.row(i));
-      if (!(score < hits.floor())) {
-        hits.offer(score, segment, estimated.row(i));
+    for (int i = 0; i < candidates.size(); i++) {
+      if (candidates.segment(i) == segment) {
+        float score = scorer.score(candidates.row(i));
+        tally.vectorsCompared(vectors.averageBytes());
+        if (!(score < hits.floor())) {
+          hits.offer(score, segment, candidates.row(i));
+        }
       }
     }
-    tally.vectorsCompared(estimated.size() * vectors.averageBytes());
   }
 }

@@ -6,6 +6,7 @@ import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.QuantizedQueryScorer;
 import io.sampo.storage.quantization.BinaryQuantizedBlock;
 import io.sampo.storage.quantization.QuantizedRows;
+import io.sampo.storage.schema.RescoringStrategy;
 import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.GraphIndexedFieldStorage;
 import io.sampo.storage.segment.MultivectorFieldStorage;
@@ -68,7 +69,7 @@ public final class SearchPlan {
    * raise the pruning threshold for the smaller ones.
    */
   public static List<SegmentSearchStrategy> of(List<SegmentView> views, NearestQuery given) {
-    var query = given.withIdf(views);
+    var query = given.withIdf(views).pruned();
     var plans = new ArrayList<SearchPlan>();
     for (int i : largestFirst(views)) {
       var view = views.get(i);
@@ -91,10 +92,18 @@ public final class SearchPlan {
             .ifPresentOrElse(cold::add, () -> searchers.add(searcher));
       }
     }
-    if (!cold.isEmpty()) {
+    var rescoring =
+        views.isEmpty() || QuantizationPolicy.areIgnored(query.search().params())
+            ? RescoringStrategy.AUTO
+            : views.getFirst().indexing().rescoring(query.field());
+    if (rescoring == RescoringStrategy.BY_SEGMENT) {
+      cold.forEach(one -> searchers.addFirst(new ColdSegmentsScan(query, views, List.of(one))));
+    } else if (!cold.isEmpty()) {
       searchers.addFirst(new ColdSegmentsScan(query, views, cold));
     }
-    return searchers;
+    return rescoring == RescoringStrategy.BY_SHARD
+        ? ShardRescoring.pool(query, views, searchers)
+        : searchers;
   }
 
   /** Returns the estimated number of matching rows, at least 1 in case the estimate is wrong. */

@@ -9,7 +9,6 @@ import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.SearchByExampleVectors;
 import io.sampo.storage.shard.VectorSearch;
 import io.sampo.storage.vector.RowEncoding;
-import io.sampo.storage.vector.ScoreConversion;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -135,6 +134,6 @@ record TopKByExamplesQuery(
   @Override
   public boolean accepts(float displayed) {
     var threshold = search.scoreThreshold();
-    return threshold == null || ScoreConversion.beats(field.distance(), displayed, threshold);
+    return threshold == null || displayed > threshold;
   }
 }

@@ -9,6 +9,7 @@ import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.QuantizationConfig;
+import io.sampo.storage.schema.RescoringStrategy;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -75,7 +76,15 @@ public record VectorIndexPolicy(CollectionConfig config, FieldIndexes payloads) 
         isCoded,
         // A graph with inline quantized vectors needs no separate quantized copy.
         isCoded ? 0 : QuantizationPolicy.bits(field, quantization(field)),
-        group);
+        group,
+        hnsw.indexingAlgorithm() == HnswConfig.Algorithm.HNSW);
+  }
+
+  /** Returns the rescoring strategy of a field, which is automatic unless it is quantized. */
+  public RescoringStrategy rescoring(VectorField field) {
+    return config.rescoring() == null || quantization(field) == null
+        ? RescoringStrategy.AUTO
+        : config.rescoring();
   }
 
   /** Returns the field's quantization settings, which default to the collection's. */

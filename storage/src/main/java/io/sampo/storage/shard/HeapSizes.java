@@ -3,6 +3,7 @@ package io.sampo.storage.shard;
 import io.sampo.storage.model.FacetValue;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.PrefetchResult;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorValue;
 import java.util.Map;
@@ -16,6 +17,9 @@ public final class HeapSizes {
   /** Size of a hit during ranking, including its entries in the collections that merge results. */
   public static final long RANKED_HIT_BYTES = 160;
 
+  /** Size of a hit's result in one prefetch, with its share of the list. */
+  public static final long PREFETCH_RESULT_BYTES = 64;
+
   /** Overhead around an array: its header, a wrapper and a map entry. */
   private static final long WRAPPER_BYTES = 80;
 
@@ -23,7 +27,9 @@ public final class HeapSizes {
 
   /** Returns the size of a hit with its payload and vectors. */
   public static long of(ScoredPoint hit) {
-    return HIT_BYTES + of(hit.payload(), hit.vectors());
+    return HIT_BYTES
+        + of(hit.payload(), hit.vectors())
+        + PREFETCH_RESULT_BYTES * PrefetchResult.count(hit.prefetch());
   }
 
   /** Returns the size of a record with its payload and vectors. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.sampo.storage.model.Expression;
+import io.sampo.storage.model.GeoPoint;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.payload.Payloads;
@@ -73,5 +74,19 @@ class VariableResolverTest {
     assertThatExceptionOfType(RejectedException.class).isThrownBy(() -> number("n/a", null));
     assertThatExceptionOfType(RejectedException.class)
         .isThrownBy(() -> number(List.of(1L, 2L), FieldType.INTEGER));
+  }
+
+  @Test
+  void theNearestOfSeveralGeoPointsCounts() {
+    var distance =
+        Formula.of(
+            new Expression.GeoDistance(new GeoPoint(0, 0), JsonPath.of("v")),
+            Payloads.encode(Map.of()));
+    var near = Map.of("lon", 1.0, "lat", 0.0);
+    var far = Map.of("lon", 2.0, "lat", 0.0);
+
+    assertThat(distance.score(new Point(List.of(far, near, far), null))).isBetween(111e3f, 112e3f);
+    assertThatExceptionOfType(RejectedException.class)
+        .isThrownBy(() -> distance.score(new Point(List.of(near, "n/a"), null)));
   }
 }

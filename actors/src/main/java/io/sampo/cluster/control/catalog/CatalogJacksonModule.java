@@ -14,9 +14,12 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.StrictModeConfig;
 import java.io.IOException;
 import java.math.BigInteger;
 
@@ -44,6 +47,10 @@ final class CatalogJacksonModule extends SimpleModule {
     setMixInAnnotation(CollectionEntry.class, OptionalFieldsMixin.class);
     setMixInAnnotation(CollectionParams.class, OptionalFieldsMixin.class);
     setMixInAnnotation(CollectionDiff.ParamsDiff.class, OptionalFieldsMixin.class);
+    setMixInAnnotation(CollectionConfig.class, OptionalFieldsMixin.class);
+    setMixInAnnotation(CollectionDiff.class, OptionalFieldsMixin.class);
+    setMixInAnnotation(HnswConfig.class, OptionalFieldsMixin.class);
+    setMixInAnnotation(StrictModeConfig.class, OptionalFieldsMixin.class);
     codec(
         PeerId.class,
         (peer, json) -> json.writeNumber(peer.value()),

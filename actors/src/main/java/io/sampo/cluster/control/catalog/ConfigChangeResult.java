@@ -10,6 +10,7 @@ import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.QuantizationConfig;
+import io.sampo.storage.schema.RescoringStrategy;
 import io.sampo.storage.schema.SparseVectorParams;
 import io.sampo.storage.schema.StrictModeConfig;
 import io.sampo.storage.schema.VectorParams;
@@ -63,7 +64,10 @@ sealed interface ConfigChangeResult {
             config.wal(),
             merge(config.quantization(), diff.quantization()),
             merge(config.strictMode(), diff.strictMode()),
-            metadata(config.metadata(), diff.metadata())));
+            metadata(config.metadata(), diff.metadata()),
+            diff.rescoring() == null
+                ? config.rescoring()
+                : RescoringStrategy.stored(diff.rescoring())));
   }
 
   private static Rejected unknown(String vector) {
@@ -184,6 +188,8 @@ sealed interface ConfigChangeResult {
       }
       case NewVector.Sparse _ when dense != null ->
           exists("Vector `" + name + "` already exists as a dense vector");
+      case NewVector.Sparse _ when name.isEmpty() ->
+          new Rejected(new Rejection.BadInput("Sparse vector name cannot be empty"));
       case NewVector.Sparse(var modifier, var datatype) -> {
         var index =
             datatype == null ? null : new SparseVectorParams.Index(null, null, null, datatype);
@@ -224,6 +230,7 @@ sealed interface ConfigChangeResult {
         config.wal(),
         config.quantization(),
         config.strictMode(),
-        config.metadata());
+        config.metadata(),
+        config.rescoring());
   }
 }

@@ -2,7 +2,9 @@ package io.sampo.cluster.control.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.Memory;
+import io.sampo.storage.schema.RescoringStrategy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,4 +51,20 @@ interface OptionalFieldsMixin {
   /** The transfer policy of a replica recovery command. */
   @JsonInclude(Include.NON_NULL)
   @Nullable TransferPolicy policy();
+
+  /** A graph's build method. */
+  @JsonInclude(Include.NON_NULL)
+  HnswConfig.@Nullable Algorithm indexingAlgorithm();
+
+  /** A graph's build effort. */
+  @JsonInclude(Include.NON_NULL)
+  HnswConfig.@Nullable Effort indexingEffort();
+
+  /** A collection's rescoring strategy. */
+  @JsonInclude(Include.NON_NULL)
+  @Nullable RescoringStrategy rescoring();
+
+  /** The tenant requirement of strict mode. */
+  @JsonInclude(Include.NON_NULL)
+  @Nullable Boolean requireTenantFilter();
 }

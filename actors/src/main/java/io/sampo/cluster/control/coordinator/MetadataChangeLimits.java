@@ -76,15 +76,21 @@ final class MetadataChangeLimits {
             () ->
                 readers
                     .unsupportedBy(PeerProtocolVersions.CURRENT)
-                    .filter(_ -> !MetadataJsonValidator.isReadByEarlierBuilds(json))
-                    .map(
-                        peer ->
-                            new Rejection.Precondition(
-                                ("%s not readable by peer %s, which runs an earlier version or has"
-                                        + " not been reached yet: it contains an integer above"
-                                        + " 2^63 - 1 or a very long key. Upgrade or start that"
-                                        + " peer, and try again")
-                                    .formatted(errorSubject(command), peer))));
+                    .flatMap(peer -> unreadableBy(peer, command, json)));
+  }
+
+  private static Optional<Rejection> unreadableBy(
+      String olderPeer, CatalogCommand command, byte[] json) {
+    var content =
+        MetadataJsonValidator.isReadByEarlierBuilds(json)
+            ? NewerSettings.in(command).map(name -> "the setting `" + name + "`")
+            : Optional.of("an integer above 2^63 - 1 or a very long key");
+    return content.map(
+        found ->
+            new Rejection.Precondition(
+                ("%s not readable by peer %s, which runs an earlier version or has not been"
+                        + " reached yet: it contains %s. Upgrade or start that peer, and try again")
+                    .formatted(errorSubject(command), olderPeer, found)));
   }
 
   /** Decodes and applies the change as every peer will. */

@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.membership;
 
+import io.sampo.shard.model.ReplicaHistory;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardKey;
@@ -19,7 +20,7 @@ public record ClusterTelemetry(
   /** A shard with its optional key and its replicas on the peers that responded. */
   public record Shard(int id, @Nullable ShardKey key, List<Replica> replicas) {}
 
-  /** The state and size that a peer reports for its replica. */
+  /** The state and size that a peer reports for its replica. Older peers report no history. */
   public record Replica(
       PeerId peer,
       ReplicaState state,
@@ -29,7 +30,8 @@ public record ClusterTelemetry(
       long payloadsBytes,
       long points,
       long vectors,
-      Map<String, Long> vectorsByName) {}
+      Map<String, Long> vectorsByName,
+      @Nullable ReplicaHistory history) {}
 
   /** A peer, with details if it responded. */
   public record Peer(String uri, Optional<Details> details) {}

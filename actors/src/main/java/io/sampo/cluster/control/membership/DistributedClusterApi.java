@@ -226,7 +226,8 @@ public final class DistributedClusterApi implements ClusterApi {
                                     replica.payloadsBytes(),
                                     replica.points(),
                                     replica.vectors(),
-                                    replica.vectorsByName()))
+                                    replica.vectorsByName(),
+                                    replica.history()))
                         .forEach(replicas::add)));
     return replicas;
   }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.shard.model.ReplicaHistory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -87,7 +88,8 @@ final class MembershipMessages {
       long points,
       long vectors,
       Map<String, Long> vectorsByName,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long searchedBytes) {}
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long searchedBytes,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReplicaHistory history) {}
 
   static byte[] write(Object form) {
     try {

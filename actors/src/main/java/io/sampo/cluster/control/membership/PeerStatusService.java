@@ -16,6 +16,7 @@ import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaHistory;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -210,8 +211,15 @@ public final class PeerStatusService {
                 .filter(found -> found.damage().isEmpty());
         if (state.isPresent() && replica.isPresent()) {
           var vectors = entry.config().params().vectors().byName().keySet();
+          var history = ReplicaHistory.of(entry.uuid(), shard, replica.get().versionVector());
           mine.add(
-              report(shard, state.get(), vectors, replica.get().info(), replica.get().stats()));
+              report(
+                  shard,
+                  state.get(),
+                  vectors,
+                  replica.get().info(),
+                  replica.get().stats(),
+                  history));
         }
       }
       all.put(entry.name(), mine);
@@ -225,7 +233,12 @@ public final class PeerStatusService {
    * @param vectors the collection's vector names, which are reported even if no point has them
    */
   static ReplicaReport report(
-      ShardId shard, ReplicaState state, Set<String> vectors, ShardInfo info, ShardStats stats) {
+      ShardId shard,
+      ReplicaState state,
+      Set<String> vectors,
+      ShardInfo info,
+      ShardStats stats,
+      ReplicaHistory history) {
     var byName = new TreeMap<String, Long>();
     vectors.forEach(name -> byName.put(name, 0L));
     byName.putAll(stats.vectorsByName());
@@ -239,6 +252,7 @@ public final class PeerStatusService {
         stats.points(),
         stats.vectors(),
         byName,
-        stats.usage().vectorBytesCompared());
+        stats.usage().vectorBytesCompared(),
+        history);
   }
 }

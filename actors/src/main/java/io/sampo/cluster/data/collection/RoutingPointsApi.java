@@ -2,6 +2,8 @@ package io.sampo.cluster.data.collection;
 
 import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
 import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.data.collection.api.QueryBatchRequest;
+import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.data.collection.read.FacetAndMatrixExecutor;
 import io.sampo.cluster.data.collection.read.GroupQueryExecutor;
@@ -245,21 +247,21 @@ final class RoutingPointsApi implements PointsApi {
   }
 
   @Override
-  public CompletionStage<List<List<ScoredPoint>>> queryBatch(
-      String collection, List<QueryRequest> requests, ReadOptions options) {
+  public CompletionStage<List<QueryResult>> queryBatch(
+      String collection, QueryBatchRequest batch, ReadOptions options) {
     var read = begin("Query", options);
     return reshardingRetrier.read(
         collection,
         () ->
             queries
-                .batch(collection, requests, options, read)
+                .batch(collection, batch, options, read)
                 .thenCompose(page -> ResultPageJoiner.batch(page, options.memory())));
   }
 
   @Override
-  public CompletionStage<ResultPage<GroupOrBatchPage<List<ScoredPoint>>>> queryBatchPages(
-      String collection, List<QueryRequest> requests, ReadOptions options) {
-    return stream(collection, options, read -> queries.batch(collection, requests, options, read));
+  public CompletionStage<ResultPage<GroupOrBatchPage<QueryResult>>> queryBatchPages(
+      String collection, QueryBatchRequest batch, ReadOptions options) {
+    return stream(collection, options, read -> queries.batch(collection, batch, options, read));
   }
 
   private <T> CompletionStage<ResultPage<T>> stream(

@@ -4,6 +4,8 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
 import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.data.collection.api.QueryBatchRequest;
+import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.data.collection.write.UpdateSemaphore;
 import io.sampo.cluster.data.collection.write.VisibilityWait;
@@ -385,24 +387,24 @@ final class StrictModePointsApi implements PointsApi {
   }
 
   @Override
-  public CompletionStage<List<List<ScoredPoint>>> queryBatch(
-      String collection, List<QueryRequest> requests, ReadOptions options) {
-    return guard(
-        collection, requests, options, () -> points.queryBatch(collection, requests, options));
+  public CompletionStage<List<QueryResult>> queryBatch(
+      String collection, QueryBatchRequest batch, ReadOptions options) {
+    return guard(collection, batch, options, () -> points.queryBatch(collection, batch, options));
   }
 
   @Override
-  public CompletionStage<ResultPage<GroupOrBatchPage<List<ScoredPoint>>>> queryBatchPages(
-      String collection, List<QueryRequest> requests, ReadOptions options) {
+  public CompletionStage<ResultPage<GroupOrBatchPage<QueryResult>>> queryBatchPages(
+      String collection, QueryBatchRequest batch, ReadOptions options) {
     return guard(
-        collection, requests, options, () -> points.queryBatchPages(collection, requests, options));
+        collection, batch, options, () -> points.queryBatchPages(collection, batch, options));
   }
 
   private <T> CompletionStage<T> guard(
       String collection,
-      List<QueryRequest> requests,
+      QueryBatchRequest batch,
       ReadOptions options,
       Supplier<CompletionStage<T>> read) {
-    return search(collection, options, requests, mode -> mode.checkBatch(requests), read);
+    return search(
+        collection, options, batch.queries(), mode -> mode.checkBatch(batch.queries()), read);
   }
 }

@@ -31,10 +31,12 @@ public final class QueryPlan {
 
   private final QueryVectorValidator vectors;
   private final LongSupplier seeds;
+  private final boolean withPrefetchScores;
 
-  private QueryPlan(QueryVectorValidator vectors, LongSupplier seeds) {
+  private QueryPlan(QueryVectorValidator vectors, LongSupplier seeds, boolean withPrefetchScores) {
     this.vectors = vectors;
     this.seeds = seeds;
+    this.withPrefetchScores = withPrefetchScores;
   }
 
   /**
@@ -45,7 +47,7 @@ public final class QueryPlan {
    */
   public static QueryStage of(
       QueryRequest request, QueryVectorValidator vectors, Filter without, LongSupplier seeds) {
-    return new QueryPlan(vectors, seeds)
+    return new QueryPlan(vectors, seeds, request.withPrefetchScores())
         .stage(
             new Prefetch(
                 request.prefetch(),
@@ -118,6 +120,13 @@ public final class QueryPlan {
   private QueryStage stage(Prefetch asked) {
     var inner =
         asked.prefetch().stream().map(prefetch -> stage(within(prefetch, asked.filter()))).toList();
+    var stage = stage(asked, inner);
+    return withPrefetchScores && !inner.isEmpty()
+        ? new QueryStage.WithPrefetchScores(stage)
+        : stage;
+  }
+
+  private QueryStage stage(Prefetch asked, List<QueryStage> inner) {
     int limit = asked.limit();
     return switch (asked.query()) {
       case Query.Fuse(var how) ->
@@ -291,7 +300,8 @@ public final class QueryPlan {
   }
 
   private static SearchParams exact(SearchParams params) {
-    return new SearchParams(null, true, false, null, null, params.idfCorpus());
+    return new SearchParams(
+        null, true, false, null, null, params.idfCorpus(), params.maxSparseDims());
   }
 
   private VectorValue value(Prefetch asked, VectorInput input) {

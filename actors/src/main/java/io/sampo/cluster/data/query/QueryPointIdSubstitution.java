@@ -89,7 +89,8 @@ public final class QueryPointIdSubstitution {
         request.payload(),
         request.vectors(),
         request.lookupFrom(),
-        request.shardKey());
+        request.shardKey(),
+        request.withPrefetchScores());
   }
 
   private static List<Prefetch> prefetches(List<Prefetch> prefetches, InputMapper change) {

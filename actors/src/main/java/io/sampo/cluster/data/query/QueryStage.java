@@ -2,9 +2,17 @@ package io.sampo.cluster.data.query;
 
 import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PrefetchResult;
 import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.HeapSizes;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,18 +23,28 @@ public sealed interface QueryStage {
   /** Returns the maximum number of hits that this stage returns. */
   int limit();
 
+  /** Returns the stages of the prefetches, in request order. */
+  List<QueryStage> inner();
+
   /** Returns the sum of the limits of this stage and all its nested stages. */
   default long totalLimit() {
-    var inner =
-        switch (this) {
-          case Find _ -> List.<QueryStage>of();
-          case Rescore rescore -> rescore.inner();
-          case Fuse fuse -> fuse.inner();
-          case Compute compute -> compute.inner();
-          case Diversify diversify -> List.of(diversify.candidates());
-          case Shuffle shuffle -> shuffle.inner();
-        };
-    return limit() + inner.stream().mapToLong(QueryStage::totalLimit).sum();
+    return switch (this) {
+      case Diversify(var candidates, _, var limit) -> limit + candidates.totalLimit();
+      case WithPrefetchScores(var stage) -> stage.totalLimit();
+      case Find _, Rescore _, Fuse _, Compute _, Shuffle _ ->
+          limit() + inner().stream().mapToLong(QueryStage::totalLimit).sum();
+    };
+  }
+
+  /** Returns false if the scores of this stage's hits are only placeholders. */
+  default boolean isScored() {
+    return switch (this) {
+      case Find(var request, _) -> request.isScored();
+      case Rescore(_, var request, _) -> request.isScored();
+      case WithPrefetchScores(var stage) -> stage.isScored();
+      case Fuse _, Compute _, Diversify _ -> true;
+      case Shuffle _ -> false;
+    };
   }
 
   /** Returns the best-first comparator. In an unordered stage, all hits compare equal. */
@@ -36,11 +54,17 @@ public sealed interface QueryStage {
       case Rescore(_, var call, _) -> ShardResultMerger.order(call);
       case Fuse _, Compute _ -> ShardResultMerger.byScore(true);
       case Diversify _, Shuffle _ -> (_, _) -> 0;
+      case WithPrefetchScores(var stage) -> stage.order();
     };
   }
 
   /** A leaf stage that searches all selected shards. */
-  record Find(ShardQuery request, int limit) implements QueryStage {}
+  record Find(ShardQuery request, int limit) implements QueryStage {
+    @Override
+    public List<QueryStage> inner() {
+      return List.of();
+    }
+  }
 
   /** Rescores the prefetch results with another query. */
   record Rescore(List<QueryStage> inner, ShardQuery request, int limit) implements QueryStage {}
@@ -72,7 +96,12 @@ public sealed interface QueryStage {
       implements QueryStage {}
 
   /** Reranks candidates by maximal marginal relevance. */
-  record Diversify(QueryStage candidates, MmrReranker diversity, int limit) implements QueryStage {}
+  record Diversify(QueryStage candidates, MmrReranker diversity, int limit) implements QueryStage {
+    @Override
+    public List<QueryStage> inner() {
+      return candidates.inner();
+    }
+  }
 
   /** Draws a random sample from the prefetch results, determined only by the seed. */
   record Shuffle(List<QueryStage> inner, long seed, int limit) implements QueryStage {
@@ -81,6 +110,51 @@ public sealed interface QueryStage {
       return ShardResultMerger.sampled(lists, seed, limit).stream()
           .map(hit -> ScoredPoint.unscored(hit.id()).of(hit.shardKey()))
           .toList();
+    }
+  }
+
+  /** Runs a stage, and adds to each of its hits the results in the stage's prefetches. */
+  record WithPrefetchScores(QueryStage stage) implements QueryStage {
+    @Override
+    public int limit() {
+      return stage.limit();
+    }
+
+    @Override
+    public List<QueryStage> inner() {
+      return stage.inner();
+    }
+
+    /** Returns the hits with their results in {@code lists}, the hits of the inner stages. */
+    public List<ScoredPoint> annotate(
+        List<ScoredPoint> hits, List<List<ScoredPoint>> lists, Deadline deadline) {
+      deadline
+          .memory()
+          .grow(
+              hits.size()
+                  * (HeapSizes.RANKED_HIT_BYTES + lists.size() * HeapSizes.PREFETCH_RESULT_BYTES));
+      var results = HashMap.<PointId, List<PrefetchResult>>newHashMap(hits.size());
+      hits.forEach(
+          hit ->
+              results.put(
+                  hit.id(),
+                  new ArrayList<>(Collections.nCopies(lists.size(), PrefetchResult.MISS))));
+      for (int i = 0; i < lists.size(); i++) {
+        deadline.check();
+        boolean isScored = inner().get(i).isScored();
+        for (var hit : lists.get(i)) {
+          var ofPoint = results.get(hit.id());
+          if (ofPoint != null) {
+            ofPoint.set(
+                i,
+                new PrefetchResult(
+                    true,
+                    isScored ? hit.score() : null,
+                    Objects.requireNonNullElse(hit.prefetch(), List.of())));
+          }
+        }
+      }
+      return hits.stream().map(hit -> hit.withPrefetch(results.get(hit.id()))).toList();
     }
   }
 }

@@ -16,6 +16,14 @@ public sealed interface ShardQuery {
   /** Returns the filter that restricts the search. */
   Filter filter();
 
+  /** Returns false if the query only lists points. */
+  default boolean isScored() {
+    return switch (this) {
+      case Nearest _, Scored _ -> true;
+      case ById _, Ordered _, Sampled _ -> false;
+    };
+  }
+
   /** Lists points in id order, without scores. */
   record ById(Filter filter) implements ShardQuery {}
 

@@ -67,6 +67,49 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
     }
   }
 
+  /** Applies {@code require_tenant_filter} to the top-level filter of a read. */
+  void checkTenant(@Nullable Filter filter) {
+    if (!Boolean.TRUE.equals(limits.requireTenantFilter())
+        || (filter != null
+            && filter.must() != null
+            && filter.must().stream().anyMatch(this::selectsTenants))) {
+      return;
+    }
+    var keys =
+        indexes.keySet().stream().filter(this::isTenantKey).map(JsonPath::text).sorted().toList();
+    if (!keys.isEmpty()) {
+      throw StrictMode.rejected(
+          "Tenant filter required for one of the following keys: " + keys,
+          "Add a `match` condition with `value` or `any` to the top-level `must` of the filter.");
+    }
+  }
+
+  boolean isTenantKey(JsonPath key) {
+    return of(key).stream().anyMatch(index -> Boolean.TRUE.equals(index.params().isTenant()));
+  }
+
+  private boolean selectsTenants(Condition condition) {
+    if (!(condition instanceof Condition.Field field) || !isTenantKey(field.key())) {
+      return false;
+    }
+    return switch (field.match()) {
+      // Any other clause of the condition could match other tenants' points.
+      case Match.Keyword _, Match.Int _, Match.Bool _, Match.AnyKeyword _, Match.AnyInt _ ->
+          field.equals(
+              new Condition.Field(
+                  field.key(), field.match(), null, null, null, null, null, null, null, null));
+      case Match.ExceptKeyword _,
+          Match.ExceptInt _,
+          Match.Text _,
+          Match.TextAny _,
+          Match.Phrase _,
+          Match.Prefix _,
+          Match.Substring _ ->
+          false;
+      case null -> false;
+    };
+  }
+
   /** Rejects a formula condition that lacks a payload index, with {@code help} as the hint. */
   void need(Condition condition, String help) {
     leaves(condition, null, leaf -> missing(leaf, (key, need) -> reject(key, need, help)));

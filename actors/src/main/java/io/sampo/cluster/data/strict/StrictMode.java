@@ -94,21 +94,25 @@ public final class StrictMode {
       atMost(limits.maxQueryLimit(), scroll.givenLimit(), "limit");
     }
     read(scroll.filter());
+    filters.checkTenant(scroll.filter());
   }
 
   public void check(ReadRequest.Count count) {
     exact(count.exact());
     read(count.filter());
+    filters.checkTenant(count.filter());
   }
 
   public void check(FacetRequest facet) {
     atMost(limits.maxQueryLimit(), facet.limit(), "limit");
     read(facet.filter());
+    filters.checkTenant(facet.filter());
   }
 
   public void check(MatrixRequest matrix) {
     atMost(limits.maxQueryLimit(), (long) matrix.sample() * matrix.limit(), "limit");
     read(matrix.filter());
+    filters.checkTenant(matrix.filter());
   }
 
   public void check(QueryRequest query) {
@@ -134,6 +138,7 @@ public final class StrictMode {
 
   private void check(QueryRequest query, long limit) {
     check(root(query), limit);
+    filters.checkTenant(query.filter());
   }
 
   /** Returns the query's top level as a prefetch, so that one recursion covers all stages. */
@@ -227,10 +232,7 @@ public final class StrictMode {
   }
 
   private boolean ofOneTenant(@Nullable Filter filter) {
-    return filter != null
-        && FilterLimits.keys(filter).stream()
-            .flatMap(key -> filters.of(key).stream())
-            .anyMatch(index -> Boolean.TRUE.equals(index.params().isTenant()));
+    return filter != null && FilterLimits.keys(filter).stream().anyMatch(filters::isTenantKey);
   }
 
   private void read(@Nullable Filter filter) {

@@ -2,6 +2,7 @@ package io.sampo.cluster.operations.telemetry;
 
 import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
+import io.sampo.shard.model.ReplicaHistory;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardKey;
@@ -86,7 +87,12 @@ public record CollectionTelemetry(
    * @param pendingUpdates updates that are not visible yet
    * @param lastOperation the sequence number of the last logged operation
    */
-  public record Local(ShardInfo info, ShardStats stats, int pendingUpdates, long lastOperation) {}
+  public record Local(
+      ShardInfo info,
+      ShardStats stats,
+      int pendingUpdates,
+      long lastOperation,
+      ReplicaHistory history) {}
 
   /** A remote replica, with statistics of this peer's calls to it since startup. */
   public record Remote(PeerId peer, RemoteCallRecorder.Calls calls) {}

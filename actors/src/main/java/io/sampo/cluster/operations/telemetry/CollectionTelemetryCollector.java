@@ -8,6 +8,7 @@ import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Remote;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Shard;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaHistory;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -92,14 +93,18 @@ public final class CollectionTelemetryCollector implements TelemetrySource {
                 .replicas()
                 .find(entry.replica(id))
                 .filter(replica -> replica.damage().isEmpty())
-                .map(CollectionTelemetryCollector::local)
+                .map(replica -> local(entry, id, replica))
             : Optional.<Local>empty();
     return new Shard(
         id.value(), entry.keyOf(id).orElse(null), local, remote, new TreeMap<>(states));
   }
 
-  private static Local local(ReplicaHandle replica) {
+  private static Local local(CollectionEntry entry, ShardId id, ReplicaHandle replica) {
     return new Local(
-        replica.info(), replica.stats(), replica.pendingUpdates(), replica.lastOperation());
+        replica.info(),
+        replica.stats(),
+        replica.pendingUpdates(),
+        replica.lastOperation(),
+        ReplicaHistory.of(entry.uuid(), id, replica.versionVector()));
   }
 }

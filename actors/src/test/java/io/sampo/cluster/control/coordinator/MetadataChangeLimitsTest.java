@@ -9,9 +9,13 @@ import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.schema.CollectionDiff;
+import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.RescoringStrategy;
 import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -99,5 +103,27 @@ class MetadataChangeLimitsTest {
     assertThat(run(new CatalogCommand.SetKey("more", value), PeerProtocolCheck.alone()))
         .containsInstanceOf(Rejection.BadRequest.class);
     assertThat(run(new CatalogCommand.SetKey("k0", null), PeerProtocolCheck.alone())).isEmpty();
+  }
+
+  @Test
+  void settingsThatAnOldPeerWouldDropWaitForItsUpgrade() {
+    var hnsw =
+        new HnswConfig(null, null, null, null, null, null, null, null, null, HnswConfig.Effort.LOW);
+    var vectors = Map.of("", new CollectionDiff.VectorDiff(hnsw, null, null, null));
+    Map.of(
+            "indexing_effort",
+            new CollectionDiff(vectors, null, null, null, null, null, null, null),
+            "rescoring_strategy",
+            new CollectionDiff(
+                null, null, null, null, null, null, null, null, RescoringStrategy.BY_SHARD))
+        .forEach(
+            (setting, diff) -> {
+              var command = new CatalogCommand.UpdateCollection("c", diff);
+              assertThat(
+                      MetadataChangeLimits.rejection(command, WITH_OLD_PEER).orElseThrow().text())
+                  .contains("peer 7", setting);
+              assertThat(MetadataChangeLimits.rejection(command, PeerProtocolCheck.alone()))
+                  .isEmpty();
+            });
   }
 }

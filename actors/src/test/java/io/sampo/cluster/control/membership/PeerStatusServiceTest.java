@@ -10,6 +10,7 @@ import io.sampo.cluster.control.consensus.RaftMemberStatus.Condition;
 import io.sampo.cluster.control.membership.ClusterStatus.ConsensusThread;
 import io.sampo.cluster.control.membership.MembershipMessages.ReplicaReport;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;
+import io.sampo.shard.model.ReplicaHistory;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.ShardId;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -107,11 +109,12 @@ class PeerStatusServiceTest {
     var rewrites = new Optimizations(1, 6, Duration.ZERO, null);
     var stats =
         new ShardStats(0, rewrites, List.of(sealed, appendable), new Usage(0, 0, 0, 0, 0, 0, 99));
+    var history = new ReplicaHistory(3, new UUID(1, 2));
     var info = new ShardInfo(CollectionInfo.Status.YELLOW, null, 8, 0, 2, Map.of(), 0);
 
     assertThat(
             PeerStatusService.report(
-                new ShardId(4), ReplicaState.ACTIVE, Set.of("a", "b", "c"), info, stats))
+                new ShardId(4), ReplicaState.ACTIVE, Set.of("a", "b", "c"), info, stats, history))
         .isEqualTo(
             new ReplicaReport(
                 4,
@@ -123,6 +126,7 @@ class PeerStatusServiceTest {
                 8,
                 9,
                 Map.of("a", 8L, "b", 1L, "c", 0L),
-                99));
+                99,
+                history));
   }
 }

@@ -39,7 +39,7 @@ class CollectionSizeCacheTest {
     var tenPoints =
         new StrictModeConfig(
             true, null, null, null, null, null, null, null, null, null, null, null, 10L, null, null,
-            null, null, null, null, null, null);
+            null, null, null, null, null, null, null);
     return new CollectionConfig(
         new CollectionParams(VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null),
         HnswConfig.DEFAULTS,

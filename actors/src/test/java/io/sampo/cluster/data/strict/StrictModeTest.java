@@ -88,6 +88,7 @@ class StrictModeTest {
         null,
         null,
         null,
+        null,
         null);
   }
 

@@ -36,7 +36,8 @@ public final class AggregationReader {
   public static GroupRequest queryGroups(Json json, ValidationPath at) {
     var fields = JsonObjectAccessor.of(json, "QueryGroupsRequest");
     var place = at.member("search_group_request");
-    var query = QueryReader.request(fields.without("limit", "offset"), place);
+    var query =
+        QueryReader.request(fields.without("limit", "offset", "with_prefetch_scores"), place);
     return groups(fields, place.member("group_request"), false, query);
   }
 

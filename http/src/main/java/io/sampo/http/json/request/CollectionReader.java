@@ -16,6 +16,7 @@ import io.sampo.storage.schema.NewCollection;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
+import io.sampo.storage.schema.RescoringStrategy;
 import io.sampo.storage.schema.ShardingMethod;
 import io.sampo.storage.schema.StrictModeConfig;
 import io.sampo.storage.schema.VectorsConfig;
@@ -62,7 +63,8 @@ public final class CollectionReader {
             config -> QuantizationReader.config(config, at.member("quantization_config"))),
         strictMode(fields, at),
         fields.values("metadata"),
-        idTracker(fields));
+        idTracker(fields),
+        rescoring(fields));
   }
 
   /** Reads a request to update a collection; validation errors go to {@code at}. */
@@ -84,7 +86,13 @@ public final class CollectionReader {
             "quantization_config",
             config -> QuantizationReader.diff(config, at.member("quantization_config"))),
         strictMode(fields, at),
-        fields.values("metadata"));
+        fields.values("metadata"),
+        rescoring(fields));
+  }
+
+  private static @Nullable RescoringStrategy rescoring(JsonObjectAccessor fields) {
+    return fields.optional(
+        "rescoring_strategy", word -> JsonValueConverters.enumValue(word, RescoringStrategy.class));
   }
 
   /** Reads a named vector to add to an existing collection; validation errors go to {@code at}. */
@@ -272,7 +280,8 @@ public final class CollectionReader {
             "sparse_config", limits -> limits(limits, "max_length", at.member("sparse_config"))),
         fields.optional("max_payload_index_count", JsonValueConverters::count),
         fields.optional(
-            "max_resident_memory_percent", JsonValueConverters::count, at, RequestLimits.PERCENT));
+            "max_resident_memory_percent", JsonValueConverters::count, at, RequestLimits.PERCENT),
+        fields.optional("require_tenant_filter", JsonValueConverters::bool));
   }
 
   /** Reads strict mode limits by vector name; {@code member} is the JSON field of each limit. */

@@ -1,5 +1,6 @@
 package io.sampo.http.json.request;
 
+import io.sampo.cluster.data.collection.api.QueryBatchRequest;
 import io.sampo.cluster.data.collection.api.RequestLimits;
 import io.sampo.cluster.data.collection.api.ValidationRule;
 import io.sampo.http.json.Json;
@@ -34,8 +35,16 @@ public final class QueryReader {
   }
 
   /** Reads a batch of query requests; validation errors go to {@code at}. */
-  public static List<QueryRequest> batch(Json json, ValidationPath at) {
-    return searches(json, at, QueryReader::query);
+  public static QueryBatchRequest batch(Json json, ValidationPath at) {
+    var queries = searches(json, at, QueryReader::query);
+    var onError =
+        JsonObjectAccessor.of(json, "Batch")
+            .optional(
+                "on_error",
+                word -> JsonValueConverters.enumValue(word, QueryBatchRequest.OnError.class));
+    return onError == null
+        ? new QueryBatchRequest(queries)
+        : new QueryBatchRequest(queries, onError);
   }
 
   /** Parses one request of a batch, and reports validation errors to {@code at}. */
@@ -67,7 +76,8 @@ public final class QueryReader {
         PayloadVectorSelectorReader.payload(fields, PayloadSelector.NONE),
         PayloadVectorSelectorReader.vectors(fields),
         fields.optional("lookup_from", QueryReader::lookup),
-        shardKey(fields));
+        shardKey(fields),
+        Boolean.TRUE.equals(fields.optional("with_prefetch_scores", JsonValueConverters::bool)));
   }
 
   private static List<Prefetch> prefetches(JsonObjectAccessor fields, ValidationPath at) {
@@ -132,13 +142,20 @@ public final class QueryReader {
 
   private static SearchParams params(Json json, ValidationPath at) {
     var fields = JsonObjectAccessor.of(json, "SearchParams");
-    return new SearchParams(
-        fields.optional("hnsw_ef", JsonValueConverters::count, at, ValidationRule.atLeast(1L)),
-        fields.or("exact", JsonValueConverters::bool, false),
-        fields.or("indexed_only", JsonValueConverters::bool, false),
-        fields.optional("quantization", q -> quantization(q, at.member("quantization"))),
-        fields.optional("acorn", acorn -> acorn(acorn, at.member("acorn"))),
-        fields.optional("idf", idf -> idf(idf, at.member("idf"))));
+    var params =
+        new SearchParams(
+            fields.optional("hnsw_ef", JsonValueConverters::count, at, ValidationRule.atLeast(1L)),
+            fields.or("exact", JsonValueConverters::bool, false),
+            fields.or("indexed_only", JsonValueConverters::bool, false),
+            fields.optional("quantization", q -> quantization(q, at.member("quantization"))),
+            fields.optional("acorn", acorn -> acorn(acorn, at.member("acorn"))),
+            fields.optional("idf", idf -> idf(idf, at.member("idf"))),
+            fields.optional(
+                "max_sparse_dims", JsonValueConverters::count, at, ValidationRule.atLeast(1L)));
+    if (params.exact() && params.maxSparseDims() != null) {
+      at.member("max_sparse_dims").report(RequestLimits.NOT_WITH_EXACT);
+    }
+    return params;
   }
 
   private static SearchParams.Quantization quantization(Json json, ValidationPath at) {

@@ -104,7 +104,13 @@ final class VectorConfigReader {
         fields.optional("on_disk", JsonValueConverters::bool),
         fields.optional("payload_m", JsonValueConverters::count),
         fields.optional("inline_storage", JsonValueConverters::bool),
-        fields.optional("memory", VectorConfigReader::memory));
+        fields.optional("memory", VectorConfigReader::memory),
+        fields.optional(
+            "indexing_algorithm",
+            word -> JsonValueConverters.enumValue(word, HnswConfig.Algorithm.class)),
+        fields.optional(
+            "indexing_effort",
+            word -> JsonValueConverters.enumValue(word, HnswConfig.Effort.class)));
   }
 
   /** Reads the configuration of sparse vectors by name; validation errors go to {@code at}. */

@@ -9,6 +9,7 @@ import io.sampo.cluster.control.membership.ClusterStatus.RaftInfo;
 import io.sampo.cluster.control.membership.ClusterTelemetry;
 import io.sampo.cluster.control.membership.CollectionClusterInfo;
 import io.sampo.cluster.data.access.Rights;
+import io.sampo.shard.model.ReplicaHistory;
 import io.sampo.storage.digest.Digest;
 import java.io.IOException;
 import java.util.Comparator;
@@ -276,6 +277,24 @@ public final class ClusterStatusWriter {
                 names.field(name.getKey(), name.getValue());
               }
             });
+    if (replica.history() != null) {
+      history(replica.history(), members);
+    }
+  }
+
+  /** Writes a replica's history as one generation, or none before the first operation. */
+  static void history(ReplicaHistory history, JsonObjectWriter members) throws IOException {
+    members.object(
+        "history",
+        fields -> {
+          var out = fields.field("version", history.version()).out();
+          out.writeArrayFieldStart("generations");
+          if (history.version() > 0) {
+            JsonObjectWriter.object(
+                out, one -> one.field("id", history.generation().toString()).field("start", 0));
+          }
+          out.writeEndArray();
+        });
   }
 
   private static void peer(ClusterTelemetry.Peer peer, JsonObjectWriter members)

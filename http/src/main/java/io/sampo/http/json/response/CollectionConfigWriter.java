@@ -10,11 +10,13 @@ import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
 import io.sampo.storage.schema.QuantizationConfig;
+import io.sampo.storage.schema.RescoringStrategy;
 import io.sampo.storage.schema.SparseVectorParams;
 import io.sampo.storage.schema.StrictModeConfig;
 import io.sampo.storage.schema.VectorParams;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +32,18 @@ public final class CollectionConfigWriter {
     return body.toBytes();
   }
 
+  /** Writes a configuration for telemetry, where clients require the rescoring strategy. */
+  static void telemetry(CollectionConfig config, JsonGenerator out) throws IOException {
+    write(config, Objects.requireNonNullElse(config.rescoring(), RescoringStrategy.AUTO), out);
+  }
+
   static void write(CollectionConfig config, JsonGenerator out) throws IOException {
+    write(config, config.rescoring(), out);
+  }
+
+  private static void write(
+      CollectionConfig config, @Nullable RescoringStrategy rescoring, JsonGenerator out)
+      throws IOException {
     JsonObjectWriter.object(
         out,
         all -> {
@@ -66,6 +79,7 @@ public final class CollectionConfigWriter {
           if (config.metadata() != null) {
             metadata(config.metadata(), out);
           }
+          all.optional("rescoring_strategy", rescoring);
         });
   }
 
@@ -146,7 +160,9 @@ public final class CollectionConfigWriter {
     members
         .optional("payload_m", hnsw.payloadM())
         .optional("inline_storage", hnsw.inlineStorage())
-        .optional("memory", hnsw.memory());
+        .optional("memory", hnsw.memory())
+        .optional("indexing_algorithm", hnsw.indexingAlgorithm())
+        .optional("indexing_effort", hnsw.indexingEffort());
   }
 
   private static void sparse(SparseVectorParams sparse, JsonObjectWriter members)
@@ -254,7 +270,8 @@ public final class CollectionConfigWriter {
           limits(given, "sparse_config", "max_length", config.sparseMaxLength());
           given
               .optional("max_payload_index_count", config.maxPayloadIndexCount())
-              .optional("max_resident_memory_percent", config.maxResidentMemoryPercent());
+              .optional("max_resident_memory_percent", config.maxResidentMemoryPercent())
+              .optional("require_tenant_filter", config.requireTenantFilter());
         });
   }
 

@@ -1,6 +1,7 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.operations.telemetry.Anonymization;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Local;
@@ -79,7 +80,7 @@ final class CollectionTelemetryWriter {
         .optional("init_time_ms", collection.opening().map(time -> time.toMillis()).orElse(null));
     var out = members.out();
     out.writeFieldName("config");
-    CollectionConfigWriter.write(config(collection), out);
+    CollectionConfigWriter.telemetry(config(collection), out);
     if (level < SHARDS_LEVEL) {
       return;
     }
@@ -96,9 +97,18 @@ final class CollectionTelemetryWriter {
     out.writeArrayFieldStart("resharding");
     var resharding = collection.resharding();
     if (resharding != null) {
-      JsonObjectWriter.object(out, one -> ClusterStatusWriter.resharding(resharding, one));
+      JsonObjectWriter.object(
+          out,
+          one ->
+              ClusterStatusWriter.resharding(
+                  resharding, one.field("stage", stage(resharding.stage()))));
     }
     out.writeEndArray();
+  }
+
+  /** Maps a stage to one of the three that Qdrant's clients accept. */
+  private static ReshardingStage stage(ReshardingStage stage) {
+    return stage.readsUseNewRing() ? stage : ReshardingStage.MIGRATING_POINTS;
   }
 
   /** Returns the collection's configuration, without user-defined names if anonymization is on. */
@@ -128,7 +138,8 @@ final class CollectionTelemetryWriter {
         config.wal(),
         config.quantization(),
         null,
-        null);
+        null,
+        config.rescoring());
   }
 
   private <T> Map<String, T> withoutNames(Map<String, T> byName) {
@@ -215,6 +226,9 @@ final class CollectionTelemetryWriter {
     }
     members.object("optimizations", all -> optimizations(collection, shard, local, level, all));
     members.field("async_scorer", false);
+    if (anonymity == Anonymization.NONE) {
+      ClusterStatusWriter.history(local.history(), members);
+    }
     if (level >= SEGMENTS_LEVEL) {
       members.object(
           "indexed_only_excluded_vectors",

@@ -2,7 +2,9 @@ package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
+import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.cluster.data.collection.api.ResultPage;
+import io.sampo.http.json.JsonEnumNames;
 import io.sampo.http.json.JsonPageWriter;
 import io.sampo.http.json.JsonValueWriter;
 import io.sampo.storage.model.DistanceMatrix;
@@ -59,20 +61,39 @@ public final class PagedResultWriter {
   }
 
   /** Writes an array of hit arrays, as the legacy batch endpoints return them. */
-  public static JsonPageWriter hitLists(ResultPage<GroupOrBatchPage<List<ScoredPoint>>> first) {
+  public static JsonPageWriter hitLists(ResultPage<GroupOrBatchPage<QueryResult>> first) {
     return array(
         pages(
             first,
             new Nested<>(
-                JsonGenerator::writeStartArray, hits -> hits, (_, out) -> out.writeEndArray())));
+                JsonGenerator::writeStartArray,
+                QueryResult::hits,
+                (_, out) -> out.writeEndArray())));
   }
 
   /** Writes the results of a query batch. */
-  public static JsonPageWriter queries(ResultPage<GroupOrBatchPage<List<ScoredPoint>>> first) {
+  public static JsonPageWriter queries(ResultPage<GroupOrBatchPage<QueryResult>> first) {
     return array(
         pages(
             first,
-            new Nested<>(out -> startList("points", out), hits -> hits, (_, out) -> endList(out))));
+            new Nested<>(
+                out -> startList("points", out), QueryResult::hits, PagedResultWriter::endQuery)));
+  }
+
+  private static void endQuery(QueryResult result, JsonGenerator out) throws IOException {
+    out.writeEndArray();
+    var error = result.error();
+    if (error != null) {
+      out.writeObjectFieldStart("error");
+      out.writeStringField("code", JsonEnumNames.of(error.code()));
+      out.writeStringField("message", error.message());
+      if (error.point() != null) {
+        out.writeFieldName("point_id");
+        PointWriter.id(error.point(), out);
+      }
+      out.writeEndObject();
+    }
+    out.writeEndObject();
   }
 
   public static JsonPageWriter groups(ResultPage<GroupOrBatchPage<PointGroup>> first) {

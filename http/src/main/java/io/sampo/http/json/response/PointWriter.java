@@ -6,6 +6,7 @@ import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.PrefetchResult;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.UpdateResult;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Writes points, search hits and update results as JSON. */
@@ -66,7 +68,28 @@ public final class PointWriter {
     out.writeFieldName("score");
     number(hit.score(), out);
     rest(hit.payload(), hit.vectors(), hit.shardKey(), hit.orderValue(), out);
+    prefetch(hit.prefetch(), out);
     out.writeEndObject();
+  }
+
+  private static void prefetch(@Nullable List<PrefetchResult> results, JsonGenerator out)
+      throws IOException {
+    if (results == null || results.isEmpty()) {
+      return;
+    }
+    out.writeArrayFieldStart("prefetch");
+    for (var result : results) {
+      if (result.isHit()) {
+        out.writeStartObject();
+        out.writeFieldName("score");
+        number(Objects.requireNonNullElse(result.score(), Float.NaN), out);
+        prefetch(result.inner(), out);
+        out.writeEndObject();
+      } else {
+        out.writeNull();
+      }
+    }
+    out.writeEndArray();
   }
 
   private static void rest(

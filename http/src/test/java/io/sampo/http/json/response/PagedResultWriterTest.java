@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
+import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.http.json.JsonPageWriter;
 import io.sampo.http.json.JsonValueWriter;
@@ -19,6 +20,10 @@ import org.junit.jupiter.api.Test;
 class PagedResultWriterTest {
   private static ScoredPoint hit(long id) {
     return ScoredPoint.unscored(PointId.num(id));
+  }
+
+  private static QueryResult result(ScoredPoint... hits) {
+    return new QueryResult(List.of(hits), null);
   }
 
   private static <T> ResultPage<T> pages(List<T> contents) {
@@ -46,9 +51,9 @@ class PagedResultWriterTest {
     var batch =
         pages(
             List.of(
-                new GroupOrBatchPage<>(List.of(List.<ScoredPoint>of(), List.of(hit(1))), true),
-                new GroupOrBatchPage<>(List.of(List.of(hit(2))), false),
-                new GroupOrBatchPage<>(List.of(List.of(hit(3))), false)));
+                new GroupOrBatchPage<>(List.of(result(), result(hit(1))), true),
+                new GroupOrBatchPage<>(List.of(result(hit(2))), false),
+                new GroupOrBatchPage<>(List.of(result(hit(3))), false)));
 
     assertThat(text(PagedResultWriter.queries(batch)))
         .isEqualTo("[{'points':[]},{'points':[{'id':1},{'id':2}]},{'points':[{'id':3}]}]");

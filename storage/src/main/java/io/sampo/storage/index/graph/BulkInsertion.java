@@ -68,7 +68,8 @@ final class BulkInsertion {
   int start(int[] order, int linked, float[] lengths) {
     int size = order.length;
     boolean applies =
-        size - linked >= Math.max(MIN_ROWS, size / MIN_NEW_SHARE)
+        !settings.pointByPoint()
+            && size - linked >= Math.max(MIN_ROWS, size / MIN_NEW_SHARE)
             && size < Integer.MAX_VALUE / Math.max(PartitionCandidates.LEAVES, settings.m())
             && Math.max(settings.ef(), settings.places()) <= MAX_EF
             && graph.rows().dimension() <= MAX_DIMENSION

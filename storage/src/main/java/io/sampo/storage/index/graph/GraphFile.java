@@ -68,12 +68,17 @@ final class GraphFile {
 
   private static final int GROUP_AT = 44;
 
-  /** Header offset of a flag: 1 if centering, max length and duplicate count follow; else 0. */
-  private static final int FITTED_AT = 48;
+  private static final int FLAGS_AT = 48;
 
   private static final int CENTRED_AT = 52;
   private static final int MAX_LENGTH_AT = 56;
   private static final int COPIES_AT = 60;
+
+  /** The flag that the header has centering, max length and duplicate count. */
+  private static final int FITTED = 1;
+
+  /** The flag for {@link GraphSettings#pointByPoint}. */
+  private static final int POINT_BY_POINT = 2;
 
   private static final ValueLayout.OfInt INT =
       ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -140,7 +145,7 @@ final class GraphFile {
       header.set(INT, OWN_AT, (int) sections.ownBytes());
       header.set(INT, GROUP_AT, settings.group());
       header.set(INT, PRUNING_BITS_AT, outlines == null ? 0 : outlines.bits());
-      header.set(INT, FITTED_AT, 1);
+      header.set(INT, FLAGS_AT, FITTED | (settings.pointByPoint() ? POINT_BY_POINT : 0));
       header.set(INT, CENTRED_AT, graph.space().isCentred() ? 1 : 0);
       header.set(FLOAT, MAX_LENGTH_AT, graph.space().maxLength());
       header.set(INT, COPIES_AT, graph.copies().count());
@@ -216,7 +221,8 @@ final class GraphFile {
             memory.get(INT, EF_AT),
             memory.get(INT, CODED_AT) != 0,
             memory.get(INT, BITS_AT),
-            memory.get(INT, GROUP_AT));
+            memory.get(INT, GROUP_AT),
+            (memory.get(INT, FLAGS_AT) & POINT_BY_POINT) != 0);
     int size = RandomRotation.size(rows.dimension());
     int coded = settings.coded() ? size : 0;
     long middleAt = ALIGNMENT;
@@ -239,7 +245,7 @@ final class GraphFile {
     long outlinesBytes =
         outlineBits == 0 ? 0 : rows.count() * QuantizedRows.limitedBytes(size, outlineBits);
     long copiesBytes = (long) memory.get(INT, COPIES_AT) * Long.BYTES;
-    boolean isLegacy = memory.get(INT, FITTED_AT) == 0;
+    boolean isLegacy = (memory.get(INT, FLAGS_AT) & FITTED) == 0;
     var entries =
         new AdjacencyLists(
             memory.asSlice(entriesAt, entriesBytes), BinaryQuantizedBlock.BLOCK, size, 0);

@@ -10,8 +10,10 @@ package io.sampo.storage.index.graph;
  *     the vectors
  * @param bits quantization bits per dimension, or 0 without quantization
  * @param group hash of a payload field if links join only rows with equal values of it, otherwise 0
+ * @param pointByPoint true to insert every row by a graph search, and none in bulk
  */
-public record GraphSettings(int m, int ef, boolean coded, int bits, int group) {
+public record GraphSettings(
+    int m, int ef, boolean coded, int bits, int group, boolean pointByPoint) {
   /** Upper limit for {@code m}. More links cost more than they gain on any data. */
   private static final int MAX_LINKS = 512;
 
@@ -24,7 +26,7 @@ public record GraphSettings(int m, int ef, boolean coded, int bits, int group) {
 
   /** Creates settings for one graph over all rows, not split by payload value. */
   public GraphSettings(int m, int ef, boolean coded, int bits) {
-    this(m, ef, coded, bits, 0);
+    this(m, ef, coded, bits, 0, false);
   }
 
   /** Creates settings for a graph of all rows, without quantization. */
@@ -41,7 +43,10 @@ public record GraphSettings(int m, int ef, boolean coded, int bits, int group) {
    * Returns true if both settings produce the same links, regardless of layout and quantization.
    */
   boolean linksAsIn(GraphSettings other) {
-    return m == other.m && ef == other.ef && group == other.group;
+    return m == other.m
+        && ef == other.ef
+        && group == other.group
+        && pointByPoint == other.pointByPoint;
   }
 
   int places() {

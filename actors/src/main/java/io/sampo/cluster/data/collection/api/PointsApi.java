@@ -60,9 +60,9 @@ public interface PointsApi {
   CompletionStage<DistanceMatrix> matrix(
       String collection, MatrixRequest request, ReadOptions options);
 
-  /** Runs several queries. If one fails, the whole batch fails. */
-  CompletionStage<List<List<ScoredPoint>>> queryBatch(
-      String collection, List<QueryRequest> requests, ReadOptions options);
+  /** Runs several queries. The results are in the same order. */
+  CompletionStage<List<QueryResult>> queryBatch(
+      String collection, QueryBatchRequest batch, ReadOptions options);
 
   /** Retrieves points by id, as pages that are loaded on demand. */
   default CompletionStage<ResultPage<List<PointRecord>>> retrievePages(
@@ -96,9 +96,9 @@ public interface PointsApi {
   }
 
   /** Runs several queries and returns their hits as pages that are loaded on demand. */
-  default CompletionStage<ResultPage<GroupOrBatchPage<List<ScoredPoint>>>> queryBatchPages(
-      String collection, List<QueryRequest> requests, ReadOptions options) {
-    return queryBatch(collection, requests, options)
+  default CompletionStage<ResultPage<GroupOrBatchPage<QueryResult>>> queryBatchPages(
+      String collection, QueryBatchRequest batch, ReadOptions options) {
+    return queryBatch(collection, batch, options)
         .thenApply(lists -> ResultPage.of(new GroupOrBatchPage<>(lists, false)));
   }
 }

@@ -45,6 +45,10 @@ public final class RequestLimits {
   public static final String NO_POINTS_TO_UPDATE = "must specify points to update";
   public static final String NO_VECTORS_TO_DELETE = "must specify vector names to delete";
   public static final String NO_FEEDBACK = "feedback elements must be non-empty";
+
+  /** The error for a search parameter that makes an exact search approximate. */
+  public static final String NOT_WITH_EXACT = "cannot be used together with `exact`";
+
   public static final String NO_FIELD_CONDITION = "At least one field condition must be specified";
   public static final String NO_POSITIVE_EXAMPLE =
       "At least one positive vector ID required with this strategy";

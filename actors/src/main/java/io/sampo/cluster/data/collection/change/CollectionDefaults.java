@@ -7,6 +7,7 @@ import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.NewCollection;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.QuantizationConfig;
+import io.sampo.storage.schema.RescoringStrategy;
 import io.sampo.storage.schema.ShardingMethod;
 import io.sampo.storage.schema.StrictModeConfig;
 import io.sampo.storage.schema.VectorParams;
@@ -88,7 +89,8 @@ public record CollectionDefaults(
         given.wal().over(wal),
         given.quantization() == null ? quantization : given.quantization(),
         strictMode(given.strictMode()),
-        given.metadata());
+        given.metadata(),
+        RescoringStrategy.stored(given.rescoring()));
   }
 
   /** Returns the number of shards created with the collection, which is 0 with custom sharding. */
@@ -124,7 +126,9 @@ public record CollectionDefaults(
         all.onDisk(),
         all.payloadM(),
         all.inlineStorage(),
-        memory(given.memory(), given.onDisk(), hnsw.memory()));
+        memory(given.memory(), given.onDisk(), hnsw.memory()),
+        all.indexingAlgorithm(),
+        all.indexingEffort());
   }
 
   private VectorsConfig vectors(VectorsConfig given) {

@@ -92,7 +92,7 @@ final class InputVectorResolver {
     for (var id : ids) {
       var point = points.get(id);
       if (point == null) {
-        throw new RejectedException(Rejection.NotFound.point(id));
+        throw new PointNotFoundException(id);
       }
       var vector = Objects.requireNonNullElse(point.vectors(), Map.<String, VectorValue>of());
       if (!vector.containsKey(place.vector())) {

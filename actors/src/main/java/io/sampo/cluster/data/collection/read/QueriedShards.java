@@ -174,7 +174,9 @@ record QueriedShards(CollectionRoutes collection, ScatterGather all, Deadline de
               places.forEach(at -> distinct.putIfAbsent(hits.get(at).id(), hits.get(at)));
               var read =
                   new ShardRead.LoadContent(
-                      List.copyOf(distinct.values()), selection.payload(), selection.vectors());
+                      distinct.values().stream().map(hit -> hit.withPrefetch(null)).toList(),
+                      selection.payload(),
+                      selection.vectors());
               parts.add(
                   source
                       .view()

@@ -1,6 +1,8 @@
 package io.sampo.cluster.data.collection.read;
 
 import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
+import io.sampo.cluster.data.collection.api.QueryBatchRequest;
+import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.data.collection.routing.CollectionRoutes;
 import io.sampo.cluster.data.query.QueryPlan;
@@ -8,7 +10,6 @@ import io.sampo.cluster.data.query.QueryStage;
 import io.sampo.storage.memory.ChildReservation;
 import io.sampo.storage.model.QueryRequest;
 import io.sampo.storage.model.ReadOptions;
-import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.shard.Deadline;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -35,9 +37,17 @@ final class QueryBatch {
   private static final long MAX_WAITING_HITS = 100_000;
 
   private final QueryExecutor queries;
-  private final List<Planned> planned;
+  private final CollectionRoutes target;
+  private final QueryBatchErrors errors;
   private final PagedRead read;
   private final Executor reads;
+
+  /** The sources of hits, shared by queries so that their payloads and vectors load together. */
+  private final IdentityHashMap<QueriedShards, Map<PayloadAndVectorSelector, RankedHits.Source>>
+      sources = new IdentityHashMap<>();
+
+  /** The plan of each query; empty for one that has failed. */
+  private final List<Optional<Planned>> planned = new ArrayList<>();
 
   /** The index of the first query that has not started. */
   private int next;
@@ -48,63 +58,67 @@ final class QueryBatch {
     }
   }
 
-  private QueryBatch(QueryExecutor queries, List<Planned> planned, PagedRead read, Executor reads) {
+  private QueryBatch(
+      QueryExecutor queries,
+      CollectionRoutes target,
+      QueryBatchErrors errors,
+      PagedRead read,
+      Executor reads) {
     this.queries = queries;
-    this.planned = planned;
+    this.target = target;
+    this.errors = errors;
     this.read = read;
     this.reads = reads;
   }
 
   /** Starts the batch and returns its first page. Queries that must wait run on {@code reads}. */
-  static CompletionStage<ResultPage<GroupOrBatchPage<List<ScoredPoint>>>> run(
+  static CompletionStage<ResultPage<GroupOrBatchPage<QueryResult>>> run(
       QueryExecutor queries,
       CollectionRoutes target,
-      List<QueryRequest> requests,
+      QueryBatchRequest batch,
       ReadOptions options,
       PagedRead read,
       Executor reads) {
+    var errors = new QueryBatchErrors(batch.onError(), read.deadline().memory());
+    var run = new QueryBatch(queries, target, errors, read, reads);
+    return run.plan(batch.queries(), options).thenCompose(_ -> run.pages());
+  }
+
+  private CompletionStage<Void> plan(List<QueryRequest> requests, ReadOptions options) {
     var deadline = read.deadline();
     var shards = new HashMap<@Nullable ShardKeySelector, QueriedShards>();
-    var prepared = new ArrayList<CompletionStage<QueryExecutor.Prepared>>();
+    var plans = new ArrayList<CompletionStage<Optional<Planned>>>();
     for (var request : requests) {
       deadline.check();
-      prepared.add(
-          queries.prepare(
-              target,
-              request,
-              options,
-              () ->
-                  shards.computeIfAbsent(
-                      request.shardKey(),
-                      key ->
-                          new QueriedShards(
-                              target,
-                              ScatterGather.over(target.readers(key), options),
-                              deadline))));
+      Supplier<QueriedShards> queried =
+          () ->
+              shards.computeIfAbsent(
+                  request.shardKey(),
+                  key ->
+                      new QueriedShards(
+                          target, ScatterGather.over(target.readers(key), options), deadline));
+      plans.add(
+          errors.attempt(
+              plans.size(),
+              () -> queries.prepare(target, request, options, queried).thenApply(this::plan)));
     }
-    return QueryExecutor.all(prepared)
-        .thenCompose(
-            all -> new QueryBatch(queries, plan(queries, all, deadline), read, reads).pages());
+    return QueryExecutor.all(plans).thenAccept(planned::addAll);
   }
 
-  private static List<Planned> plan(
-      QueryExecutor queries, List<QueryExecutor.Prepared> all, Deadline deadline) {
-    var sources =
-        new IdentityHashMap<QueriedShards, Map<PayloadAndVectorSelector, RankedHits.Source>>();
-    var planned = new ArrayList<Planned>(all.size());
-    for (var query : all) {
-      deadline.check();
-      var source =
-          sources
-              .computeIfAbsent(query.shards(), _ -> new HashMap<>())
-              .computeIfAbsent(
-                  query.selection(), selection -> new RankedHits.Source(query.shards(), selection));
-      planned.add(new Planned(queries.plan(query), QueryPlan.offset(query.request()), source));
-    }
-    return planned;
+  private Planned plan(QueryExecutor.Prepared query) {
+    read.deadline().check();
+    return new Planned(queries.plan(query), QueryPlan.offset(query.request()), source(query));
   }
 
-  private CompletionStage<ResultPage<GroupOrBatchPage<List<ScoredPoint>>>> pages() {
+  private synchronized RankedHits.Source source(QueryExecutor.Prepared query) {
+    return sources
+        .computeIfAbsent(query.shards(), _ -> new HashMap<>())
+        .computeIfAbsent(
+            query.selection(), selection -> new RankedHits.Source(query.shards(), selection));
+  }
+
+  private CompletionStage<ResultPage<GroupOrBatchPage<QueryResult>>> pages() {
+    int start = next;
     var memory = ChildReservation.within(read.deadline().memory());
     Supplier<Deadline> deadlines = () -> read.deadline().reserving(memory);
     return CompletableFuture.completedFuture(deadlines.get())
@@ -112,7 +126,8 @@ final class QueryBatch {
         .thenCompose(rankings -> HitLoader.pages(rankings, deadlines))
         .thenApply(
             first -> {
-              var page = first.map(HitLoader.Slices::lists);
+              var page =
+                  first.map(slices -> errors.results(start + slices.first(), slices.lists()));
               return next == planned.size()
                   ? page
                   : page.followedBy(
@@ -129,12 +144,12 @@ final class QueryBatch {
     var share = deadline.loadingAtMost(HitLoader.PAGE_BYTES / Math.max(1, planned.size()));
     var wave = new ArrayList<CompletionStage<RankedHits>>();
     for (long size = 0; next < planned.size(); next++) {
-      var query = planned.get(next);
-      size += Math.min(query.maxHits(), MAX_WAVE_HITS);
+
+      size += Math.min(planned.get(next).map(Planned::maxHits).orElse(0L), MAX_WAVE_HITS);
       if (size > MAX_WAVE_HITS) {
         break;
       }
-      wave.add(queries.rank(query.stage(), query.offset(), query.source(), share));
+      wave.add(rank(next, share));
     }
     return QueryExecutor.all(wave)
         .thenCompose(
@@ -146,5 +161,22 @@ final class QueryBatch {
                   ? done
                   : done.thenComposeAsync(_ -> rank(rankings, total, deadline), reads);
             });
+  }
+
+  private CompletionStage<RankedHits> rank(int index, Deadline deadline) {
+    return planned
+        .get(index)
+        .map(
+            query ->
+                errors.attempt(
+                    index,
+                    () -> queries.rank(query.stage(), query.offset(), query.source(), deadline)))
+        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()))
+        .thenApply(hits -> hits.orElseGet(() -> noHits(deadline)));
+  }
+
+  private RankedHits noHits(Deadline deadline) {
+    var shards = new QueriedShards(target, new ScatterGather(List.of()), deadline);
+    return new RankedHits(List.of(), new RankedHits.Source(shards, PayloadAndVectorSelector.NONE));
   }
 }

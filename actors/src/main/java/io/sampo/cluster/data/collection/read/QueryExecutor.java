@@ -1,6 +1,8 @@
 package io.sampo.cluster.data.collection.read;
 
 import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
+import io.sampo.cluster.data.collection.api.QueryBatchRequest;
+import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.data.collection.routing.CollectionRoutes;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
@@ -81,10 +83,10 @@ public final class QueryExecutor {
         .thenCompose(ranking -> HitLoader.pages(ranking, read::deadline));
   }
 
-  /** Runs several queries. If one fails, the whole batch fails. */
-  public CompletionStage<ResultPage<GroupOrBatchPage<List<ScoredPoint>>>> batch(
-      String collection, List<QueryRequest> requests, ReadOptions options, PagedRead read) {
-    return QueryBatch.run(this, routes.of(collection), requests, options, read, reads);
+  /** Runs several queries. The results are in the same order. */
+  public CompletionStage<ResultPage<GroupOrBatchPage<QueryResult>>> batch(
+      String collection, QueryBatchRequest batch, ReadOptions options, PagedRead read) {
+    return QueryBatch.run(this, routes.of(collection), batch, options, read, reads);
   }
 
   /** Rejects a grouped nearest-neighbor query on a vector that does not exist. */
@@ -174,17 +176,27 @@ public final class QueryExecutor {
   private CompletionStage<List<ScoredPoint>> run(
       QueryStage stage, QueriedShards shards, PayloadAndVectorSelector selection) {
     shards.deadline().check();
+    return stage.inner().isEmpty()
+        ? run(stage, List.of(), shards, selection)
+        : runAll(stage.inner(), shards).thenCompose(lists -> run(stage, lists, shards, selection));
+  }
+
+  /** Runs a stage on {@code lists}, the hits of its prefetches. */
+  private CompletionStage<List<ScoredPoint>> run(
+      QueryStage stage,
+      List<List<ScoredPoint>> lists,
+      QueriedShards shards,
+      PayloadAndVectorSelector selection) {
     return switch (stage) {
       case QueryStage.Find(var request, var limit) -> shards.find(request, limit, selection);
-      case QueryStage.Rescore(var inner, var call, var limit) ->
-          runAll(inner, shards).thenCompose(lists -> shards.rescore(lists, call, limit, selection));
-      case QueryStage.Fuse fuse -> runAll(fuse.inner(), shards).thenApply(fuse::merge);
-      case QueryStage.Compute compute ->
-          runAll(compute.inner(), shards).thenCompose(lists -> shards.compute(lists, compute));
+      case QueryStage.Rescore(_, var request, var limit) ->
+          shards.rescore(lists, request, limit, selection);
+      case QueryStage.Fuse fuse -> CompletableFuture.completedFuture(fuse.merge(lists));
+      case QueryStage.Compute compute -> shards.compute(lists, compute);
       case QueryStage.Diversify(var candidates, var diversity, var limit) -> {
         var vector = new VectorSelector.Named(List.of(diversity.using()));
         var compared = new PayloadAndVectorSelector(PayloadSelector.NONE, vector);
-        yield run(candidates, shards, compared)
+        yield run(candidates, lists, shards, compared)
             .thenCompose(
                 hits ->
                     HitLoader.all(
@@ -193,7 +205,10 @@ public final class QueryExecutor {
             .thenApplyAsync(hits -> diversity.choose(hits, limit, shards.deadline()), reads)
             .thenApply(hits -> hits.stream().map(ScoredPoint::bare).toList());
       }
-      case QueryStage.Shuffle shuffle -> runAll(shuffle.inner(), shards).thenApply(shuffle::choose);
+      case QueryStage.Shuffle shuffle -> CompletableFuture.completedFuture(shuffle.choose(lists));
+      case QueryStage.WithPrefetchScores scores ->
+          run(scores.stage(), lists, shards, selection)
+              .thenApply(hits -> scores.annotate(hits, lists, shards.deadline()));
     };
   }
 

@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.collection.read;
 
 import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
+import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.data.query.DistanceMatrixComputer;
 import io.sampo.storage.model.DistanceMatrix;
@@ -45,9 +46,15 @@ public final class ResultPageJoiner {
                 concat(pages.stream().map(ScrollPage::points).toList()), pages.getLast().next()));
   }
 
-  public static CompletionStage<List<List<ScoredPoint>>> batch(
-      ResultPage<GroupOrBatchPage<List<ScoredPoint>>> first, Reservation memory) {
-    return items(first, memory, ResultPageJoiner::hitBytes, ResultPageJoiner::concat);
+  public static CompletionStage<List<QueryResult>> batch(
+      ResultPage<GroupOrBatchPage<QueryResult>> first, Reservation memory) {
+    return items(
+        first,
+        memory,
+        result -> hitBytes(result.hits()),
+        parts ->
+            new QueryResult(
+                concat(parts.stream().map(QueryResult::hits).toList()), parts.getLast().error()));
   }
 
   public static CompletionStage<List<PointGroup>> groups(

@@ -173,7 +173,10 @@ public final class SearchCodec {
   }
 
   private static void params(GrowableBuffer out, SearchParams params) {
-    if (params.quantization() != null || params.acorn() != null || params.idfCorpus() != null) {
+    if (params.quantization() != null
+        || params.acorn() != null
+        || params.idfCorpus() != null
+        || params.maxSparseDims() != null) {
       part(out.put((byte) OTHER_PARAMS), params, SearchParams.class);
       return;
     }

@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.remote.codec;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.core.JsonFactory;
@@ -18,10 +19,12 @@ import io.sampo.cluster.data.collection.routing.ShardWrite;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.SearchParams;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes shard requests and responses. It uses CBOR, except for searches ({@link
@@ -31,6 +34,14 @@ import java.util.Optional;
 public final class ShardCodec {
   private static final ObjectMapper CBOR = mapper();
 
+  @JsonIgnoreProperties("prefetch")
+  private interface HitMixin {}
+
+  interface SearchParamsMixin {
+    @JsonInclude(Include.NON_NULL)
+    @Nullable Long maxSparseDims();
+  }
+
   private ShardCodec() {}
 
   private static ObjectMapper mapper() {
@@ -39,6 +50,8 @@ public final class ShardCodec {
             .configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false)
             .addModule(CatalogCodec.values())
             .addModule(new CompactCborModule())
+            .addMixIn(ScoredPoint.class, HitMixin.class)
+            .addMixIn(SearchParams.class, SearchParamsMixin.class)
             .build();
     for (var type : List.of(Point.class, PointRecord.class, ScoredPoint.class)) {
       mapper.configOverride(type).setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.ARRAY));

@@ -1,0 +1,18 @@
+package io.sampo.cluster.data.collection.api;
+
+import io.sampo.storage.model.QueryRequest;
+import java.util.List;
+
+/** Several queries on one collection. */
+public record QueryBatchRequest(List<QueryRequest> queries, OnError onError) {
+  /** What fails when a query is invalid or refers to something that does not exist. */
+  public enum OnError {
+    FAIL_BATCH,
+    FAIL_QUERY
+  }
+
+  /** Creates a batch that fails as a whole. */
+  public QueryBatchRequest(List<QueryRequest> queries) {
+    this(queries, OnError.FAIL_BATCH);
+  }
+}

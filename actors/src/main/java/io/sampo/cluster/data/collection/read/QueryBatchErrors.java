@@ -1,0 +1,79 @@
+package io.sampo.cluster.data.collection.read;
+
+import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
+import io.sampo.cluster.data.collection.api.QueryBatchRequest;
+import io.sampo.cluster.data.collection.api.QueryError;
+import io.sampo.cluster.data.collection.api.QueryResult;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.shard.Failures;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/** Applies a batch's {@code on_error} mode, and holds the errors of its queries. Thread-safe. */
+final class QueryBatchErrors {
+  /** Heap size of an error without its text, here and in the response. */
+  private static final long ERROR_BYTES = 400;
+
+  private final QueryBatchRequest.OnError mode;
+  private final Reservation memory;
+  private final Map<Integer, QueryError> errors = new ConcurrentHashMap<>();
+
+  QueryBatchErrors(QueryBatchRequest.OnError mode, Reservation memory) {
+    this.mode = mode;
+    this.memory = memory;
+  }
+
+  /** Runs a step of the query at {@code index}. The result is empty if only that query fails. */
+  <T> CompletionStage<Optional<T>> attempt(int index, Supplier<CompletionStage<T>> step) {
+    if (mode == QueryBatchRequest.OnError.FAIL_BATCH) {
+      return step.get().thenApply(Optional::of);
+    }
+    return CompletableFuture.completedFuture(step)
+        .thenCompose(Supplier::get)
+        .thenApply(Optional::of)
+        .exceptionally(
+            failure -> {
+              var cause = Failures.cause(failure);
+              var error = ofQuery(cause).orElseThrow(() -> new CompletionException(cause));
+              memory.grow(ERROR_BYTES + 2L * error.message().length());
+              errors.put(index, error);
+              return Optional.empty();
+            });
+  }
+
+  /** Returns the error if the query itself caused the failure, unlike a timeout or a lost shard. */
+  private static Optional<QueryError> ofQuery(Throwable failure) {
+    if (!(failure instanceof RejectedException rejected)) {
+      return Optional.empty();
+    }
+    var rejection = rejected.rejection();
+    if (rejection instanceof Rejection.NotFound(var what)) {
+      return Optional.of(
+          failure instanceof PointNotFoundException point
+              ? new QueryError(QueryError.Code.POINT_NOT_FOUND, what, point.id())
+              : new QueryError(QueryError.Code.NOT_FOUND, what, null));
+    }
+    return rejection instanceof Rejection.BadInput || rejection instanceof Rejection.BadRequest
+        ? Optional.of(new QueryError(QueryError.Code.BAD_REQUEST, rejection.text(), null))
+        : Optional.empty();
+  }
+
+  /** Pairs a page of hit lists, which starts at the query {@code first}, with their errors. */
+  GroupOrBatchPage<QueryResult> results(int first, GroupOrBatchPage<List<ScoredPoint>> page) {
+    var results = new ArrayList<QueryResult>(page.items().size());
+    for (var hits : page.items()) {
+      results.add(new QueryResult(hits, errors.get(first + results.size())));
+    }
+    return new GroupOrBatchPage<>(results, page.continues());
+  }
+}
