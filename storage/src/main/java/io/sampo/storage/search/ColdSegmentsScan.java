@@ -2,6 +2,7 @@ package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.memory.MappedPages;
+import io.sampo.storage.model.InternalUsage;
 import io.sampo.storage.quantization.BinaryQuantizedBlock;
 import io.sampo.storage.quantization.BinaryQuantizedKernels;
 import io.sampo.storage.quantization.BinaryQuantizedQuery;
@@ -29,6 +30,9 @@ final class ColdSegmentsScan implements SegmentSearchStrategy {
 
   /** The number of rescored candidates doubles up to this multiple while that finds better hits. */
   private static final int MAX_WIDENING = 4;
+
+  /** Limits the extra reads of one search. */
+  private static final int MAX_PRELOAD_STEPS = 2;
 
   /** Minimum number of top hits examined to decide whether to rescore more candidates. */
   private static final int MIN_JUDGED_HITS = 10;
@@ -151,6 +155,7 @@ final class ColdSegmentsScan implements SegmentSearchStrategy {
 
   @Override
   public synchronized void finish(TopHits best, UsageCounter tally) {
+    preloadGraphs();
     candidates.sort();
     var rescored = best.another(judgedHits());
     var scores = new float[candidates.size()];
@@ -165,6 +170,17 @@ final class ColdSegmentsScan implements SegmentSearchStrategy {
       target.fallback().search(0, target.fallback().size(), best, tally);
     }
     targets.values().forEach(target -> target.fallback().finish(best, tally));
+  }
+
+  /** Lets a collection that clients search often return to its graphs, if memory is free. */
+  private void preloadGraphs() {
+    int steps = query.deadline().usage() == InternalUsage.INSTANCE ? 0 : MAX_PRELOAD_STEPS;
+    for (var target : targets.values()) {
+      var preload = Objects.requireNonNull(target.vectors().graph()).preload();
+      while (steps > 0 && preload.demand()) {
+        steps--;
+      }
+    }
   }
 
   private boolean isGaining(float[] scores, int end, float worstHit) {

@@ -3,6 +3,7 @@ package io.sampo.storage.index.graph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
+import io.sampo.storage.memory.GradualPreload;
 import io.sampo.storage.memory.MappedPages;
 import io.sampo.storage.quantization.BinaryQuantizedTable;
 import io.sampo.storage.quantization.QuantizedRows;
@@ -47,9 +48,11 @@ public final class GraphIndex {
 
   private final AtomicInteger cacheChecks = new AtomicInteger();
   private volatile boolean isCached;
+  private final GradualPreload preload;
 
   private GraphIndex(GraphFile.Content content) {
     this.content = content;
+    preload = new GradualPreload(content.file().whole());
     var graph = content.graph();
     var compact = content.compact();
 
@@ -151,6 +154,11 @@ public final class GraphIndex {
               && MappedPages.areCached(codes == null ? graph().rows().memory() : codes.memory());
     }
     return isCached;
+  }
+
+  /** Returns the loader that brings this graph into the page cache if it is searched often. */
+  public GradualPreload preload() {
+    return preload;
   }
 
   /** Returns the number of rows in the graph. */

@@ -1,0 +1,51 @@
+package io.sampo.storage.memory;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.foreign.MemorySegment;
+import java.lang.management.ManagementFactory;
+import java.util.function.LongSupplier;
+
+/**
+ * Reads a mapped file into the page cache in small asynchronous steps, once it has proved to be in
+ * demand. It uses only memory that is otherwise unused, and makes a single pass, so that files that
+ * do not fit never evict each other. Thread-safe.
+ */
+public final class GradualPreload {
+  /** The demands before the first step, and between checks of the free memory. */
+  static final int DEMANDS_PER_CHECK = 256;
+
+  /** Linux truncates a longer request to the device's read-ahead window. */
+  static final long STEP_BYTES = 128 << 10;
+
+  private final MemorySegment file;
+  private final LongSupplier freeBytes;
+  private long demands;
+  private long loadedBytes;
+  private boolean hasRoom;
+
+  public GradualPreload(MemorySegment file) {
+    this(
+        file,
+        () -> ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getFreeMemorySize());
+  }
+
+  GradualPreload(MemorySegment file, LongSupplier freeBytes) {
+    this.file = file;
+    this.freeBytes = freeBytes;
+  }
+
+  /** Records a demand for the file, and returns true if that started to read another part of it. */
+  public synchronized boolean demand() {
+    long missing = file.byteSize() - loadedBytes;
+    if (missing > 0 && ++demands % DEMANDS_PER_CHECK == 0) {
+      hasRoom = freeBytes.getAsLong() > 2 * missing;
+    }
+    if (missing == 0 || !hasRoom) {
+      return false;
+    }
+    var step = file.asSlice(loadedBytes, Math.min(STEP_BYTES, missing));
+    MappedPages.prefetch(file, step);
+    loadedBytes += step.byteSize();
+    return true;
+  }
+}
