@@ -8,14 +8,17 @@ import io.sampo.proto.Points;
 public final class SampleRequests {
   private SampleRequests() {}
 
-  /** Encodes a nearest-neighbor query; {@code using} is empty for the unnamed vector. */
+  /**
+   * Encodes a nearest-neighbor query; {@code using} is empty for the unnamed vector. A {@code
+   * narrow} query skips unindexed segments and uses the smallest {@code hnsw_ef}.
+   */
   public static byte[] query(
       String collection,
       String using,
       float[] vector,
       int limit,
       boolean withPayload,
-      boolean indexedOnly) {
+      boolean narrow) {
     var query = Points.QueryPoints.newBuilder().setCollectionName(collection).setLimit(limit);
     query.getQueryBuilder().getNearestBuilder().getDenseBuilder().addAllData(Floats.asList(vector));
     if (!using.isEmpty()) {
@@ -24,8 +27,8 @@ public final class SampleRequests {
     if (withPayload) {
       query.getWithPayloadBuilder().setEnable(true);
     }
-    if (indexedOnly) {
-      query.getParamsBuilder().setIndexedOnly(true);
+    if (narrow) {
+      query.getParamsBuilder().setIndexedOnly(true).setHnswEf(limit);
     }
     return query.build().toByteArray();
   }

@@ -36,7 +36,7 @@ public final class AotTrainingRun {
   private static final int POINTS_MISSED = 20; // enough for every shard to get some
   private static final int INDEXED_POINTS = 2_000;
   private static final int DIMENSIONS = 64;
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final Duration POLL = Duration.ofMillis(50);
 
   private static final String COLLECTION = "/collections/rehearsal";

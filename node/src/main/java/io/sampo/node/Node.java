@@ -16,6 +16,7 @@ import io.sampo.node.config.PekkoConfig;
 import io.sampo.node.config.StorageSettings;
 import io.sampo.node.pod.ScaleDownDrain;
 import io.sampo.node.pod.StoppingPeer;
+import io.sampo.node.warmup.ClientActivity;
 import io.sampo.node.warmup.Warmup;
 import io.sampo.storage.io.StorageException;
 import java.io.IOException;
@@ -163,7 +164,7 @@ final class Node {
           new Warmup(
               opened,
               new WarmupServers(system, service, memory, opened)::start,
-              () -> telemetry.rest().searches() + telemetry.grpc().searches(),
+              new ClientActivity(telemetry.rest(), telemetry.grpc()),
               warm);
       warmup.start();
     } else {

@@ -4,7 +4,6 @@ import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.InternalUsage;
@@ -14,7 +13,7 @@ import io.sampo.storage.model.ReadRequest;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.shard.ShardInfo;
+import io.sampo.storage.shard.ShardStats;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -23,16 +22,17 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Gives the JIT warm-up a local replica to search, and reads that leave no trace. Thread-safe. */
 public final class WarmupAccess {
-  /** Smaller replicas are searched quickly even by code that is not compiled yet. */
-  private static final int MIN_POINTS = 2_000;
+  /** Smaller indexes are searched quickly even by code that is not compiled yet. */
+  private static final int MIN_INDEXED_VECTORS = 2_000;
 
   /**
    * A dense vector field of a local replica.
    *
-   * @param indexed false while its first index is still being built
+   * @param indexed false while most of its vectors still wait to be indexed
    */
   public record Target(
       String collection, ShardId shard, String vector, int dimensions, boolean indexed) {}
@@ -47,7 +47,7 @@ public final class WarmupAccess {
     this.points = points;
   }
 
-  /** Returns a field that has an index, or else one whose index is being built. */
+  /** Returns a field that has an index, preferably one that covers most of its vectors. */
   public Optional<Target> findTarget() {
     var building = Optional.<Target>empty();
     for (var replica : replicas.all().entrySet()) {
@@ -62,7 +62,9 @@ public final class WarmupAccess {
   }
 
   private List<Target> targets(ReplicaId id, ReplicaHandle replica) {
-    if (!replica.isOpen() || replica.damage().isPresent() || !mayHaveIndex(replica.info())) {
+    if (!replica.isOpen()
+        || replica.damage().isPresent()
+        || replica.info().indexedVectors() < MIN_INDEXED_VECTORS) {
       return List.of();
     }
     var collection = context.catalog().state().collection(id.collection()).orElse(null);
@@ -70,32 +72,25 @@ public final class WarmupAccess {
       return List.of();
     }
     var targets = new ArrayList<Target>();
+    var segments = replica.stats().segments();
     for (var field : collection.config().params().vectors().byName().entrySet()) {
-      if (field.getValue().multivector()) {
-        continue;
-      }
-      var stats = replica.stats();
-      for (var segment : stats.segments()) {
-        var vectors = segment.vectors().get(field.getKey());
-        if (vectors != null
-            && (vectors.graph() != null
-                || (vectors.isLeftOut() && stats.runningOptimizations() > 0))) {
-          targets.add(
-              new Target(
-                  collection.name(),
-                  id.shard(),
-                  field.getKey(),
-                  vectors.size(),
-                  vectors.graph() != null));
-        }
+      var vectors =
+          segments.stream()
+              .flatMap(segment -> Stream.ofNullable(segment.vectors().get(field.getKey())))
+              .toList();
+      long stored = vectors.stream().mapToLong(ShardStats.VectorStats::stored).sum();
+      long indexed = vectors.stream().mapToLong(ShardStats.VectorStats::indexed).sum();
+      if (indexed >= MIN_INDEXED_VECTORS && !field.getValue().multivector()) {
+        targets.add(
+            new Target(
+                collection.name(),
+                id.shard(),
+                field.getKey(),
+                field.getValue().size(),
+                2 * indexed > stored));
       }
     }
     return targets;
-  }
-
-  private static boolean mayHaveIndex(ShardInfo info) {
-    return info.points() >= MIN_POINTS
-        && (info.indexedVectors() > 0 || info.status() == CollectionInfo.Status.YELLOW);
   }
 
   /** Reads up to {@code limit} stored vectors of the target. */

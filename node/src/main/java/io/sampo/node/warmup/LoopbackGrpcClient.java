@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Makes unary gRPC calls to this process, one at a time, and discards the responses. A full HTTP/2
- * client would give the JIT compiler as much work as the server that it is meant to warm up.
+ * Makes unary gRPC calls to this process and discards the responses. A full HTTP/2 client would
+ * give the JIT compiler as much work as the server that it is meant to warm up.
  */
 public final class LoopbackGrpcClient implements Closeable {
   private static final int TIMEOUT_MILLIS = 30_000;
@@ -62,8 +62,23 @@ public final class LoopbackGrpcClient implements Closeable {
     growWindow(0, RECEIVE_WINDOW_BYTES);
   }
 
-  /** Calls a method, and throws if the server responds without a message. */
-  public void call(String path, byte[] message) throws IOException {
+  /** Calls a method with all messages at once, and throws if no call returns a message. */
+  public void call(String path, byte[]... messages) throws IOException {
+    for (var message : messages) {
+      send(path, message);
+    }
+    out.flush();
+    int received = 0;
+    for (int ended = 0; ended < messages.length; ended++) {
+      received += discardResponse();
+    }
+    if (received == 0) {
+      throw new IOException(path + " failed");
+    }
+    growWindow(0, received);
+  }
+
+  private void send(String path, byte[] message) throws IOException {
     stream += 2;
     sendHeaders(path);
     growWindow(stream, RECEIVE_WINDOW_BYTES);
@@ -78,12 +93,6 @@ public final class LoopbackGrpcClient implements Closeable {
       startFrame(length, DATA, from + length == body.length ? END_STREAM : 0, stream);
       out.write(body, from, length);
     }
-    out.flush();
-    int received = discardResponse();
-    if (received == 0) {
-      throw new IOException(path + " failed");
-    }
-    growWindow(0, received);
   }
 
   private void sendHeaders(String path) throws IOException {
@@ -116,7 +125,7 @@ public final class LoopbackGrpcClient implements Closeable {
     block.writeTo(out);
   }
 
-  /** Reads frames until the call ends, and returns the size of the response body. */
+  /** Reads frames until a call ends, and returns the number of body bytes among them. */
   private int discardResponse() throws IOException {
     int received = 0;
     while (true) {

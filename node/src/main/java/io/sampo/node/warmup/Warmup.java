@@ -9,13 +9,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the warm-up on its own thread, once per process. It waits until the node has an index or
- * builds one, and pauses while clients search, because their requests warm the same code.
+ * Runs the warm-up on its own thread, once per process. It waits until the node has an index, and
+ * pauses while clients search, because their requests warm the same code.
  */
 public final class Warmup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Warmup.class);
@@ -24,8 +23,8 @@ public final class Warmup implements AutoCloseable {
   private static final Duration MAX_READINESS_DELAY =
       Duration.ofMillis(Long.getLong("w.delay", 2000));
 
-  /** After these searches the distance kernels are compiled, which matters most. */
-  private static final int SEARCHES_BEFORE_READY = Integer.getInteger("w.pre", 300);
+  /** After these searches the distance kernels are compiled, and little code is interpreted. */
+  private static final int SEARCHES_BEFORE_READY = Integer.getInteger("w.pre", 600);
 
   /** The longest time for which other peers read this peer last. */
   private static final Duration MAX_COLD_TIME = Duration.ofMinutes(1);
@@ -50,7 +49,7 @@ public final class Warmup implements AutoCloseable {
 
   private final LocalNode node;
   private final Function<PointsApi, Servers> startServers;
-  private final LongSupplier clientSearches;
+  private final ClientActivity clients;
   private final CompletableFuture<Void> ready;
   private final CompletableFuture<Void> warm = new CompletableFuture<>();
   private final Thread thread =
@@ -59,21 +58,21 @@ public final class Warmup implements AutoCloseable {
   private volatile long indexedSearches;
   private WarmupProgress progress = WarmupProgress.NONE;
   private long countedClientSearches;
+  private long countedClientUpdates;
 
   /**
    * Creates a warm-up that has not started.
    *
-   * @param clientSearches counts the searches that clients have made
    * @param ready completed when the warm-up no longer delays readiness
    */
   public Warmup(
       LocalNode node,
       Function<PointsApi, Servers> startServers,
-      LongSupplier clientSearches,
+      ClientActivity clients,
       CompletableFuture<Void> ready) {
     this.node = node;
     this.startServers = startServers;
-    this.clientSearches = clientSearches;
+    this.clients = clients;
     this.ready = ready;
   }
 
@@ -153,7 +152,7 @@ public final class Warmup implements AutoCloseable {
       while (isOpen()
           && progress.needs(target.indexed())
           && (target.indexed() || access.findTarget().filter(target::equals).isPresent())) {
-        if (countClientSearches(target.indexed()) > 0) {
+        if (countClientSearches(target.indexed()) > 0 || (!target.indexed() && isUploading())) {
           pause(1);
         } else {
           round(client, target.indexed());
@@ -165,10 +164,11 @@ public final class Warmup implements AutoCloseable {
   private void round(WarmupClient client, boolean indexed) throws IOException {
     var cpuBefore = ForegroundCpuClock.now();
     long end = System.nanoTime() + ROUND.toNanos();
+    double grpcShare = clients.grpcShare();
     int sent = 0;
-    while (System.nanoTime() - end < 0 && clientSearches.getAsLong() == countedClientSearches) {
-      client.search();
-      if (progress.indexedSearches() + ++sent >= SEARCHES_BEFORE_READY) {
+    while (System.nanoTime() - end < 0 && clients.searches() == countedClientSearches) {
+      sent += client.search(grpcShare);
+      if (progress.indexedSearches() + sent >= SEARCHES_BEFORE_READY) {
         ready.complete(null);
       }
     }
@@ -178,10 +178,17 @@ public final class Warmup implements AutoCloseable {
 
   /** Adds the clients' searches since the last call to the progress, and returns their number. */
   private long countClientSearches(boolean indexed) {
-    long added = clientSearches.getAsLong() - countedClientSearches;
+    long added = clients.searches() - countedClientSearches;
     countedClientSearches += added;
     progress = progress.plus(added, indexed, Duration.ZERO);
     return added;
+  }
+
+  /** Returns true if clients have written since the last call. */
+  private boolean isUploading() {
+    long before = countedClientUpdates;
+    countedClientUpdates = clients.updates();
+    return countedClientUpdates != before;
   }
 
   private void pause(int rounds) throws InterruptedException {

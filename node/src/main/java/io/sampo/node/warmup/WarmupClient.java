@@ -15,12 +15,21 @@ import java.net.URL;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
-/** Searches for sample vectors, alternating between gRPC and REST. */
+/**
+ * Searches for sample vectors, over gRPC and REST. While most vectors are unindexed, it skips them,
+ * because scans would use up the CPU time of the warm-up.
+ */
 final class WarmupClient implements Closeable {
   private static final int TIMEOUT_MILLIS = 30_000;
   private static final int LIMIT = 10;
+
+  /**
+   * Concurrent calls share thread handoffs, so they cost less. Odd, to alternate with single ones.
+   */
+  private static final int CONCURRENT_CALLS = 15;
 
   private final WarmupAccess.Target target;
   private final String apiKey;
@@ -28,7 +37,8 @@ final class WarmupClient implements Closeable {
   private final List<byte[]> restBodies = new ArrayList<>();
   private final List<byte[]> grpcMessages = new ArrayList<>();
   private final LoopbackGrpcClient grpc;
-  private int sent;
+  private int restSearches;
+  private int grpcSearches;
 
   WarmupClient(Warmup.Servers servers, WarmupAccess.Target target, List<float[]> vectors)
       throws IOException {
@@ -73,6 +83,7 @@ final class WarmupClient implements Closeable {
       if (!target.indexed()) {
         out.writeObjectFieldStart("params");
         out.writeBooleanField("indexed_only", true);
+        out.writeNumberField("hnsw_ef", LIMIT);
         out.writeEndObject();
       }
       out.writeEndObject();
@@ -80,14 +91,16 @@ final class WarmupClient implements Closeable {
     return bytes.toByteArray();
   }
 
-  /** Sends the next search and waits for its response. */
-  void search() throws IOException {
-    int sample = sent / 2 % restBodies.size();
-    if (sent++ % 2 == 0) {
-      grpc.call("/qdrant.Points/Query", grpcMessages.get(sample));
-    } else {
-      post(restBodies.get(sample));
+  /** Sends the next few searches, waits for their responses, and returns their number. */
+  int search(double grpcShare) throws IOException {
+    if (grpcSearches > grpcShare * (grpcSearches + restSearches)) {
+      post(restBodies.get(restSearches++ % restBodies.size()));
+      return 1;
     }
+    var messages = new byte[grpcSearches % 2 == 0 ? 1 : CONCURRENT_CALLS][];
+    Arrays.setAll(messages, _ -> grpcMessages.get(grpcSearches++ % grpcMessages.size()));
+    grpc.call("/qdrant.Points/Query", messages);
+    return messages.length;
   }
 
   private void post(byte[] body) throws IOException {

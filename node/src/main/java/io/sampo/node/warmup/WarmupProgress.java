@@ -6,7 +6,7 @@ import java.time.Duration;
  * Counts the work of the warm-up, and decides whether more is due.
  *
  * @param searches all searches so far, including those of clients
- * @param indexedSearches those of them that used an index
+ * @param indexedSearches those of them after most vectors were indexed
  * @param cpu the CPU time that the warm-up has cost
  */
 record WarmupProgress(long searches, long indexedSearches, Duration cpu) {
@@ -21,7 +21,7 @@ record WarmupProgress(long searches, long indexedSearches, Duration cpu) {
   /** Leaves room below the documented 20 s for compilations that are still queued. */
   static final Duration MAX_CPU = Duration.ofSeconds(Long.getLong("w.cpu", 17));
 
-  /** The part of the CPU time that may be spent before the first index exists. */
+  /** The part of the CPU time that may be spent while most vectors are unindexed. */
   static final Duration MAX_CPU_WITHOUT_INDEX = Duration.ofSeconds(Long.getLong("w.cpu0", 12));
 
   WarmupProgress plus(long more, boolean indexed, Duration cost) {
@@ -29,7 +29,9 @@ record WarmupProgress(long searches, long indexedSearches, Duration cpu) {
         searches + more, indexedSearches + (indexed ? more : 0), cpu.plus(cost));
   }
 
-  /** Returns true if more searches, with or without an index, are worth their cost. */
+  /**
+   * Returns true if more searches, before or after most vectors are indexed, are worth their cost.
+   */
   boolean needs(boolean indexed) {
     return indexed
         ? (searches < SEARCHES || indexedSearches < INDEXED_SEARCHES) && cpu.compareTo(MAX_CPU) < 0

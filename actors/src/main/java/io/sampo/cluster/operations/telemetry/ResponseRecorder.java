@@ -20,7 +20,7 @@ public final class ResponseRecorder {
   private final Map<String, Map<String, Map<Integer, DurationRecorder>>> byCollection =
       new ConcurrentHashMap<>();
 
-  private final Map<String, Boolean> isSearch = new ConcurrentHashMap<>();
+  private final Map<String, Optional<RequestKind>> kinds = new ConcurrentHashMap<>();
 
   /** Creates a recorder with a slow request log of its own. */
   public ResponseRecorder(InstantSource clock) {
@@ -70,12 +70,11 @@ public final class ResponseRecorder {
         .record(nanos, succeeded);
   }
 
-  /** Returns the number of responses to searches so far. */
-  public long searches() {
+  /** Returns the number of responses so far to requests of that kind. */
+  public long count(RequestKind kind) {
     long count = 0;
     for (var endpoint : byEndpoint.entrySet()) {
-      if (isSearch.computeIfAbsent(
-          endpoint.getKey(), name -> RequestKind.of(name).equals(Optional.of(RequestKind.QUERY)))) {
+      if (kinds.computeIfAbsent(endpoint.getKey(), RequestKind::of).orElse(null) == kind) {
         for (var recorder : endpoint.getValue().values()) {
           count += recorder.durations().count();
         }
