@@ -4,6 +4,7 @@ import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
+import io.sampo.cluster.operations.overview.OverviewApi;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
 import java.util.Optional;
@@ -16,4 +17,5 @@ public record RestBackendApis(
     SnapshotsApi snapshots,
     QuotasAndIssues upkeep,
     DiagnosticsApi diagnostics,
+    OverviewApi overview,
     Optional<StaticContent> dashboard) {}

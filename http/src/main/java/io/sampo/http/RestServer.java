@@ -10,6 +10,7 @@ import io.sampo.http.routes.CollectionRoutes;
 import io.sampo.http.routes.DiagnosticRoutes;
 import io.sampo.http.routes.HealthAndVersionRoutes;
 import io.sampo.http.routes.LocalShardRoutes;
+import io.sampo.http.routes.OverviewRoutes;
 import io.sampo.http.routes.PointRoutes;
 import io.sampo.http.routes.QuotaAndIssueRoutes;
 import io.sampo.http.routes.Route;
@@ -69,6 +70,7 @@ public final class RestServer {
     routes.addAll(QuotaAndIssueRoutes.of(apis.upkeep()));
     routes.addAll(TelemetryRoutes.of(telemetry, settings.metricsPrefix()));
     routes.addAll(DiagnosticRoutes.of(apis.diagnostics(), telemetry.rest().slowRequests()));
+    routes.addAll(OverviewRoutes.of(apis.overview(), settings.entrance().keys().areRequired()));
     return routes;
   }
 

@@ -8,6 +8,7 @@ import io.sampo.cluster.data.access.ClientSecuritySettings;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
+import io.sampo.cluster.operations.overview.OverviewApi;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
@@ -202,6 +203,7 @@ class RestAccessTest {
         nothing(SnapshotsApi.class),
         UpkeepFixture.upkeep(),
         nothing(DiagnosticsApi.class),
+        nothing(OverviewApi.class),
         Optional.of(new BundledContent("static-fixture")));
   }
 

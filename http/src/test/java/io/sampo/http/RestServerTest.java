@@ -11,6 +11,7 @@ import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
+import io.sampo.cluster.operations.overview.OverviewApi;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
@@ -112,6 +113,7 @@ class RestServerTest {
                     fake(SnapshotsApi.class, UnsupportedOperationException::new),
                     UpkeepFixture.upkeep(),
                     fake(DiagnosticsApi.class, UnsupportedOperationException::new),
+                    fake(OverviewApi.class, UnsupportedOperationException::new),
                     Optional.empty()),
                 TelemetryFixture.telemetry(CLUSTER, RESPONSES, RESPONSES))
             .toCompletableFuture()

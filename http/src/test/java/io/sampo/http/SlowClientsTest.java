@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
+import io.sampo.cluster.operations.overview.OverviewApi;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
@@ -91,6 +92,7 @@ class SlowClientsTest {
                 fake(SnapshotsApi.class),
                 UpkeepFixture.upkeep(),
                 fake(DiagnosticsApi.class),
+                fake(OverviewApi.class),
                 Optional.empty()),
             TelemetryFixture.telemetry(cluster, responses, responses))
         .toCompletableFuture()

@@ -9,6 +9,7 @@ import io.sampo.cluster.node.NodeMetrics;
 import io.sampo.cluster.node.NodeRoleAndLimits;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
+import io.sampo.cluster.operations.telemetry.RequestHistory;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.cluster.operations.telemetry.SlowRequestLog;
 import io.sampo.cluster.operations.telemetry.StaticNodeInfo;
@@ -250,7 +251,11 @@ final class ModuleSettingsFactory {
 
   /** Creates the node's telemetry. */
   static NodeTelemetry telemetry(
-      NodeSettings settings, LocalNode node, KamonRegistry metrics, AuditLog audit) {
+      NodeSettings settings,
+      LocalNode node,
+      KamonRegistry metrics,
+      AuditLog audit,
+      RequestHistory history) {
     var clock = InstantSource.system();
     var storage = settings.storage();
     var cluster = settings.cluster();
@@ -285,8 +290,8 @@ final class ModuleSettingsFactory {
                     : Optional.empty()),
             node.telemetry(),
             node.cluster(),
-            new ResponseRecorder(clock, slowRequests),
-            new ResponseRecorder(clock, slowRequests),
+            new ResponseRecorder(clock, slowRequests, history),
+            new ResponseRecorder(clock, slowRequests, history),
             new ProcessTelemetryReader(),
             new HostTelemetryReader(storage.storagePath()),
             node.upkeep().quotas()::status,

@@ -6,6 +6,7 @@ import io.sampo.cluster.node.ClusterJoinException;
 import io.sampo.cluster.node.DistributedModeSettings;
 import io.sampo.cluster.node.LocalNode;
 import io.sampo.cluster.node.NodeMetrics;
+import io.sampo.cluster.operations.telemetry.RequestHistory;
 import io.sampo.cluster.operations.upkeep.Issue;
 import io.sampo.cluster.wire.PeerBindException;
 import io.sampo.grpc.GrpcServer;
@@ -16,6 +17,7 @@ import io.sampo.node.config.PekkoConfig;
 import io.sampo.node.config.StorageSettings;
 import io.sampo.node.pod.ScaleDownDrain;
 import io.sampo.node.pod.StoppingPeer;
+import io.sampo.node.telemetry.PeerResourceMeter;
 import io.sampo.node.warmup.ClientActivity;
 import io.sampo.node.warmup.Warmup;
 import io.sampo.storage.io.StorageException;
@@ -158,7 +160,11 @@ final class Node {
     if (service.audit().isPresent()) {
       audit = FileAuditLog.open(service.audit().get(), InstantSource.system());
     }
-    var telemetry = ModuleSettingsFactory.telemetry(settings, opened, metrics, audit);
+    var history = new RequestHistory(InstantSource.system());
+    var overview =
+        opened.startOverview(
+            history, new PeerResourceMeter(settings.storage().storagePath(), history));
+    var telemetry = ModuleSettingsFactory.telemetry(settings, opened, metrics, audit, history);
     if (settings.storage().warmUp()) {
       warmup =
           new Warmup(
@@ -201,6 +207,7 @@ final class Node {
                     opened.snapshots(),
                     opened.upkeep(),
                     opened.startDiagnostics(audit, Logging.control(settings.log())),
+                    overview,
                     FolderContent.select(service.dashboard())),
                 telemetry),
             "service.http_port",

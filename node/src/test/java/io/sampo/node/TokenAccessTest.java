@@ -93,6 +93,8 @@ class TokenAccessTest {
                   "{\"points\": [2]}"))
           .startsWith("200");
 
+      assertOverviewsAreFiltered(reader, token(to("yours", "prw")));
+
       var elsewhere = "{\"query\": 1, \"lookup_from\": {\"collection\": \"yours\"}, \"limit\": 1}";
       assertThat(ask(reader, "POST", "/collections/mine/points/query", elsewhere))
           .startsWith("403")
@@ -102,5 +104,22 @@ class TokenAccessTest {
       assertThat(ask(token(to("mine", "rw")) + "x", "GET", "/collections", ""))
           .isEqualTo("403 InvalidSignature");
     }
+  }
+
+  private void assertOverviewsAreFiltered(String reader, String pointWriter) throws Exception {
+    assertThat(ask(KEY, "GET", "/access", "")).contains("\"auth_required\":true,\"global\":\"m\"");
+    assertThat(ask(pointWriter, "GET", "/access", ""))
+        .contains("\"global\":null,\"collections\":{\"yours\":\"prw\"}");
+    assertThat(ask(KEY, "GET", "/cluster/overview", ""))
+        .contains("hidden", "cpu_load", "\"distributed\":false");
+    assertThat(ask(reader, "GET", "/cluster/overview", ""))
+        .contains("mine", "Active")
+        .doesNotContain("yours", "cpu_load");
+    assertThat(ask(pointWriter, "GET", "/cluster/overview", ""))
+        .contains("yours")
+        .doesNotContain("hidden", "Active");
+    assertThat(ask(reader, "GET", "/cluster/events", "")).contains("mine").doesNotContain("yours");
+    assertThat(ask(pointWriter, "GET", "/cluster/events", "")).contains("\"events\":[]");
+    assertThat(ask(reader, "GET", "/telemetry/history", "")).startsWith("403");
   }
 }

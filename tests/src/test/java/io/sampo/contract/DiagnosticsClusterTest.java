@@ -108,6 +108,36 @@ class DiagnosticsClusterTest {
   }
 
   @Test
+  void theOverviewCoversAllPeers() {
+    cluster.awaitTrue(
+        "both reports",
+        TIMEOUT,
+        () ->
+            ok("GET", "/cluster/overview", "").at("/collections/0/points_count").asInt() == POINTS);
+    var overview = ok("GET", "/cluster/overview", "");
+    var host = send(cluster.coordinatorsHost(), "GET", "/cluster", "").result();
+    assertThat(overview.path("coordinator")).isEqualTo(host.path("peer_id"));
+    assertThat(overview.findValues("disk_total_bytes"))
+        .hasSize(2)
+        .allMatch(bytes -> bytes.asLong() > 0);
+    assertThat(ok("GET", "/cluster/events", "").findValuesAsText("message"))
+        .contains("Collection c was created");
+    assertThat(ok("GET", "/cluster/events?limit=1", "").path("events")).hasSize(1);
+    assertThat(ok("GET", "/access", "").path("auth_required").asBoolean(true)).isFalse();
+  }
+
+  @Test
+  void theHistoryIncludesTheRequestsOfOtherPeers() {
+    send(cluster.peer(1), "PUT", "/collections/none/points", "{}");
+    cluster.awaitTrue(
+        "the failed write",
+        TIMEOUT,
+        () ->
+            ok("GET", "/telemetry/history", "").findValues("write").stream()
+                .anyMatch(rates -> rates.path("errors_per_sec").asDouble() > 0));
+  }
+
+  @Test
   void memoryIsSummedOverAllPeers() {
     var report = ok("GET", COLLECTION + "/memory", "");
 

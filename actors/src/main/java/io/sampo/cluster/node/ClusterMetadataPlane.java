@@ -34,6 +34,7 @@ import io.sampo.cluster.data.remote.client.PeerFileClient;
 import io.sampo.cluster.data.remote.client.PeerReplicationClient;
 import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
 import io.sampo.cluster.operations.diagnostics.PeerQueries;
+import io.sampo.cluster.operations.overview.PeerObservation;
 import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
 import io.sampo.cluster.operations.upkeep.IssueRegistry;
 import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
@@ -59,6 +60,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -236,6 +238,24 @@ final class ClusterMetadataPlane implements MetadataPlane {
   }
 
   @Override
+  public Optional<PeerId> coordinatorHost() {
+    return control.singletonHost().map(MemberId::peer);
+  }
+
+  @Override
+  public void observePeers(Consumer<PeerObservation> observer) {
+    liveness.onBeat(
+        () -> {
+          // After a start or a pause, all other peers seem to be down.
+          if (!liveness.hasJustWoken(settings.nanoTime().getAsLong())) {
+            observer.accept(
+                new PeerObservation(
+                    peers.known(), peers.alive(), group.view().leader().map(MemberId::peer)));
+          }
+        });
+  }
+
+  @Override
   public PeerQueries queries(PeerId self, Executor executor) {
     return new NetworkPeerQueries(network, metadata, peers, self, executor);
   }
@@ -291,7 +311,7 @@ final class ClusterMetadataPlane implements MetadataPlane {
                 settings.nanoTime(),
                 management));
     var balancing =
-        care.start(setup.balance(), () -> status.replicaUses(PROPOSAL_TIMEOUT), management);
+        care.start(setup.balance(), group, () -> status.replicaUses(PROPOSAL_TIMEOUT), management);
     SelfRemovalDetector.start(group, metadata, status, settings.nanoTime(), this::leave);
     var readiness =
         ReadinessCheck.start(

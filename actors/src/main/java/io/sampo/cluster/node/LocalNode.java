@@ -12,10 +12,13 @@ import io.sampo.cluster.data.hosting.RaftStateFileWriter;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.diagnostics.LogControl;
 import io.sampo.cluster.operations.diagnostics.NodeHealthProbe;
+import io.sampo.cluster.operations.overview.OverviewApi;
+import io.sampo.cluster.operations.overview.PeerResources;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.CollectionLoadTimes;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetryCollector;
+import io.sampo.cluster.operations.telemetry.RequestHistory;
 import io.sampo.cluster.operations.telemetry.SnapshotCounts;
 import io.sampo.cluster.operations.telemetry.TelemetrySource;
 import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
@@ -256,6 +259,11 @@ public final class LocalNode {
    */
   public DiagnosticsApi startDiagnostics(AuditLog audit, LogControl logging) {
     return new NodeApiFactory(context, data).diagnostics(audit, logging);
+  }
+
+  /** Starts recording cluster events and reporting to other peers, and returns the clients' API. */
+  public OverviewApi startOverview(RequestHistory requests, Supplier<PeerResources> resources) {
+    return new NodeApiFactory(context, data).overview(cluster, requests, resources);
   }
 
   /**

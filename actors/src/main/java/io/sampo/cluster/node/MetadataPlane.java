@@ -8,6 +8,7 @@ import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
 import io.sampo.cluster.operations.diagnostics.PeerQueries;
+import io.sampo.cluster.operations.overview.PeerObservation;
 import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
 import io.sampo.cluster.operations.upkeep.IssueRegistry;
 import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -67,6 +69,14 @@ interface MetadataPlane {
       NodeQuotaEnforcer own, Executor executor) {
     return () -> CompletableFuture.completedFuture(Map.of());
   }
+
+  /** Returns the peer that hosts the coordinator; empty if unknown, or on a standalone node. */
+  default Optional<PeerId> coordinatorHost() {
+    return Optional.empty();
+  }
+
+  /** Registers a short callback that runs at each heartbeat; never on a standalone node. */
+  default void observePeers(Consumer<PeerObservation> observer) {}
 
   /** Returns the channel for diagnostic queries to the other peers. */
   default PeerQueries queries(PeerId self, Executor executor) {

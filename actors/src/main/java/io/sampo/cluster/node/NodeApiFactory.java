@@ -15,11 +15,16 @@ import io.sampo.cluster.operations.diagnostics.MemoryReporter;
 import io.sampo.cluster.operations.diagnostics.NodeDiagnostics;
 import io.sampo.cluster.operations.diagnostics.NodeHealthProbe;
 import io.sampo.cluster.operations.diagnostics.ReplicaLagTracker;
+import io.sampo.cluster.operations.overview.ClusterEventLog;
+import io.sampo.cluster.operations.overview.OverviewApi;
+import io.sampo.cluster.operations.overview.OverviewService;
+import io.sampo.cluster.operations.overview.PeerResources;
 import io.sampo.cluster.operations.snapshot.LostShardRecreator;
 import io.sampo.cluster.operations.snapshot.SnapshotService;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.CollectionLoadTimes;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetryCollector;
+import io.sampo.cluster.operations.telemetry.RequestHistory;
 import io.sampo.cluster.operations.telemetry.SnapshotCounts;
 import io.sampo.cluster.operations.upkeep.CatalogQuotaStore;
 import io.sampo.cluster.operations.upkeep.IssueRegistry;
@@ -30,6 +35,7 @@ import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
 import io.sampo.storage.model.PeerId;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** Builds the APIs that REST and gRPC call, on top of a node's metadata and replicas. */
 final class NodeApiFactory {
@@ -137,6 +143,27 @@ final class NodeApiFactory {
         new MemoryReporter(catalog, data.registry(), peers, ownThread),
         new AuditSearch(audit, peers, ownThread),
         logging);
+  }
+
+  OverviewApi overview(
+      ClusterApi cluster, RequestHistory requests, Supplier<PeerResources> resources) {
+    var events = new ClusterEventLog(catalog.state(), plane.peers().known(), settings.clock());
+    catalog.listen(state -> events.observe(state, plane.peers().known()));
+    plane.observePeers(events::observe);
+    return new OverviewService(
+        new OverviewService.Dependencies(
+            self,
+            catalog,
+            data.registry(),
+            cluster,
+            plane.peers(),
+            plane::coordinatorHost,
+            plane.queries(self, executors.gathers()),
+            events,
+            requests,
+            resources,
+            settings.nanoTime(),
+            executors.management()));
   }
 
   SnapshotsApi snapshots(NodeDataApis apis, SnapshotCounts counts) {

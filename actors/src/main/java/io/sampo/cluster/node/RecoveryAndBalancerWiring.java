@@ -1,23 +1,28 @@
 package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.operations.balance.BalanceSettings;
 import io.sampo.cluster.operations.balance.Balancer;
 import io.sampo.cluster.operations.balance.ReplicaLoadReport;
+import io.sampo.cluster.operations.balance.core.Voters;
 import io.sampo.cluster.operations.recovery.RecoveryScheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Connects recovery and the balancer to the failure detector and coordinator. Thread-safe. */
@@ -52,6 +57,7 @@ final class RecoveryAndBalancerWiring {
    */
   Balancer start(
       BalanceSettings balance,
+      RaftGroup group,
       Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
       Executor executor) {
     var started =
@@ -62,6 +68,12 @@ final class RecoveryAndBalancerWiring {
                 settings.mode().listener(),
                 metadata,
                 peer -> silence(peer).isPresent(),
+                () ->
+                    new Voters(
+                        group.view().voters().stream()
+                            .map(MemberId::peer)
+                            .collect(Collectors.toSet()),
+                        Set.copyOf(peers.alive())),
                 peers::isRemoved,
                 propose,
                 uses,

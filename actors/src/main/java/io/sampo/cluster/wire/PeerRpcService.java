@@ -28,7 +28,11 @@ public enum PeerRpcService {
   /** A request for a collection's disk and memory usage on a peer. */
   MEMORY_REPORT(12, Lane.BULK),
   /** A search in a peer's audit log. */
-  AUDIT_SEARCH(13, Lane.BULK);
+  AUDIT_SEARCH(13, Lane.BULK),
+  /** A request for a peer's resource usage and replica sizes. */
+  OVERVIEW(14, Lane.BULK),
+  /** A request for a peer's recent request rates and latencies. */
+  REQUEST_HISTORY(15, Lane.BULK);
 
   /** A class of traffic with its own connection, so that large messages never delay small ones. */
   enum Lane {
@@ -72,7 +76,9 @@ public enum PeerRpcService {
           QUOTA,
           REPLICA_POSITIONS,
           MEMORY_REPORT,
-          AUDIT_SEARCH ->
+          AUDIT_SEARCH,
+          OVERVIEW,
+          REQUEST_HISTORY ->
           false;
     };
   }

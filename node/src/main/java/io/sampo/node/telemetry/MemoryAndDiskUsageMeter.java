@@ -1,5 +1,6 @@
 package io.sampo.node.telemetry;
 
+import io.sampo.cluster.operations.overview.PeerResources.Capacity;
 import io.sampo.cluster.operations.upkeep.ResourceUsage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,14 +38,18 @@ public final class MemoryAndDiskUsageMeter implements Supplier<ResourceUsage> {
 
   @Override
   public ResourceUsage get() {
-    return new ResourceUsage(memory(), disk());
+    return new ResourceUsage(percent(memory()), percent(disk()));
   }
 
-  private OptionalInt memory() {
+  private static OptionalInt percent(Capacity capacity) {
+    return ResourceUsage.percent(capacity.usedBytes(), capacity.totalBytes());
+  }
+
+  Capacity memory() {
     var own = files.number("proc/self/status", "RssAnon", ":");
     return own.isEmpty()
-        ? OptionalInt.empty()
-        : ResourceUsage.percent(own.getAsLong() * BYTES_PER_KIB, totalMemoryBytes());
+        ? Capacity.UNKNOWN
+        : new Capacity(own.getAsLong() * BYTES_PER_KIB, totalMemoryBytes());
   }
 
   /** Returns the machine's memory or the container's limit, whichever is smaller; 0 if unknown. */
@@ -76,13 +81,12 @@ public final class MemoryAndDiskUsageMeter implements Supplier<ResourceUsage> {
         .flatMapToLong(line -> LinuxSystemFileReader.number(line).stream());
   }
 
-  private OptionalInt disk() {
+  Capacity disk() {
     try {
       var disk = Files.getFileStore(storage);
-      return ResourceUsage.percent(
-          disk.getTotalSpace() - disk.getUnallocatedSpace(), disk.getTotalSpace());
+      return new Capacity(disk.getTotalSpace() - disk.getUnallocatedSpace(), disk.getTotalSpace());
     } catch (IOException _) {
-      return OptionalInt.empty();
+      return Capacity.UNKNOWN;
     }
   }
 }

@@ -17,6 +17,7 @@ import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.ShardStats;
+import io.sampo.storage.shard.ShardSummary;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -293,6 +294,11 @@ final class LocalReplica implements ReplicaHandle {
   @Override
   public ShardInfo info() {
     return engine.info();
+  }
+
+  @Override
+  public ShardSummary summary() {
+    return engine.summary();
   }
 
   @Override

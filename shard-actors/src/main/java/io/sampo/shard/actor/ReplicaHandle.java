@@ -10,6 +10,7 @@ import io.sampo.storage.shard.LocalShardView;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.ShardStats;
+import io.sampo.storage.shard.ShardSummary;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -88,6 +89,11 @@ public interface ReplicaHandle {
 
   /** Returns the engine's point counts and status. */
   ShardInfo info();
+
+  /** Returns the part of {@link #info} that is cheap enough to poll. */
+  default ShardSummary summary() {
+    return info().summary();
+  }
 
   /**
    * Returns the engine's statistics for telemetry and metrics. May scan many rows; see {@link

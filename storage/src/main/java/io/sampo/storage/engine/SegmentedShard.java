@@ -27,6 +27,7 @@ import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.ShardStats;
+import io.sampo.storage.shard.ShardSummary;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -325,13 +326,22 @@ public final class SegmentedShard implements ShardEngine {
   @Override
   public ShardInfo info() {
     var view = current;
-    var error = failed;
     var indexed = new LinkedHashMap<JsonPath, Long>();
     for (var segment : view.segments()) {
       for (var field : segment.indexes().schemas().keySet()) {
         indexed.merge(field, SegmentStatsReader.points(segment, field), Long::sum);
       }
     }
+    return info(view, SegmentStatsReader.indexedVectors(view.segments()), indexed);
+  }
+
+  @Override
+  public ShardSummary summary() {
+    return info(current, 0, Map.of()).summary();
+  }
+
+  private ShardInfo info(ShardSearcher view, long indexedVectors, Map<JsonPath, Long> indexed) {
+    var error = failed;
     var fault = error == null ? optimizer.error() : error.failure().describe();
     if (fault == null) {
       fault = failedIndexes().values().stream().findFirst().orElse(null);
@@ -340,7 +350,7 @@ public final class SegmentedShard implements ShardEngine {
         fault == null ? optimizer.status() : CollectionInfo.Status.RED,
         fault,
         view.pointCount(),
-        SegmentStatsReader.indexedVectors(view.segments()),
+        indexedVectors,
         view.segments().size(),
         indexed,
         view.deferred(),

@@ -61,6 +61,11 @@ public interface ShardEngine extends AutoCloseable {
   /** Returns summary statistics for collection info and telemetry. */
   ShardInfo info();
 
+  /** Returns the part of {@link #info} that is cheap enough to poll. */
+  default ShardSummary summary() {
+    return info().summary();
+  }
+
   /**
    * Returns detailed statistics for telemetry and metrics. Does not wait for writers but may scan
    * rows, so call it rarely and never from an actor.

@@ -36,4 +36,8 @@ public record ShardInfo(
       long deferred) {
     this(status, optimizerError, points, indexedVectors, segments, indexedPoints, deferred, 0, 0);
   }
+
+  public ShardSummary summary() {
+    return new ShardSummary(status, points, vectorBytes + payloadBytes);
+  }
 }

@@ -153,6 +153,23 @@ public final class ControlPlane<T> implements AutoCloseable {
     return ControlClusterStateMachine.relayPeer(seen());
   }
 
+  /** Returns the oldest member, on which Pekko runs singletons; empty unless this peer is Up. */
+  public Optional<MemberId> singletonHost() {
+    var now = current;
+    if (now == null || now.check() != Stage.UP) {
+      return Optional.empty();
+    }
+    return StreamSupport.stream(now.cluster.state().getMembers().spliterator(), false)
+        .filter(member -> member.status().equals(MemberStatus.up()))
+        .min(Member.ageOrdering())
+        .map(Member::uniqueAddress)
+        .flatMap(
+            oldest ->
+                oldest.equals(now.cluster.selfUniqueAddress())
+                    ? Optional.of(dependencies.group().view().self())
+                    : dependencies.liveness().owner(oldest.longUid()));
+  }
+
   private Observation seen() {
     var now = current;
     return seen(

@@ -8,6 +8,7 @@ import io.sampo.cluster.operations.balance.BalanceReport.Planned;
 import io.sampo.cluster.operations.balance.core.BalancePlanner;
 import io.sampo.cluster.operations.balance.core.BalanceStep;
 import io.sampo.cluster.operations.balance.core.TransferThrottle;
+import io.sampo.cluster.operations.balance.core.Voters;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.storage.model.PeerId;
@@ -90,6 +91,7 @@ public final class Balancer {
       boolean listener,
       ClusterStateHolder metadata,
       Predicate<PeerId> isAvailable,
+      Supplier<Voters> voters,
       BooleanSupplier removed,
       Function<CatalogCommand, CompletionStage<Boolean>> propose,
       Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
@@ -188,9 +190,12 @@ public final class Balancer {
     }
     var plan = BalancePlanner.plan(now.layout(spreads), spreads, MAX_PLANNED_STEPS);
     idle = plan.isEmpty() ? now : null;
+    var startable =
+        new TransferThrottle(now.transfers(), dependencies.settings().transfers()).next(plan);
     return all(
-        new TransferThrottle(now.transfers(), dependencies.settings().transfers())
-            .next(plan).stream().map(step -> propose(command(step), describe(step, now))).toList());
+        dependencies.voters().get().safe(startable, now.known()).stream()
+            .map(step -> propose(command(step), describe(step, now)))
+            .toList());
   }
 
   private BalanceMode auto(ClusterObservation now) {
@@ -350,6 +355,16 @@ public final class Balancer {
           new RejectedException(
               new Rejection.BadRequest(
                   "Cannot empty peer " + peer + ": no other peer would stay in the cluster")));
+    }
+    var leaving = new HashSet<>(now.balancerState().draining());
+    if (leaving.add(peer) && !dependencies.voters().get().haveQuorumWithout(leaving)) {
+      return CompletableFuture.failedFuture(
+          new RejectedException(
+              new Rejection.BadRequest(
+                  "Cannot drain peer "
+                      + peer
+                      + ": no majority of the remaining voters is up. Restart or remove the peers"
+                      + " that are down first")));
     }
     var left = Objects.requireNonNullElse(timeout, DEFAULT_DRAIN_TIMEOUT);
     long deadlineNanos = dependencies.nanoTime().getAsLong() + left.toNanos();

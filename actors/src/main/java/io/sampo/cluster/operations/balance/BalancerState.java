@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param orders pending target replica counts per shard, keyed by the collection or peer that
  *     caused them
  */
-record BalancerState(
+public record BalancerState(
     Optional<BalanceMode> auto,
     Map<PeerId, PeerAttributes> traits,
     Set<PeerId> draining,
@@ -42,7 +42,7 @@ record BalancerState(
   private static final String REPLICA_TARGETS_PREFIX = "sampo/replicas/";
 
   /** A peer's published placement attributes. A listener receives writes but serves no reads. */
-  record PeerAttributes(String zone, boolean listener) {
+  public record PeerAttributes(String zone, boolean listener) {
     static final PeerAttributes NONE = new PeerAttributes("", false);
   }
 
@@ -54,7 +54,7 @@ record BalancerState(
         || key.startsWith(REPLICA_TARGETS_PREFIX);
   }
 
-  static BalancerState of(SortedMap<String, String> keys) {
+  public static BalancerState of(SortedMap<String, String> keys) {
     var traits = new HashMap<PeerId, PeerAttributes>();
     var draining = new HashSet<PeerId>();
     var replicaTargets = new TreeMap<String, Map<ReplicaId, Integer>>();
@@ -137,7 +137,7 @@ record BalancerState(
     return keys.containsKey(REPLICA_TARGETS_PREFIX + name);
   }
 
-  PeerAttributes traits(PeerId peer) {
+  public PeerAttributes traits(PeerId peer) {
     return traits.getOrDefault(peer, PeerAttributes.NONE);
   }
 

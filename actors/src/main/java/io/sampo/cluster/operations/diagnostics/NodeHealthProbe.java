@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the {@link NodeHealth}. A peer that hangs delays it by about a second and never fails
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeHealthProbe {
   private final Dependencies dependencies;
-  private @Nullable CompletableFuture<NodeHealth> running;
+  private final SingleFlight<NodeHealth> probe = new SingleFlight<>(this::collect);
 
   /** The sources of the report; {@code executor} assembles it. */
   public record Dependencies(
@@ -40,11 +39,8 @@ public final class NodeHealthProbe {
     this.dependencies = dependencies;
   }
 
-  public synchronized CompletionStage<NodeHealth> probe() {
-    if (running == null || running.isDone()) {
-      running = collect();
-    }
-    return running.minimalCompletionStage();
+  public CompletionStage<NodeHealth> probe() {
+    return probe.run();
   }
 
   private CompletableFuture<NodeHealth> collect() {

@@ -16,20 +16,26 @@ public final class ResponseRecorder {
 
   private final InstantSource clock;
   private final SlowRequestLog slowRequests;
+  private final RequestHistory history;
   private final Map<String, Map<Integer, DurationRecorder>> byEndpoint = new ConcurrentHashMap<>();
   private final Map<String, Map<String, Map<Integer, DurationRecorder>>> byCollection =
       new ConcurrentHashMap<>();
 
   private final Map<String, Optional<RequestKind>> kinds = new ConcurrentHashMap<>();
 
-  /** Creates a recorder with a slow request log of its own. */
+  /** Creates a recorder with a slow request log and a history of its own. */
   public ResponseRecorder(InstantSource clock) {
-    this(clock, new SlowRequestLog(SlowRequestLog.DEFAULT_THRESHOLD, clock));
+    this(
+        clock,
+        new SlowRequestLog(SlowRequestLog.DEFAULT_THRESHOLD, clock),
+        new RequestHistory(clock));
   }
 
-  public ResponseRecorder(InstantSource clock, SlowRequestLog slowRequests) {
+  public ResponseRecorder(
+      InstantSource clock, SlowRequestLog slowRequests, RequestHistory history) {
     this.clock = clock;
     this.slowRequests = slowRequests;
+    this.history = history;
   }
 
   /** Returns the slow request log, which a node's REST and gRPC recorders share. */
@@ -47,6 +53,7 @@ public final class ResponseRecorder {
   public void record(
       String endpoint, int status, long nanos, boolean succeeded, @Nullable String collection) {
     record(byEndpoint, endpoint, status, nanos, succeeded);
+    history.record(endpoint, nanos, succeeded);
     if (succeeded && collection != null) {
       var known = byCollection.get(collection);
       if (known == null && byCollection.size() < MAX_COLLECTIONS) {

@@ -16,6 +16,7 @@ import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.operations.balance.BalanceReport.Planned;
 import io.sampo.cluster.operations.balance.core.BalanceStep;
+import io.sampo.cluster.operations.balance.core.Voters;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -34,6 +35,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -92,6 +94,12 @@ class BalancerTest {
     return CompletableFuture.completedStage(true);
   }
 
+  private Set<PeerId> members() {
+    return metadata.state().peers().known().keySet().stream()
+        .map(PeerId::new)
+        .collect(Collectors.toSet());
+  }
+
   private Balancer balancer(BalanceMode auto) {
     return new Balancer(
         new Balancer.Dependencies(
@@ -100,6 +108,7 @@ class BalancerTest {
             false,
             metadata,
             here::contains,
+            () -> new Voters(members(), here),
             () -> false,
             this::execute,
             () -> CompletableFuture.completedStage(uses()),
@@ -341,6 +350,32 @@ class BalancerTest {
         .isTrue();
     look(balancer, 2);
     assertThat(metadata.catalog().state().keys()).isEmpty();
+  }
+
+  @Test
+  void aDrainThatWouldLoseTheMajorityIsRejected() {
+    execute(new CatalogCommand.RemovePeer(new PeerId(4), false));
+    here.remove(new PeerId(3));
+    var balancer = balancer(BalanceMode.OFF);
+    assertThatThrownBy(
+            () -> balancer.drain(new PeerId(2), Duration.ZERO).toCompletableFuture().join())
+        .hasMessageContaining("no majority of the remaining voters is up");
+    balancer.drain(new PeerId(3), Duration.ZERO).toCompletableFuture().join();
+    look(balancer, 3);
+    assertThat(metadata.state().peers().known()).containsOnlyKeys(1L, 2L);
+  }
+
+  @Test
+  void aDrainedPeerStaysWhileTheMajorityNeedsIt() {
+    var balancer = balancer(BalanceMode.OFF);
+    balancer.drain(new PeerId(2), Duration.ZERO).toCompletableFuture().join();
+    balancer.drain(new PeerId(3), Duration.ZERO).toCompletableFuture().join();
+    here.remove(new PeerId(4));
+    look(balancer, 5);
+    assertThat(members()).hasSize(3);
+    here.add(new PeerId(4));
+    look(balancer, 1);
+    assertThat(metadata.state().peers().known()).containsOnlyKeys(1L, 4L);
   }
 
   @Test

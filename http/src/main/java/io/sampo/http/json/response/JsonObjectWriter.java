@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.http.json.JsonEnumNames;
 import io.sampo.storage.model.ShardKey;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the fields of a JSON object, either omitting or keeping {@code null} values. */
@@ -12,6 +13,11 @@ final class JsonObjectWriter {
 
   private JsonObjectWriter(JsonGenerator out) {
     this.out = out;
+  }
+
+  @FunctionalInterface
+  interface ItemWriter<T> {
+    void write(T item, JsonObjectWriter fields) throws IOException;
   }
 
   @FunctionalInterface
@@ -55,6 +61,17 @@ final class JsonObjectWriter {
   JsonObjectWriter object(String name, Writer writer) throws IOException {
     out.writeFieldName(name);
     object(out, writer);
+    return this;
+  }
+
+  /** Writes an array with one object per item. */
+  <T> JsonObjectWriter objects(String name, List<T> items, ItemWriter<T> writer)
+      throws IOException {
+    out.writeArrayFieldStart(name);
+    for (var item : items) {
+      object(out, fields -> writer.write(item, fields));
+    }
+    out.writeEndArray();
     return this;
   }
 

@@ -1,0 +1,129 @@
+package io.sampo.cluster.operations.overview;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ReshardingEntry;
+import io.sampo.cluster.control.catalog.ReshardingRules;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.CollectionInfo.Status;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.shard.ShardSummary;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Combines a collection's catalog entry with the peers' reports. Has no side effects. */
+record CollectionSummarizer(
+    CollectionEntry entry, Set<PeerId> alive, Map<PeerId, PeerReport> reports) {
+  List<CollectionOverview.Shard> shards() {
+    var keys = new HashMap<Integer, ShardKey>();
+    entry.keys().forEach(key -> key.shards().forEach(shard -> keys.put(shard, key.key())));
+    return entry.shards().keySet().stream()
+        .map(
+            shard -> new CollectionOverview.Shard(shard, keys.get(shard), replicas(shard).toList()))
+        .toList();
+  }
+
+  ShardSummary total() {
+    var status = Status.GREEN;
+    long points = 0;
+    long bytes = 0;
+    for (int shard : entry.shards().keySet()) {
+      if (isRead(shard)) {
+        var summary = serving(shard);
+        status = status.compareTo(summary.status()) < 0 ? summary.status() : status;
+        points += summary.points();
+        bytes += summary.bytes();
+      }
+    }
+    return new ShardSummary(status, points, bytes);
+  }
+
+  /** Estimates the migrated points from the growth of the shards that receive them. */
+  Optional<WorkProgress.Amount> migrated(ReshardingEntry change) {
+    var others =
+        ReshardingRules.shards(entry, change.key()).stream()
+            .map(ShardId::value)
+            .filter(shard -> shard != change.shard())
+            .toList();
+    var changed = List.of(change.shard());
+    Function<PeerReport.Replica, Optional<Long>> size =
+        replica -> Optional.of(replica.summary().points());
+    var done = change.up() ? sum(changed, size) : sum(others, CollectionSummarizer::growth);
+    var total =
+        change.up() ? sum(others, size).map(all -> all / (others.size() + 1)) : sum(changed, size);
+    return switch (change.stage()) {
+      case MIGRATING_POINTS -> points(done, total);
+      case HANDING_OVER, READ_HASH_RING_COMMITTED, WRITE_HASH_RING_COMMITTED -> points(done, done);
+      case ABORTING -> Optional.empty();
+    };
+  }
+
+  private static Optional<Long> growth(PeerReport.Replica replica) {
+    return Optional.ofNullable(replica.initialPoints())
+        .map(initial -> Math.max(0, replica.summary().points() - initial));
+  }
+
+  private static Optional<WorkProgress.Amount> points(Optional<Long> done, Optional<Long> total) {
+    return done.flatMap(
+        some -> total.map(all -> new WorkProgress.Amount(WorkProgress.Unit.POINTS, some, all)));
+  }
+
+  /** Sums the largest value of each shard's replicas; empty if a shard has none. */
+  private Optional<Long> sum(
+      List<Integer> shards, Function<PeerReport.Replica, Optional<Long>> value) {
+    var values =
+        shards.stream()
+            .flatMap(
+                shard ->
+                    replicas(shard)
+                        .flatMap(replica -> report(replica.peer(), shard).flatMap(value).stream())
+                        .max(Long::compare)
+                        .stream())
+            .toList();
+    return values.stream().reduce(Long::sum).filter(_ -> values.size() == shards.size());
+  }
+
+  /** Returns false for a shard that a resharding is still filling or has already replaced. */
+  private boolean isRead(int shard) {
+    var change = entry.resharding();
+    return change == null
+        || change.shard() != shard
+        || change.up() == change.stage().readsUseNewRing();
+  }
+
+  private ShardSummary serving(int shard) {
+    var serving =
+        replicas(shard)
+            .filter(replica -> alive.contains(replica.peer()))
+            .filter(
+                replica ->
+                    replica.state().isUpdateTruth() || replica.state() == ReplicaState.INITIALIZING)
+            .toList();
+    return serving.stream()
+        .flatMap(replica -> replica.summary().stream())
+        .max(Comparator.comparingLong(ShardSummary::points).thenComparing(ShardSummary::status))
+        .orElseGet(() -> new ShardSummary(serving.isEmpty() ? Status.RED : Status.GREY, 0, 0));
+  }
+
+  private Stream<CollectionOverview.Replica> replicas(int shard) {
+    return entry.shards().getOrDefault(shard, Map.of()).entrySet().stream()
+        .map(
+            replica -> {
+              var peer = new PeerId(replica.getKey());
+              return new CollectionOverview.Replica(
+                  peer, replica.getValue(), report(peer, shard).map(PeerReport.Replica::summary));
+            });
+  }
+
+  private Optional<PeerReport.Replica> report(PeerId peer, int shard) {
+    return Optional.ofNullable(reports.get(peer))
+        .flatMap(report -> report.replica(entry.uuid(), shard));
+  }
+}

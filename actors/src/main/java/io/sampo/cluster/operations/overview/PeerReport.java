@@ -1,0 +1,25 @@
+package io.sampo.cluster.operations.overview;
+
+import io.sampo.storage.shard.ShardSummary;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One peer's part of the overview. Component names are wire format.
+ *
+ * @param replicas the open and the damaged replicas, by collection and shard
+ */
+record PeerReport(PeerResources resources, Map<UUID, Map<Integer, Replica>> replicas) {
+  /**
+   * The statistics of a replica.
+   *
+   * @param initialPoints its points at the start of the running resharding, if the peer saw that
+   */
+  record Replica(ShardSummary summary, @Nullable Long initialPoints) {}
+
+  Optional<Replica> replica(UUID collection, int shard) {
+    return Optional.ofNullable(replicas.getOrDefault(collection, Map.of()).get(shard));
+  }
+}

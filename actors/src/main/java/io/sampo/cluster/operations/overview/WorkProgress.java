@@ -1,0 +1,42 @@
+package io.sampo.cluster.operations.overview;
+
+import io.sampo.cluster.control.membership.TransferProgress;
+import java.time.Duration;
+import java.util.Optional;
+
+/** How far a transfer or a resharding has come; {@code amount} is empty if that is unknown. */
+public record WorkProgress(Duration elapsed, Optional<Amount> amount) {
+  /** What an {@link Amount} counts. */
+  public enum Unit {
+    POINTS,
+    BYTES
+  }
+
+  /** The finished part of the work. Both numbers may be estimates. */
+  public record Amount(Unit unit, long done, long total) {
+    public Amount {
+      done = Math.clamp(done, 0, total);
+    }
+  }
+
+  public static WorkProgress of(TransferProgress transfer) {
+    return new WorkProgress(
+        transfer.took(),
+        transfer
+            .records()
+            .map(points -> new Amount(Unit.POINTS, points.done(), points.all()))
+            .or(
+                () ->
+                    transfer
+                        .files()
+                        .filter(files -> files.ofBytes() > 0)
+                        .map(files -> new Amount(Unit.BYTES, files.bytes(), files.ofBytes()))));
+  }
+
+  /** Extrapolates the remaining time from the average rate so far. */
+  public Optional<Duration> remaining() {
+    return amount
+        .filter(work -> work.done() > 0)
+        .map(work -> elapsed.multipliedBy(work.total() - work.done()).dividedBy(work.done()));
+  }
+}

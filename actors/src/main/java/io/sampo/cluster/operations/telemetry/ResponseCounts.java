@@ -1,0 +1,48 @@
+package io.sampo.cluster.operations.telemetry;
+
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * A latency histogram with logarithmic buckets, whose quantiles are accurate to 9%. Peers exchange
+ * it, so the scale is wire format.
+ *
+ * @param buckets the number of responses by bucket, errors included
+ */
+public record ResponseCounts(int errors, SortedMap<Integer, Integer> buckets) {
+  public static final ResponseCounts NONE = new ResponseCounts(0, Collections.emptySortedMap());
+
+  /** Enough for latencies of two minutes. */
+  static final int BUCKETS = 96;
+
+  private static final double FIRST_NANOS = 10_000;
+  private static final double LOG_STEP = Math.log(2) / 4;
+
+  static int bucket(long nanos) {
+    return Math.clamp(Math.round(Math.log(nanos / FIRST_NANOS) / LOG_STEP), 0, BUCKETS - 1);
+  }
+
+  public long total() {
+    return buckets.values().stream().mapToLong(Integer::longValue).sum();
+  }
+
+  public ResponseCounts plus(ResponseCounts other) {
+    var sum = new TreeMap<>(buckets);
+    other.buckets.forEach((bucket, count) -> sum.merge(bucket, count, Integer::sum));
+    return new ResponseCounts(errors + other.errors, sum);
+  }
+
+  /** Returns the latency that this share of the responses did not exceed; empty without any. */
+  public Optional<Double> quantileMillis(double share) {
+    double left = share * total();
+    for (var bucket : buckets.entrySet()) {
+      left -= bucket.getValue();
+      if (left <= 0) {
+        return Optional.of(FIRST_NANOS * Math.exp(bucket.getKey() * LOG_STEP) / 1e6);
+      }
+    }
+    return Optional.empty();
+  }
+}
