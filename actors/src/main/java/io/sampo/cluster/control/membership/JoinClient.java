@@ -30,10 +30,13 @@ public final class JoinClient {
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   /**
-   * Timeout of one join request. It is short because a request to a peer that is still starting is
-   * lost, and retries are idempotent.
+   * The wait for a reply before the next request. It is short because a request to a peer that is
+   * still starting is lost, and retries are idempotent.
    */
-  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+
+  /** A request stays open during its retries, because a busy leader replies late to all of them. */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
   /** How long a starting peer waits for others to say whether it was removed from the cluster. */
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
@@ -88,7 +91,8 @@ public final class JoinClient {
             new JoinRequest(
                 self.value(), uri, version, member == null ? null : member.value(), token));
     long deadlineNanos = nanoTime.getAsLong() + limit.toNanos();
-    var last = at.isEmpty() ? "nobody is known" : "no answer";
+    var last = at.isEmpty() ? "nobody is known" : "no response from " + at;
+    var firstReply = new CompletableFuture<JoinReply>();
     while (nanoTime.getAsLong() - deadlineNanos < 0) {
       for (var address : at) {
         var left = Duration.ofNanos(deadlineNanos - nanoTime.getAsLong());
@@ -96,8 +100,10 @@ public final class JoinClient {
           break;
         }
         try {
-          var reply =
-              ask(address, body, left.compareTo(REQUEST_TIMEOUT) < 0 ? left : REQUEST_TIMEOUT);
+          var attempt = ask(address, body).thenAccept(firstReply::complete);
+          CompletableFuture.anyOf(firstReply, attempt)
+              .get(Math.min(left.toNanos(), RETRY_INTERVAL.toNanos()), TimeUnit.NANOSECONDS);
+          var reply = firstReply.join();
           if (reply.refusal() != null) {
             throw new JoinFailedException(reply.refusal());
           }
@@ -151,14 +157,11 @@ public final class JoinClient {
     return removed.join();
   }
 
-  private JoinReply ask(PeerAddress address, byte[] body, Duration limit)
-      throws ExecutionException, TimeoutException, InterruptedException {
-    return MembershipMessages.read(
-        network
-            .ask(address, PeerRpcService.JOIN, body, limit)
-            .toCompletableFuture()
-            .get(limit.toMillis() + 100, TimeUnit.MILLISECONDS),
-        JoinReply.class);
+  private CompletableFuture<JoinReply> ask(PeerAddress address, byte[] body) {
+    return network
+        .ask(address, PeerRpcService.JOIN, body, REQUEST_TIMEOUT)
+        .thenApply(reply -> MembershipMessages.read(reply, JoinReply.class))
+        .toCompletableFuture();
   }
 
   private static void pause() throws JoinFailedException {

@@ -17,9 +17,11 @@ import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +48,11 @@ public final class MembershipService implements AutoCloseable {
 
   private final Dependencies dependencies;
   private final Executor joins;
+
+  /** Retries share the result of a pending request, so that they do not delay other joiners. */
+  private final Map<JoinRequest, CompletableFuture<JoinReply>> pendingJoins =
+      new ConcurrentHashMap<>();
+
   private final Thread thread;
   private volatile boolean closed;
 
@@ -129,7 +136,12 @@ public final class MembershipService implements AutoCloseable {
     var view = dependencies.group().view();
     if (view.leads()) {
       var request = MembershipMessages.read(body, JoinRequest.class);
-      return CompletableFuture.supplyAsync(() -> MembershipMessages.write(join(request)), joins);
+      var reply =
+          pendingJoins.computeIfAbsent(
+              request, _ -> CompletableFuture.supplyAsync(() -> join(request), joins));
+      return reply
+          .whenComplete((_, _) -> pendingJoins.remove(request, reply))
+          .thenApply(MembershipMessages::write);
     }
     return view.leader()
         .filter(leader -> !leader.equals(view.self()))

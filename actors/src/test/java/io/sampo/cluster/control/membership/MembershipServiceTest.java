@@ -31,6 +31,7 @@ import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.shard.actor.SystemScheduler;
 import io.sampo.shard.model.ReplicaState;
@@ -51,6 +52,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -205,6 +207,43 @@ class MembershipServiceTest {
     assertThat(join(COMER, there.uri(), null, 1).member()).isEqualTo(MemberId.of(COMER, 0));
     assertThat(join(COMER, there.uri(), null, 2).member()).isEqualTo(MemberId.of(COMER, 1));
     assertThat(metadata.state().peers().known()).containsOnlyKeys(1L, 5L);
+  }
+
+  @Test
+  void aReplyThatArrivesAfterARetryIsAccepted() throws Exception {
+    var late = new CompletableFuture<byte[]>();
+    var requests = new AtomicInteger();
+    var reply =
+        new MembershipMessages.JoinReply(
+            null, member(5).value(), member(1).value(), CLUSTER, metadata.state().peers(), false);
+    here.network()
+        .onRequest(
+            PeerRpcService.JOIN,
+            _ -> {
+              if (requests.incrementAndGet() == 1) {
+                return late;
+              }
+              late.complete(MembershipMessages.write(reply));
+              return new CompletableFuture<>();
+            });
+
+    assertThat(join(COMER, there.uri(), null, 1).member()).isEqualTo(member(5));
+  }
+
+  @Test
+  void retriesOfAPendingJoinAreCommittedOnce() throws Exception {
+    letIn();
+    long before = state.applied();
+    var busy = new CompletableFuture<Void>();
+    joins.execute(busy::join);
+
+    assertThatThrownBy(
+            () -> join(COMER, there.uri(), null, 1, List.of(here.address()), Duration.ofSeconds(2)))
+        .hasMessageContaining("no response from");
+    busy.complete(null);
+    join(new PeerId(6), "http://elsewhere:1", null, 2);
+
+    assertThat(state.applied() - before).as("one entry per peer").isEqualTo(2);
   }
 
   @Test
