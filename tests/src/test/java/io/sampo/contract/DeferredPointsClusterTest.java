@@ -51,6 +51,7 @@ class DeferredPointsClusterTest {
     // 64 vectors of 16 bytes reach the indexing threshold of 1 KB.
     var config =
         "{'vectors':{'size':4,'distance':'Dot'},'shard_number':1,'replication_factor':2,"
+            + "'hnsw_config':{'m':4,'ef_construct':8},"
             + "'optimizers_config':{'prevent_unoptimized':true,'indexing_threshold':1,"
             + "'max_optimization_threads':0}}";
     assertThat(send(0, "PUT", "", config)).contains("true");

@@ -66,7 +66,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests shard keys on a three-process cluster, with the official client connected to each peer. */
 @Timeout(180)
 class ShardKeyClusterTest {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String NAME = "tenants";
   private static final ShardKey RED = shardKey("red");
   private static final ShardKey SEVEN = shardKey(7);

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(180)
 class HalvesFaultTest {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
-  private static final Duration ALONE_LIMIT = Duration.ofSeconds(20);
+
+  /** After a stall, an isolated peer leads no write until its catch-up requests have timed out. */
+  private static final Duration ALONE_LIMIT = Duration.ofSeconds(60);
+
   private static final Duration READ_LIMIT = Duration.ofSeconds(5);
 
   /** Timeout for the peers to reconnect and exchange the writes that they accepted. */

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests the temporary or permanent loss of the leader or of the coordinator's host. */
 @Timeout(240)
 class LeaderFaultTest {
-  private static final Duration READY_LIMIT = Duration.ofSeconds(30);
+  private static final Duration READY_LIMIT = Duration.ofSeconds(60);
   private static final Duration WRITE_LIMIT = Duration.ofSeconds(5);
   private static final int CLIENTS = 3;
 

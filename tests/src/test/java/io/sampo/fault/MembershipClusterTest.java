@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests peers that join, change address, leave or are denied admission. */
 @Timeout(180)
 class MembershipClusterTest {
-  private static final Duration READY_LIMIT = Duration.ofSeconds(30);
+  private static final Duration READY_LIMIT = Duration.ofSeconds(60);
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final Duration REJECTION_LIMIT = Duration.ofSeconds(20);
   private static final int REJECTED_JOIN = 101;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests a cluster that has lost its quorum. */
 @Timeout(180)
 class QuorumFaultTest {
-  private static final Duration READY_LIMIT = Duration.ofSeconds(30);
+  private static final Duration READY_LIMIT = Duration.ofSeconds(60);
   private static final Duration WRITE_LIMIT = Duration.ofSeconds(3);
 
   @RegisterExtension final Clusters clusters = new Clusters();

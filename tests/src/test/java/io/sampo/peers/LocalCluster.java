@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * #close} stops them all. Not thread-safe.
  */
 public final class LocalCluster implements AutoCloseable {
-  private static final Duration FORMATION_LIMIT = Duration.ofSeconds(60);
+  private static final Duration FORMATION_LIMIT = Duration.ofMinutes(2);
   private static final Duration AGREEMENT_LIMIT = Duration.ofSeconds(10);
   private static final Duration CREATE_LIMIT = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofMillis(50);
@@ -136,7 +136,11 @@ public final class LocalCluster implements AutoCloseable {
   /** Starts all peers at once, waits until they form one cluster and returns the time waited. */
   public Duration start() {
     peers.forEach(Peer::launch);
-    return awaitAgreement(FORMATION_LIMIT);
+    var took = awaitAgreement(FORMATION_LIMIT);
+    if (running().size() < peers.size()) {
+      throw new AssertionError("a peer exited during formation\n" + logs());
+    }
+    return took;
   }
 
   public List<Peer> peers() {

@@ -120,6 +120,8 @@ public final class Peer implements AutoCloseable {
     var environment = new TreeMap<>(settings);
     environment.put("SAMPO_BUILD", "never");
     environment.putIfAbsent("SAMPO_JAVA_OPTS", MEMORY);
+    // The bootstrap peer starts at the same time, and competes for the same CPUs.
+    environment.putIfAbsent("QDRANT__CLUSTER__CONSENSUS__BOOTSTRAP_TIMEOUT_SEC", "60");
     environment.put("QDRANT__CLUSTER__ENABLED", "true");
     environment.put("QDRANT__CLUSTER__P2P__PORT", Integer.toString(p2pPort));
     environment.put("QDRANT__CLUSTER__P2P__CONTROL_PORT", Integer.toString(controlPort));

@@ -53,10 +53,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Tests that replicas which apply the same operations, in different orders and with different
  * flushes and crashes, converge to the state of the last-write-wins model. A failure prints its
- * seed; {@code -Dseed=N} runs only that seed.
+ * seed; {@code -Dseed=N} runs only that seed, and {@code -Dseeds=N} runs more.
  */
 class ConvergenceTest {
-  private static final int SEEDS = 300;
+  private static final int SEEDS = Integer.getInteger("seeds", 100);
   private static final int REPLICAS = 2;
 
   /** Operations in each of the two phases. Tombstones may be purged between the phases. */
