@@ -33,6 +33,9 @@ public final class PekkoConfig {
    */
   private static final String CLUSTER_TICK = "200ms";
 
+/** The ticks that a singleton waits for its previous host. They outlast a failed leave and the failure detection after it; with Pekko's 15, the singleton's manager would crash first. */
+private static final int HAND_OVER_RETRIES = 40;
+
   /** The gossip interval. Pekko gossips three times as often while members disagree. */
   private static final String GOSSIP = "300ms";
 
@@ -134,6 +137,7 @@ public final class PekkoConfig {
             "singleton-proxy.singleton-identification-interval")) {
       own.put("pekko.cluster." + tick, CLUSTER_TICK);
     }
+    own.put("pekko.cluster.singleton.min-number-of-hand-over-retries", HAND_OVER_RETRIES);
     own.put("pekko.cluster.gossip-interval", GOSSIP);
     own.put("pekko.cluster.failure-detector.heartbeat-interval", HEARTBEAT);
     own.put("pekko.cluster.scheduler.tick-duration", CLUSTER_TIMERS);
