@@ -159,7 +159,7 @@ class DiagnosticsClusterTest {
         path,
         """
         {'vectors': {'size': %d, 'distance': 'Dot', 'on_disk': true}, 'shard_number': 1,
-         'optimizers_config': {'indexing_threshold': 1},
+         'optimizers_config': {'indexing_threshold': 1}, 'hnsw_config': {'m': 4, 'ef_construct': 8},
          'quantization_config': {'scalar': {'type': 'int8'}}}
         """
             .formatted(QUANTIZED_DIMENSION));
