@@ -33,8 +33,11 @@ public final class PekkoConfig {
    */
   private static final String CLUSTER_TICK = "200ms";
 
-/** The ticks that a singleton waits for its previous host. They outlast a failed leave and the failure detection after it; with Pekko's 15, the singleton's manager would crash first. */
-private static final int HAND_OVER_RETRIES = 40;
+  /**
+   * The ticks that a singleton waits for its previous host. They outlast a failed leave and the
+   * failure detection after it; with Pekko's 15, the singleton's manager would crash first.
+   */
+  private static final int HAND_OVER_RETRIES = 40;
 
   /** The gossip interval. Pekko gossips three times as often while members disagree. */
   private static final String GOSSIP = "300ms";
