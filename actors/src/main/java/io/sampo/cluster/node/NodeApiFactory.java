@@ -185,6 +185,7 @@ final class NodeApiFactory {
             data.files(),
             plane.files(),
             new TemporaryEngineFactory(executors.reads(), settings.clock(), settings.memory()),
+            settings.memory(),
             counts,
             settings.clock(),
             settings.uuids(),

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the parts of Qdrant's files that have the same shape as in its REST API, whose parsers are
- * in a higher module. Arguments are JSON as plain Java values. All methods throw {@link
- * IllegalArgumentException} for invalid input.
+ * in a higher module, which provides this as a service. Arguments are JSON as plain Java values.
+ * All methods throw {@link IllegalArgumentException} for invalid input.
  */
 public interface QdrantJson {
   /** Parses {@link QdrantCollection#config}. Absent settings get the built-in defaults. */

@@ -6,13 +6,13 @@ import io.sampo.storage.index.field.FieldIndexes;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.qdrant.segment.DenseFormat;
 import io.sampo.storage.qdrant.segment.VectorFormat;
 import io.sampo.storage.qdrant.source.Tree;
 import io.sampo.storage.qdrant.source.UnreadableException;
-import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.shard.Deadline;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -22,7 +22,7 @@ final class StoredSchema {
   private static final Duration FILTER_TIMEOUT = Duration.ofMinutes(1);
 
   private final QdrantJson json;
-  private final Map<String, VectorFormat> vectors = new HashMap<>();
+  private final Map<String, VectorFormat> vectors;
 
   /** Filters test a row through a temporary index if the real one is not loaded. */
   private final FieldIndexes indexes = FieldIndexes.empty();
@@ -46,8 +46,11 @@ final class StoredSchema {
 
   StoredSchema(Tree config, Map<String, Tree> fields, QdrantJson json) {
     this.json = json;
-    NewVector.of(parse(config, () -> json.config(config.toMap())).params())
-        .forEach((name, vector) -> vectors.put(name, VectorFormat.of(vector)));
+    // This names an unknown datatype or distance, which the REST parser does not.
+    var dense = config.get("params").get("vectors");
+    boolean unnamed = dense.get("size").value() instanceof Long;
+    (unnamed ? List.of(dense) : dense.members().values()).forEach(DenseFormat::of);
+    this.vectors = VectorFormat.of(parse(config, () -> json.config(config.toMap())).params());
     var notBuilt = new FieldIndexes.Failure(new UnsupportedOperationException("not built"), 0);
     fields.forEach(
         (field, schema) ->

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.apache.commons.compress.compressors.gzip.GzipCompressorInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +55,9 @@ public final class SnapshotReader {
   public byte[] first(String name) throws BadSnapshotException {
     try {
       var block = in.readNBytes(Tar.BLOCK);
-      ForeignArchiveDetector.reject(block, in);
+      if (GzipCompressorInputStream.matches(block, block.length)) {
+        throw new BadSnapshotException("it is compressed with gzip; decompress it first");
+      }
       var entry = entry(block);
       if (entry == null || !entry.name().equals(name)) {
         throw new BadSnapshotException("it does not begin with " + name);

@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.junit.jupiter.api.BeforeEach;
@@ -141,22 +140,17 @@ class SnapshotReaderTest {
         .hasMessageContaining("used twice");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"0/segments/342d8945.tar", "segments/", "config.json", "c-1.snapshot"})
-  void recognisesASnapshotOfQdrantAlsoWhenItIsCompressed(String firstEntry) throws IOException {
-    write(firstEntry);
+  @Test
+  void asksToDecompressAGzipFile() throws IOException {
+    write("a");
     var compressed = new ByteArrayOutputStream();
     try (var out = new GZIPOutputStream(compressed)) {
       Files.copy(file, out);
     }
 
-    for (var bytes : List.of(Files.readAllBytes(file), compressed.toByteArray())) {
-      assertThatThrownBy(
-              () ->
-                  new SnapshotReader(new ByteArrayInputStream(bytes), Reservation.UNLIMITED)
-                      .first("a"))
-          .hasMessageStartingWith("it is a snapshot of Qdrant");
-    }
+    var in = new ByteArrayInputStream(compressed.toByteArray());
+    assertThatThrownBy(() -> new SnapshotReader(in, Reservation.UNLIMITED).first("a"))
+        .hasMessageStartingWith("it is compressed with gzip");
   }
 
   @Test

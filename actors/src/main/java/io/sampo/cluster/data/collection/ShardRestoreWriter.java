@@ -22,10 +22,12 @@ import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.HeapSizes;
 import io.sampo.storage.shard.LocalShardView;
 import io.sampo.storage.shard.ShardRead;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,8 +47,11 @@ import org.jspecify.annotations.Nullable;
  * repeated after a crash.
  */
 public final class ShardRestoreWriter {
-  /** Points per write; a few megabytes with the largest vectors. */
+  /** The most points in one read or write. */
   private static final int PAGE = 256;
+
+  /** Points are written as soon as they take this much heap. */
+  private static final long PAGE_BYTES = 2 << 20;
 
   /** Writes in flight, so that WAL appends overlap with replicas applying earlier pages. */
   private static final int MAX_PAGES_IN_FLIGHT = 4;
@@ -87,17 +93,82 @@ public final class ShardRestoreWriter {
       List<ShardId> shards,
       List<? extends LocalShardView> from,
       boolean areAll) {
-    var ring = new HashRing(shards);
-    var routers = new HashMap<ShardId, ShardRouter>();
-    shards.forEach(shard -> routers.put(shard, routes.router(entry.replica(shard))));
     var sources = from.stream().map(LocalShardView::stored).toList();
-    for (var source : sources) {
-      write(source, entry.ring(), id -> Objects.requireNonNull(routers.get(ring.owner(id))));
-    }
+    var upserts = upserts(entry, shards, _ -> false);
+    sources.forEach(source -> read(source, upserts));
+    upserts.finish();
     if (areAll) {
-      routers.forEach(
-          (shard, router) ->
-              removeOthers(router, entry.ring(), sources, id -> ring.owner(id).equals(shard)));
+      for (var shard : shards) {
+        removeOthers(
+            entry,
+            shard,
+            ids -> existing(sources, ids).filter(id -> upserts.ring.owner(id).equals(shard)));
+      }
+    }
+  }
+
+  /** Deletes the shard's points that {@code kept} does not accept. Blocks. */
+  public void retain(CollectionEntry entry, ShardId shard, Predicate<PointId> kept) {
+    removeOthers(entry, shard, ids -> ids.stream().filter(kept));
+  }
+
+  /**
+   * Starts a series of upserts.
+   *
+   * @param shards all shards of one shard key
+   * @param skipped true for the shards whose points are to be discarded
+   */
+  public Upserts upserts(CollectionEntry entry, List<ShardId> shards, Predicate<ShardId> skipped) {
+    return new Upserts(entry, new HashRing(shards), skipped);
+  }
+
+  /** Collects points into pages, and writes each point to its shard. Methods block. */
+  public final class Upserts {
+    private final CollectionEntry entry;
+    private final HashRing ring;
+    private final Predicate<ShardId> skipped;
+    private final Map<ShardId, List<Point>> page = new HashMap<>();
+    private final Queue<CompletableFuture<UpdateResult>> writing = new ArrayDeque<>();
+    private long pageBytes;
+    private long count;
+
+    private Upserts(CollectionEntry entry, HashRing ring, Predicate<ShardId> skipped) {
+      this.entry = entry;
+      this.ring = ring;
+      this.skipped = skipped;
+    }
+
+    public void add(Point point) {
+      var shard = ring.owner(point.id());
+      if (skipped.test(shard)) {
+        return;
+      }
+      page.computeIfAbsent(shard, _ -> new ArrayList<>()).add(point);
+      pageBytes += HeapSizes.of(point.payload(), point.vectors());
+      if (++count % PAGE == 0 || pageBytes >= PAGE_BYTES) {
+        send();
+      }
+    }
+
+    /** Waits until all points are applied, and returns their number. */
+    public long finish() {
+      send();
+      writing.forEach(CompletableFuture::join);
+      return count;
+    }
+
+    private void send() {
+      page.forEach(
+          (shard, points) -> {
+            var upsert =
+                new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null);
+            writing.add(update(routes.router(entry.replica(shard)), entry.ring(), upsert));
+          });
+      page.clear();
+      pageBytes = 0;
+      while (writing.size() >= MAX_PAGES_IN_FLIGHT) {
+        writing.remove().join();
+      }
     }
   }
 
@@ -108,45 +179,33 @@ public final class ShardRestoreWriter {
         Objects.requireNonNullElse(read.payload(), Payload.EMPTY));
   }
 
-  private static void write(LocalShardView source, long ring, Function<PointId, ShardRouter> ways) {
-    Queue<CompletableFuture<UpdateResult>> writing = new ArrayDeque<>();
+  private static void read(LocalShardView source, Upserts into) {
     @Nullable PointId next = null;
     do {
       var page = source.readSync(page(next, true), deadline());
       next = page.size() > PAGE ? page.getLast().id() : null;
-      page.stream()
-          .limit(PAGE)
-          .map(ShardRestoreWriter::whole)
-          .collect(Collectors.groupingBy(point -> ways.apply(point.id())))
-          .forEach(
-              (router, points) ->
-                  writing.add(
-                      update(
-                          router,
-                          ring,
-                          new UpdateRequest.Upsert(
-                              points, UpdateRequest.UpdateMode.UPSERT, null, null))));
-      while (writing.size() >= MAX_PAGES_IN_FLIGHT) {
-        writing.remove().join();
-      }
+      page.stream().limit(PAGE).map(ShardRestoreWriter::whole).forEach(into::add);
     } while (next != null);
-    writing.forEach(CompletableFuture::join);
   }
 
-  private static void removeOthers(
-      ShardRouter router, long ring, List<LocalShardView> sources, Predicate<PointId> belongs) {
+  private static Stream<PointId> existing(List<LocalShardView> sources, List<PointId> ids) {
+    var read = new ShardRead.Retrieve(ids, PayloadSelector.NONE, VectorSelector.NONE);
+    return sources.stream()
+        .flatMap(source -> source.readSync(read, deadline()).stream())
+        .map(PointRecord::id);
+  }
+
+  /** Scrolls through a shard, and deletes the ids of each page that {@code keep} omits. */
+  private void removeOthers(
+      CollectionEntry entry, ShardId shard, Function<List<PointId>, Stream<PointId>> keep) {
+    var router = routes.router(entry.replica(shard));
+    long ring = entry.ring();
     @Nullable PointId next = null;
     do {
       var page = router.view().read(page(next, false), deadline()).toCompletableFuture().join();
       next = page.size() > PAGE ? page.getLast().id() : null;
       var ids = page.stream().limit(PAGE).map(PointRecord::id).toList();
-      var known = new ShardRead.Retrieve(ids, PayloadSelector.NONE, VectorSelector.NONE);
-      var kept =
-          sources.stream()
-              .flatMap(source -> source.readSync(known, deadline()).stream())
-              .map(PointRecord::id)
-              .filter(belongs)
-              .collect(Collectors.toSet());
+      var kept = keep.apply(ids).collect(Collectors.toSet());
       var others = ids.stream().filter(id -> !kept.contains(id)).toList();
       if (!others.isEmpty()) {
         update(router, ring, new UpdateRequest.Delete(new PointSelector.Ids(others), null)).join();

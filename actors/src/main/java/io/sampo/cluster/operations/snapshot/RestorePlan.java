@@ -142,7 +142,7 @@ record RestorePlan(String collection, Content content, int place, List<Integer> 
     }
   }
 
-  private static RejectedException incompatible(String why) {
+  static RejectedException incompatible(String why) {
     return new RejectedException(
         new Rejection.BadInput("Snapshot is not compatible with existing collection: " + why));
   }

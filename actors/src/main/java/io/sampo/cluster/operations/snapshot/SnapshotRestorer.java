@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -104,7 +105,7 @@ record SnapshotRestorer(
     }
   }
 
-  private static RejectedException broken(BadSnapshotException why) {
+  static RejectedException broken(BadSnapshotException why) {
     return new RejectedException(
         new Rejection.BadInput("This file cannot be restored: " + why.getMessage()));
   }
@@ -130,7 +131,7 @@ record SnapshotRestorer(
   }
 
   /** Reads the rest of the archive and verifies its checksum, if one is expected. */
-  private static void compareChecksum(DigestInputStream archive, @Nullable String expected) {
+  static void compareChecksum(DigestInputStream archive, @Nullable String expected) {
     if (expected == null) {
       return;
     }
@@ -146,7 +147,15 @@ record SnapshotRestorer(
     }
   }
 
-  private void restore(RestorePlan wanted, Path folder, RestoreOptions recovery) {
+  /**
+   * A collection that is ready for a snapshot's points.
+   *
+   * @param keeps true for the shards whose current points take priority
+   */
+  record Target(CollectionEntry entry, Predicate<ShardId> keeps) {}
+
+  /** Creates the missing collection, shard keys, replicas and payload indexes. */
+  Target prepare(RestorePlan wanted, RestoreOptions recovery) {
     var content = wanted.content();
     boolean othersCount =
         recovery.priority() == RestoreOptions.Priority.REPLICA
@@ -155,12 +164,19 @@ record SnapshotRestorer(
     wanted
         .shards()
         .forEach(shard -> lost.revive(before, RestorePlan.target(before, content, shard)));
-    var entry = ensureIndexes(before, content, othersCount);
+    return new Target(
+        ensureIndexes(before, content, othersCount),
+        shard -> othersCount && hasRemoteActiveReplica(before, shard));
+  }
+
+  private void restore(RestorePlan wanted, Path folder, RestoreOptions recovery) {
+    var content = wanted.content();
+    var prepared = prepare(wanted, recovery);
+    var entry = prepared.entry();
     var renumbered = wanted.renumbered(entry);
     for (var key : renumbered) {
       var targets = entry.key(key.key()).orElseThrow().shardIds();
-      if (!othersCount
-          || targets.stream().noneMatch(target -> hasRemoteActiveReplica(before, target))) {
+      if (targets.stream().noneMatch(prepared.keeps())) {
         divide(wanted, key, entry, targets, folder);
       }
     }
@@ -169,7 +185,7 @@ record SnapshotRestorer(
       if (renumbered.stream().anyMatch(key -> key.shards().contains(shard))) {
         continue;
       }
-      if (othersCount && hasRemoteActiveReplica(before, target)) {
+      if (prepared.keeps().test(target)) {
         continue;
       }
       var copy = folder.resolve(SnapshotHeader.folder(wanted.place(), shard));
@@ -222,7 +238,7 @@ record SnapshotRestorer(
         && entry.indexes().equals(content.indexes());
   }
 
-  private void restoreAliases(Map<String, String> aliases) {
+  void restoreAliases(Map<String, String> aliases) {
     if (!aliases.isEmpty()) {
       join(
           collections.changeAliases(

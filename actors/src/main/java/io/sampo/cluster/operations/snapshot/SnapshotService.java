@@ -5,22 +5,28 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.collection.ShardRestoreWriter;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.operations.snapshot.SnapshotsApi.Download;
+import io.sampo.cluster.operations.snapshot.SnapshotsApi.Stored;
 import io.sampo.cluster.operations.telemetry.SnapshotCounts;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.port.EngineFactory;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.qdrant.QdrantData;
 import io.sampo.storage.snapshot.SnapshotWriter;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
 import io.sampo.transfer.files.LocalReplicaFiles;
 import io.sampo.transfer.files.RemoteFileDownloader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PushbackInputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -37,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +79,7 @@ public final class SnapshotService implements SnapshotsApi {
       LocalReplicaFiles files,
       Optional<RemoteFileDownloader> others,
       EngineFactory shards,
+      MemoryBudget memory,
       SnapshotCounts counts,
       InstantSource clock,
       Supplier<UUID> ids,
@@ -135,7 +143,7 @@ public final class SnapshotService implements SnapshotsApi {
                 holds,
                 restorer,
                 restoring,
-                MemoryBudget.unlimited(),
+                dependencies.memory(),
                 this::temporary,
                 this::now,
                 dependencies.shortTasks(),
@@ -305,13 +313,13 @@ public final class SnapshotService implements SnapshotsApi {
                           .whenComplete((_, _) -> DISK.delete(file)));
       case SnapshotSource.StartupFile(var file) -> restored(scope, file, recovery);
       case SnapshotSource.Location(var uri) ->
-          restoreInto(scope, () -> restore(scope, content(uri, recovery), recovery));
+          restoreInto(scope, () -> restoreFrom(uri, scope, recovery));
     };
   }
 
   private CompletionStage<Boolean> restored(
       SnapshotScope scope, Path file, RestoreOptions recovery) {
-    return restoreInto(scope, () -> restore(scope, UnpackedSnapshot.open(file), recovery));
+    return restoreInto(scope, () -> restoreFile(file, scope, recovery));
   }
 
   private CompletionStage<Boolean> restoreInto(SnapshotScope scope, Runnable work) {
@@ -324,15 +332,46 @@ public final class SnapshotService implements SnapshotsApi {
         dependencies.longTasks());
   }
 
-  /** Opens the snapshot at an HTTP, S3 or file URL as a stream. */
-  private InputStream content(URI from, RestoreOptions recovery) {
+  /** Restores the snapshot at an HTTP, S3 or file URL. */
+  private void restoreFrom(URI from, SnapshotScope scope, RestoreOptions recovery) {
     if (SnapshotLocation.isRemote(from)) {
       requireFetching();
-      return download.fetch(from, recovery.apiKey(), tempFolder());
+      restoreDownload(download.fetch(from, recovery.apiKey(), tempFolder()), scope, recovery);
+    } else if (SnapshotLocation.isInBucket(from, dependencies.settings().bucket())) {
+      restoreDownload(openInBucket(from), scope, recovery);
+    } else {
+      restoreFile(SnapshotLocation.file(from, dependencies.settings().folder()), scope, recovery);
     }
-    return SnapshotLocation.isInBucket(from, dependencies.settings().bucket())
-        ? openInBucket(from)
-        : UnpackedSnapshot.open(SnapshotLocation.file(from, dependencies.settings().folder()));
+  }
+
+  /** Sampo's snapshots are read as they arrive. Qdrant's need random access, so they are saved. */
+  private void restoreDownload(InputStream content, SnapshotScope scope, RestoreOptions recovery) {
+    var file = temporary();
+    try (var in = new PushbackInputStream(content, QdrantData.PROBE_BYTES)) {
+      var start = in.readNBytes(QdrantData.PROBE_BYTES);
+      in.unread(start);
+      if (QdrantData.isSnapshot(start)) {
+        try (var out = WriteOnceFiles.write(file)) {
+          in.transferTo(out);
+        }
+        restoreFile(file, scope, recovery);
+      } else {
+        restore(scope, in, recovery);
+      }
+    } catch (IOException e) {
+      throw StorageException.of(file, e);
+    } finally {
+      DISK.delete(file);
+    }
+  }
+
+  private void restoreFile(Path file, SnapshotScope scope, RestoreOptions recovery) {
+    if (QdrantData.isSnapshot(file)) {
+      var qdrant = new QdrantRestorer(restorer, restoring, scope, recovery);
+      runRestore(scope, (scratch, memory) -> qdrant.restore(file, scratch, memory));
+    } else {
+      restore(scope, UnpackedSnapshot.open(file), recovery);
+    }
   }
 
   private void requireFetching() {
@@ -363,33 +402,33 @@ public final class SnapshotService implements SnapshotsApi {
       InputStream archive,
       RestoreOptions recovery,
       Supplier<PinnedReplicaFiles> own) {
-    var extracted = temporary();
-    Runnable work = () -> restore(scope, archive, extracted, recovery, own);
     try (archive) {
-      scope
-          .named()
-          .ifPresentOrElse(name -> dependencies.counts().restoring(knownName(name), work), work);
+      runRestore(
+          scope,
+          (extracted, memory) -> {
+            var header = restorer.extract(scope, archive, extracted, recovery, own, memory);
+            restoring.lock();
+            try {
+              restorer.restore(scope, header, extracted, recovery);
+            } finally {
+              restoring.unlock();
+            }
+          });
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    } finally {
-      DISK.delete(extracted);
     }
   }
 
-  private void restore(
-      SnapshotScope scope,
-      InputStream archive,
-      Path extracted,
-      RestoreOptions recovery,
-      Supplier<PinnedReplicaFiles> own) {
-    try (var memory = MemoryBudget.unlimited().open(MemoryBudget.Use.REQUEST)) {
-      var header = restorer.extract(scope, archive, extracted, recovery, own, memory);
-      restoring.lock();
-      try {
-        restorer.restore(scope, header, extracted, recovery);
-      } finally {
-        restoring.unlock();
-      }
+  /** Runs a restore with a temporary folder and a memory reservation, and counts it as running. */
+  private void runRestore(SnapshotScope scope, BiConsumer<Path, Reservation> restore) {
+    var folder = temporary();
+    try (var memory = dependencies.memory().open(MemoryBudget.Use.REQUEST)) {
+      Runnable work = () -> restore.accept(folder, memory);
+      scope
+          .named()
+          .ifPresentOrElse(name -> dependencies.counts().restoring(knownName(name), work), work);
+    } finally {
+      DISK.delete(folder);
     }
   }
 

@@ -11,6 +11,7 @@ import io.sampo.storage.qdrant.QdrantJson;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.RescoringStrategy;
 import java.math.BigInteger;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -21,8 +22,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the settings and filters in Qdrant's files with the parsers of the REST API. */
-public enum QdrantJsonReader implements QdrantJson {
-  INSTANCE;
+public final class QdrantJsonReader implements QdrantJson {
+  public static final QdrantJson INSTANCE = new QdrantJsonReader();
 
   @Override
   public CollectionConfig config(Map<String, @Nullable Object> config) {
@@ -69,7 +70,8 @@ public enum QdrantJsonReader implements QdrantJson {
         given.wal().over(defaults.wal()),
         given.quantization(),
         given.strictMode(),
-        given.metadata());
+        given.metadata(),
+        RescoringStrategy.stored(given.rescoring()));
   }
 
   private static <T> T read(Object value, BiFunction<Json, ValidationPath, T> reader) {

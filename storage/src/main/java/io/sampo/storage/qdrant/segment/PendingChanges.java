@@ -39,7 +39,7 @@ record PendingChanges(SourceFolder segment, HeapAccount heap) {
 
   private void forEach(String type, Consumer<Tree> action) {
     for (var name : segment.names()) {
-      if (name.startsWith("pending_changes")) {
+      if (name.startsWith("proxy_changes.") && name.endsWith(".dat")) {
         var rest = segment.file(name);
         while (rest.has(0, Integer.BYTES) && rest.has(Integer.BYTES, rest.u32(0))) {
           var entry = rest.slice(Integer.BYTES, rest.u32(0));

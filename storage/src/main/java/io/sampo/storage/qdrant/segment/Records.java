@@ -6,6 +6,7 @@ import io.sampo.storage.qdrant.source.SourceFolder;
 import io.sampo.storage.qdrant.source.Tree;
 import io.sampo.storage.qdrant.source.UnreadableException;
 import java.util.Optional;
+import java.util.function.LongFunction;
 
 /** An array of records of one size, in any of Qdrant's three layouts. Thread-safe. */
 @FunctionalInterface
@@ -21,21 +22,23 @@ interface Records {
             : Optional.of(file.slice(index * recordBytes, recordBytes));
   }
 
-  /** Records in preallocated chunks, with their count in a status file. */
+  /** Records in chunks, up to the count that was last flushed to their status file. */
   static Records chunked(SourceFolder folder, int recordBytes, HeapAccount heap) {
+    var slots = slots(folder, recordBytes, heap);
+    long count = folder.file("status.dat").count(0);
+    return index -> index < count ? Optional.of(slots.apply(index)) : Optional.empty();
+  }
+
+  /** Returns the places for records in preallocated chunks, whether they are counted or not. */
+  static LongFunction<SourceFile> slots(SourceFolder folder, int recordBytes, HeapAccount heap) {
     var file = folder.file("config.json");
     var config = Tree.json(file, heap);
     long perChunk = config.get("chunk_size_vectors").integer(1, Integer.MAX_VALUE);
     file.require(
         config.get("chunk_size_bytes").unsigned() == perChunk * recordBytes,
         "its sizes differ from the settings of the vector");
-    long count = folder.file("status.dat").count(0);
     var chunks = new NumberedFiles(folder, "chunk_", ".mmap");
-    return index ->
-        index < count
-            ? Optional.of(
-                chunks.get(index / perChunk).slice(index % perChunk * recordBytes, recordBytes))
-            : Optional.empty();
+    return index -> chunks.get(index / perChunk).slice(index % perChunk * recordBytes, recordBytes);
   }
 
   /**

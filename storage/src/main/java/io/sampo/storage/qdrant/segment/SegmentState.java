@@ -32,7 +32,9 @@ public record SegmentState(SourceFolder folder, long version, Tree config) {
         continue;
       }
       var folder =
-          name.endsWith(".tar") ? TarIndex.open(parent.file(name), heap) : parent.folder(name);
+          name.endsWith(".tar")
+              ? TarIndex.openUnterminated(parent.file(name), heap)
+              : parent.folder(name);
       if (folder.isArchived() || folder.has(FormatVersion.FILE) || folder.has("files")) {
         segments.add(read(folder.has("snapshot") ? folder.folder("snapshot") : folder, heap));
       } else {

@@ -2,10 +2,13 @@ package io.sampo.storage.qdrant.segment;
 
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.qdrant.source.SourceFile;
+import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.NewVector;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** How the values of one named vector are stored. Equal formats hold the same kind of vector. */
 public sealed interface VectorFormat permits DenseFormat, SparseFormat {
@@ -15,7 +18,13 @@ public sealed interface VectorFormat permits DenseFormat, SparseFormat {
   /** Returns a written value in the shape that is stored, or empty if Qdrant rejects it. */
   Optional<VectorValue> accept(VectorValue written);
 
-  static VectorFormat of(NewVector vector) {
+  /** Returns the formats of a collection's vectors by name. */
+  static Map<String, VectorFormat> of(CollectionParams params) {
+    return NewVector.of(params).entrySet().stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, vector -> of(vector.getValue())));
+  }
+
+  private static VectorFormat of(NewVector vector) {
     return switch (vector) {
       case NewVector.Dense(var size, var distance, var multivector, var datatype) ->
           new DenseFormat(

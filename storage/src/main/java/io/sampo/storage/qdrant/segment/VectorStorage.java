@@ -31,11 +31,11 @@ record VectorStorage(
     var type = params.get("storage_type").textOr("Memory");
     var prefix = format.isTurbo() ? "tq_" : "";
     int bytes = format.recordBytes();
-    Supplier<Records> chunks =
-        () -> Records.chunked(folder.folder(prefix + "vectors"), bytes, heap);
+    var chunks = folder.folder(prefix + "vectors");
     Supplier<Records> layout =
         switch (type) {
-          case "ChunkedMmap", "InRamChunkedMmap", "Empty" -> chunks;
+          case "ChunkedMmap", "InRamChunkedMmap", "Empty" ->
+              () -> Records.chunked(chunks, bytes, heap);
           case "Mmap", "InRamMmap" -> () -> Records.flat(matrix(folder, format), bytes);
           case "GraphInline" ->
               () ->
@@ -51,7 +51,8 @@ record VectorStorage(
       return new VectorStorage(format, layout.get()::get, deletedRows(folder));
     }
     var ranges = Records.chunked(folder.folder(prefix + "offsets"), RANGE_BYTES, heap);
-    var records = chunks.get();
+    // Ranges are updated in place, so after a crash they can be ahead of the count of records.
+    var records = Records.slots(chunks, bytes, heap);
     return new VectorStorage(
         format,
         row -> ranges.get(row).flatMap(range -> joined(records, range, format, heap)),
@@ -97,7 +98,7 @@ record VectorStorage(
   }
 
   private static Optional<SourceFile> joined(
-      Records records, SourceFile range, DenseFormat format, HeapAccount heap) {
+      LongFunction<SourceFile> records, SourceFile range, DenseFormat format, HeapAccount heap) {
     long first = range.u32(0);
     long count = range.u32(4);
     range.require(count <= range.u32(8), "a multivector exceeds its capacity");
@@ -105,10 +106,7 @@ record VectorStorage(
     heap.borrow(range.path(), count * (2L * bytes + (long) Float.BYTES * format.size()));
     var joined = new byte[(int) count * bytes];
     for (int i = 0; i < count; i++) {
-      records
-          .get(first + i)
-          .orElseThrow(() -> range.damaged("a multivector is out of range"))
-          .read(0, joined, i * bytes, bytes);
+      records.apply(first + i).read(0, joined, i * bytes, bytes);
     }
     return count == 0 ? Optional.empty() : Optional.of(SourceFile.of(range.path(), joined));
   }

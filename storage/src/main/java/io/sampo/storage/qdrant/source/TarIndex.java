@@ -1,9 +1,9 @@
 package io.sampo.storage.qdrant.source;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -52,11 +52,23 @@ public final class TarIndex {
     this.heap = heap;
   }
 
-  /** Returns the root folder of an archive. */
+  /** Returns the root folder of an archive, whose end marker proves that it is complete. */
   public static SourceFolder open(SourceFile archive, HeapAccount heap) {
+    return open(archive, heap, true);
+  }
+
+  /**
+   * Like {@link #open}, for the archive of a segment, which Qdrant writes without an end marker.
+   */
+  public static SourceFolder openUnterminated(SourceFile archive, HeapAccount heap) {
+    return open(archive, heap, false);
+  }
+
+  private static SourceFolder open(SourceFile archive, HeapAccount heap, boolean terminated) {
     var index = new TarIndex(archive, heap);
     try {
       index.readEntries();
+      index.readEnd(terminated);
     } catch (IOException | IllegalArgumentException _) {
       throw archive.damaged("a tar header is invalid");
     }
@@ -64,8 +76,8 @@ public final class TarIndex {
   }
 
   private void readEntries() throws IOException {
-    var zeros = new byte[BLOCK];
-    for (var block = nextBlock(); !Arrays.equals(block, zeros); block = nextBlock()) {
+    while (position != archive.size() && !isAtZeros()) {
+      var block = nextBlock();
       archive.require(TarUtils.verifyCheckSum(block), "a tar header is invalid");
       var header = new TarArchiveEntry(block, UTF_8);
       if (header.isGNULongNameEntry()) {
@@ -76,11 +88,18 @@ public final class TarIndex {
         readEntry(header, block);
       }
     }
-    archive.require(Arrays.equals(nextBlock(), zeros), "a tar header is invalid");
+  }
+
+  private void readEnd(boolean terminated) {
+    archive.require(!terminated || archive.has(position, 2 * BLOCK), "it is cut short");
     // A zeroed range looks like the end marker, but data follows it.
-    while (position + BLOCK <= archive.storedBytes()) {
-      archive.require(Arrays.equals(nextBlock(), zeros), "data follows the end of the archive");
+    for (; position + BLOCK <= archive.storedBytes(); position += BLOCK) {
+      archive.require(isAtZeros(), "data follows the end of the archive");
     }
+  }
+
+  private boolean isAtZeros() {
+    return archive.read(position, BLOCK).equals(ByteBuffer.allocate(BLOCK));
   }
 
   private void readEntry(TarArchiveEntry header, byte[] block) {

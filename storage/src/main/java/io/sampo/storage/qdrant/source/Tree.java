@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     {@code null} also stands for an absent member
  */
 public record Tree(String path, String name, @Nullable Object value) {
-  private static final int HEAP_BYTES_PER_NUMBER = 24;
+  private static final int HEAP_BYTES_PER_NUMBER = 64;
   private static final int HEAP_BYTES_PER_OTHER = 120;
 
   /** The parser's characters and the string made of them. */

@@ -1,7 +1,6 @@
 package io.sampo.storage.qdrant.wal;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import io.sampo.storage.payload.Payloads;
@@ -29,7 +28,7 @@ public record CborItem(SourceFile bytes, HeapAccount heap) {
   private static final int MAP_TYPE = 5;
   private static final int HEAP_BYTES_PER_MEMBER = 200;
 
-  private static final JsonFactory CBOR =
+  private static final CBORFactory CBOR =
       CBORFactory.builder()
           .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
           .streamReadConstraints(
@@ -60,11 +59,11 @@ public record CborItem(SourceFile bytes, HeapAccount heap) {
 
   /** Returns the first member of a map without reading its value: the variant of a Rust enum. */
   Map.Entry<String, CborItem> firstMember() {
-    try (var parser = open(JsonToken.START_OBJECT)) {
-      bytes.require(parser.nextToken() == JsonToken.FIELD_NAME, "an operation is empty");
-      var name = parser.currentName();
-      parser.nextToken();
-      return Map.entry(name, part(offset(parser), bytes.size()));
+    try (var scanner = open(JsonToken.START_OBJECT)) {
+      bytes.require(scanner.next() == JsonToken.FIELD_NAME, "an operation is empty");
+      var name = scanner.name();
+      scanner.next();
+      return Map.entry(name, part(scanner.offset(), bytes.size()));
     } catch (IOException _) {
       throw invalid();
     }
@@ -79,15 +78,15 @@ public record CborItem(SourceFile bytes, HeapAccount heap) {
   Map<String, CborItem> members() {
     var members = new LinkedHashMap<String, CborItem>();
     long heapBytes = 0;
-    try (var parser = open(JsonToken.START_OBJECT)) {
-      for (parser.nextToken(); parser.hasToken(JsonToken.FIELD_NAME); ) {
-        var name = parser.currentName();
+    try (var scanner = open(JsonToken.START_OBJECT)) {
+      for (var token = scanner.next(); token == JsonToken.FIELD_NAME; ) {
+        var name = scanner.name();
         heapBytes += HEAP_BYTES_PER_MEMBER + 2L * name.length();
         heap.borrow(bytes.path(), heapBytes);
-        parser.nextToken();
-        long start = offset(parser);
-        parser.skipChildren().nextToken();
-        members.put(name, part(start, offset(parser)));
+        scanner.next();
+        long start = scanner.offset();
+        token = scanner.skipValue();
+        members.put(name, part(start, scanner.offset()));
       }
       return members;
     } catch (IOException _) {
@@ -98,14 +97,12 @@ public record CborItem(SourceFile bytes, HeapAccount heap) {
   /** Returns the elements of an array. Only their offsets are on the heap. */
   List<CborItem> elements() {
     var found = IntStream.builder();
-    try (var parser = open(JsonToken.START_ARRAY)) {
-      while (parser.nextToken() != JsonToken.END_ARRAY) {
-        bytes.require(parser.hasCurrentToken(), "an operation is cut short");
+    try (var scanner = open(JsonToken.START_ARRAY)) {
+      for (var token = scanner.next(); token != JsonToken.END_ARRAY; token = scanner.skipValue()) {
         heap.retain(2L * Integer.BYTES);
-        found.add((int) offset(parser));
-        parser.skipChildren();
+        found.add(scanner.offset());
       }
-      found.add((int) offset(parser));
+      found.add(scanner.offset());
     } catch (IOException _) {
       throw invalid();
     }
@@ -113,16 +110,8 @@ public record CborItem(SourceFile bytes, HeapAccount heap) {
     return new LazyList<>(offsets.length - 1, i -> part(offsets[i], offsets[i + 1]));
   }
 
-  private JsonParser open(JsonToken expected) throws IOException {
-    var parser = CBOR.createParser(bytes.stream());
-    if (parser.nextToken() != expected) {
-      throw invalid();
-    }
-    return parser;
-  }
-
-  private static long offset(JsonParser parser) {
-    return parser.currentTokenLocation().getByteOffset();
+  private CborScanner open(JsonToken container) throws IOException {
+    return new CborScanner(CBOR, bytes, heap, container);
   }
 
   private CborItem part(long start, long end) {

@@ -179,6 +179,9 @@ public final class WalDecoder {
     var changes = body.get("payload");
     var key = body.get("key").retainedTree();
     var path = key.isNull() ? null : key.jsonPath();
+    if (path != null) {
+      PayloadEdit.checkDepth(WalPoints.payload(changes.tree()), path);
+    }
     return editPayload(old -> PayloadEdit.set(old, WalPoints.payload(changes.tree()), path));
   }
 

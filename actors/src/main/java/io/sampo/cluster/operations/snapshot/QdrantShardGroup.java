@@ -1,0 +1,110 @@
+package io.sampo.cluster.operations.snapshot;
+
+import io.sampo.cluster.control.placement.HashRing;
+import io.sampo.cluster.data.collection.ShardRestoreWriter;
+import io.sampo.cluster.operations.snapshot.SnapshotHeader.Content;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.qdrant.QdrantShard;
+import io.sampo.storage.qdrant.ShardPoints;
+import io.sampo.storage.snapshot.BadSnapshotException;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The shards of a Qdrant snapshot that share a hash ring. Sampo's ring equals Qdrant's for the same
+ * shard ids, but a restored shard key may get other ids, so every point is routed. Methods block.
+ */
+final class QdrantShardGroup {
+  private final List<ShardId> ids;
+  private final HashRing ring;
+  private final Map<ShardId, QdrantShard> present = new LinkedHashMap<>();
+
+  /**
+   * Creates a group.
+   *
+   * @param ids all shards of the ring
+   * @param available the collection's shards that are to be restored, by id
+   */
+  QdrantShardGroup(List<Integer> ids, Map<Integer, QdrantShard> available) {
+    this.ids = ids.stream().map(ShardId::new).toList();
+    this.ring = new HashRing(this.ids);
+    for (var id : this.ids) {
+      Optional.ofNullable(available.get(id.value())).ifPresent(shard -> present.put(id, shard));
+    }
+  }
+
+  /** Decodes every point, and rejects one that belongs to a shard that is not being restored. */
+  void validate() throws BadSnapshotException {
+    for (var shard : present.entrySet()) {
+      try (var points = shard.getValue().open()) {
+        var cursor = points.from(null);
+        for (var point = cursor.next(); point != null; point = cursor.next()) {
+          var owner = ring.owner(point.id());
+          if (!present.containsKey(owner)) {
+            throw new BadSnapshotException(
+                ("its point %s belongs to shard %s, not to shard %s. Restore it with the sharding"
+                        + " that it had in Qdrant, or use `sampo import`")
+                    .formatted(point.id(), owner, shard.getKey()));
+          }
+        }
+      }
+    }
+  }
+
+  /** Replaces the points of the target's shards, and returns how many were written. */
+  long write(SnapshotRestorer.Target target, Content content, ShardRestoreWriter writer)
+      throws BadSnapshotException {
+    var entry = target.entry();
+    var targets = ids.stream().map(id -> RestorePlan.target(entry, content, id.value())).toList();
+    var sources = new LinkedHashMap<ShardId, ShardPoints>();
+    try {
+      for (var shard : present.entrySet()) {
+        sources.put(shard.getKey(), shard.getValue().open());
+      }
+      // Deleting first costs nothing for a new collection.
+      for (var shard : covered(targets)) {
+        if (!target.keeps().test(shard)) {
+          writer.retain(entry, shard, id -> sources.values().stream().anyMatch(in -> has(in, id)));
+        }
+      }
+      return upsert(sources, writer.upserts(entry, targets, target.keeps()));
+    } finally {
+      sources.values().forEach(ShardPoints::close);
+    }
+  }
+
+  /** Returns the target shards for which the snapshot has all points. */
+  private Collection<ShardId> covered(List<ShardId> targets) {
+    if (present.size() == ids.size()) {
+      return targets;
+    }
+    return targets.equals(ids) ? present.keySet() : List.of();
+  }
+
+  private long upsert(Map<ShardId, ShardPoints> sources, ShardRestoreWriter.Upserts upserts)
+      throws BadSnapshotException {
+    for (var source : sources.values()) {
+      var cursor = source.from(null);
+      for (var point = cursor.next(); point != null; point = cursor.next()) {
+        // Resharding leaves outdated copies behind until the shard is cleaned up.
+        var owner = sources.getOrDefault(ring.owner(point.id()), source);
+        if (owner.equals(source) || !owner.contains(point.id())) {
+          upserts.add(point);
+        }
+      }
+    }
+    return upserts.finish();
+  }
+
+  private static boolean has(ShardPoints points, PointId id) {
+    try {
+      return points.contains(id);
+    } catch (BadSnapshotException e) {
+      throw SnapshotRestorer.broken(e);
+    }
+  }
+}

@@ -1,0 +1,1 @@
+"""Restores random collections that Qdrant's engine wrote, and compares them with their source."""
