@@ -118,8 +118,9 @@ final class SegmentPageCachePolicy {
       if (graph != null && indexing.scansWhileCold(field, graph.settings())) {
         placeForColdScans(segment, graph, indexing, cancelled);
       }
-      if (graph != null && graph.compact() != null) {
-        place(graph.compact().memory(), ofCompact(indexing, field), isNew, cancelled);
+      var quantized = vectors.quantized();
+      if (quantized != null) {
+        place(quantized.memory(), ofCompact(indexing, field), isNew, cancelled);
       }
     }
   }

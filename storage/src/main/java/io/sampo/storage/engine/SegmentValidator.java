@@ -4,6 +4,7 @@ import static io.sampo.storage.segment.ManifestValidator.require;
 
 import io.sampo.storage.index.graph.GraphValidator;
 import io.sampo.storage.index.sparse.PostingsValidator;
+import io.sampo.storage.index.sparse.WeightEncoding;
 import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.SealedFileVerifier;
@@ -155,22 +156,29 @@ record SegmentValidator(
         entry.sealed()
             || !(entry.files().graphFile(SegmentFiles.graph(field)).isPresent()
                 || entry.files().graphFile(SegmentFiles.groups(field)).isPresent()
-                || has(SegmentFiles.postings(field))),
+                || entry.files().postingsEncoding(field).isPresent()),
         "an appendable segment has a vector index");
     if (field.isPlain()) {
       checkCount(SegmentFiles.vectors(field), field.encoding().bytes(field.size()), rows);
     } else if (field.definition() instanceof NewVector.Sparse) {
       checkEnds(field, SPARSE_WEIGHT_BYTES, rows);
-      var postings = SegmentFiles.postings(field);
-      require(
-          !has(postings) || PostingsValidator.isValid(map(postings), rows),
-          "`" + postings + "` does not match the rows");
+      entry
+          .files()
+          .postingsEncoding(field)
+          .ifPresent(encoding -> checkPostings(field, encoding, rows));
     } else {
       checkEnds(field, field.encoding().bytes(field.size()), rows);
       if (has(SegmentFiles.means(field))) {
         checkCount(SegmentFiles.means(field), (long) field.size() * Float.BYTES, rows);
       }
     }
+  }
+
+  private void checkPostings(VectorField field, WeightEncoding encoding, int rows) {
+    var name = SegmentFiles.postings(field, encoding);
+    require(
+        PostingsValidator.isValid(map(name), rows, encoding),
+        "`" + name + "` does not match the rows");
   }
 
   private void checkEnds(VectorField field, long unitBytes, int rows) {

@@ -105,9 +105,9 @@ public final class ShardMemoryReader {
         measure(vectors.rowFiles().values()),
         SegmentPageCachePolicy.ofVectors(policy, field));
     var index = measure(vectors.indexFiles().values());
-    var graph = vectors.graph();
-    if (graph != null && graph.compact() != null) {
-      var quantized = Size.of(graph.compact().memory()); // a section of the graph's file
+    var rows = vectors.quantized();
+    if (rows != null) {
+      var quantized = Size.of(rows.memory());
       add(
           Kind.QUANTIZED_VECTORS,
           field.name(),

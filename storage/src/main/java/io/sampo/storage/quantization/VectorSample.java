@@ -2,6 +2,7 @@ package io.sampo.storage.quantization;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /** A non-empty sample of a segment's vectors, for estimating their centroid and spread. */
@@ -16,6 +17,15 @@ public record VectorSample(List<float[]> vectors) {
 
   public VectorSample {
     vectors = List.copyOf(vectors);
+  }
+
+  /** Samples the vectors with indexes below {@code count}, which is at least 1. */
+  public static VectorSample evenlySpaced(int count, IntFunction<float[]> vectors) {
+    int size = Math.min(count, size(vectors.apply(0).length));
+    return new VectorSample(
+        IntStream.range(0, size)
+            .mapToObj(i -> vectors.apply((int) ((long) i * count / size)))
+            .toList());
   }
 
   /** Returns the sample size for vectors of this dimension. */

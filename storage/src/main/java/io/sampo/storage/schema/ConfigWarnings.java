@@ -2,6 +2,7 @@ package io.sampo.storage.schema;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** The {@code warnings} of collection info: settings that are accepted but have no effect. */
@@ -27,6 +28,12 @@ public final class ConfigWarnings {
     var vectors = config.params().vectors().byName();
     vectors.forEach(
         (name, vector) -> {
+          whyNotQuantized(config, vector)
+              .map(
+                  why ->
+                      "The `quantization_config` option for vector '%s' %s. This option will be ignored."
+                          .formatted(name, why))
+              .ifPresent(warnings::add);
           var hnsw = hnsw(config, vector);
           if (hnsw.indexingEffort() != null && !hnsw.followsEffort()) {
             warnings.add(
@@ -50,9 +57,8 @@ public final class ConfigWarnings {
 
   private static boolean isRescorable(CollectionConfig config, VectorParams vector) {
     return (vector.quantizationConfig() != null || config.quantization() != null)
-        && !vector.multivector()
-        && vector.distance() != Distance.MANHATTAN
-        && !Boolean.TRUE.equals(hnsw(config, vector).inlineStorage());
+        && whyNotQuantized(config, vector).isEmpty()
+        && (vector.multivector() || !Boolean.TRUE.equals(hnsw(config, vector).inlineStorage()));
   }
 
   /** Returns why {@code inline_storage} is ignored, or empty if it is off or takes effect. */
@@ -71,6 +77,20 @@ public final class ConfigWarnings {
     }
     return vector.distance() == Distance.MANHATTAN
         ? Optional.of("is not compatible with the Manhattan distance")
+        : Optional.empty();
+  }
+
+  /** Returns why quantization is ignored, or empty if it is off or takes effect. */
+  private static Optional<String> whyNotQuantized(CollectionConfig config, VectorParams vector) {
+    if (vector.quantizationConfig() == null && config.quantization() == null) {
+      return Optional.empty();
+    }
+    if (vector.distance() == Distance.MANHATTAN) {
+      return Optional.of("is not compatible with the Manhattan distance");
+    }
+    var hnsw = hnsw(config, vector);
+    return Objects.equals(hnsw.m(), 0L) && Objects.requireNonNullElse(hnsw.payloadM(), 0L) == 0
+        ? Optional.of("requires a graph, which `m: 0` disables")
         : Optional.empty();
   }
 }

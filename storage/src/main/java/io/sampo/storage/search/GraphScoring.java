@@ -3,7 +3,6 @@ package io.sampo.storage.search;
 import io.sampo.storage.index.graph.CustomRowSimilarity;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.GraphSearchFilter;
-import io.sampo.storage.segment.MultivectorFieldStorage;
 import io.sampo.storage.segment.SearchCost;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.vector.MeanVector;
@@ -66,7 +65,7 @@ public sealed interface GraphScoring {
   }
 
   /** Scores rows by MaxSim, on a graph built from the points' mean vectors. */
-  record Multivectors(MultivectorFieldStorage vectors) implements GraphScoring {
+  record Multivectors(MaxSimScoring scoring) implements GraphScoring {
     /** Multiplier for ef, as links between mean vectors guide a MaxSim search less precisely. */
     private static final int EF_FACTOR = 2;
 
@@ -84,8 +83,7 @@ public sealed interface GraphScoring {
 
     @Override
     public long costNanos(NearestQuery query, GraphIndex graph, int ef) {
-      return compared(graph, ef)
-          * (vectors.nanosOfOne(query.vector()) + SearchCost.RANDOM_ROW_NANOS);
+      return compared(graph, ef) * (scoring.nanosPerRow() + SearchCost.RANDOM_ROW_NANOS);
     }
 
     @Override
@@ -97,7 +95,7 @@ public sealed interface GraphScoring {
         int wanted,
         GraphIndex.Hits hits) {
       var multi = VectorField.multi(query.vector());
-      var scorer = vectors.scorer(multi);
+      var scorer = scoring.scorers().get();
       var maxSim =
           new CustomRowSimilarity() {
             private int scored;
@@ -112,12 +110,12 @@ public sealed interface GraphScoring {
 
             @Override
             public MemorySegment memory(int row) {
-              return vectors.memory(row);
+              return scoring.memory().apply(row);
             }
           };
       var mean = MeanVector.of(multi.flat(), multi.dimension(), query.distance());
       graph.searchBy(mean, maxSim, width(graph, ef), scope, wanted, hits);
-      return compared(graph, ef) * vectors.averageBytes();
+      return compared(graph, ef) * scoring.bytesPerRow();
     }
   }
 }

@@ -11,8 +11,8 @@ import java.util.Arrays;
 import org.roaringbitmap.PeekableIntIterator;
 
 /**
- * Exact sparse vector search. Accumulates postings for one block of rows at a time, so that the
- * sums stay in the L1 cache. Rows with a score of 0 are not hits.
+ * Exhaustive sparse vector search. Accumulates postings for one block of rows at a time, so that
+ * the sums stay in the L1 cache. Rows with a score of 0 are not hits.
  */
 final class PostingScan implements SegmentSearchStrategy {
   private static final int BLOCK = 1 << 12;

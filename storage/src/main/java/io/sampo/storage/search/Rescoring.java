@@ -7,6 +7,9 @@ import io.sampo.storage.segment.VectorFieldStorage;
 
 /** Oversamples candidates by quantized score and rescores them with the original vectors. */
 final class Rescoring implements SegmentSearchStrategy {
+  /** Each task rescores its own candidates, so short tasks would read most original vectors. */
+  private static final long MIN_ROWS_PER_CANDIDATE = 32;
+
   private final SegmentSearchStrategy estimating;
   private final int wanted;
   private final VectorFieldStorage vectors;
@@ -40,7 +43,8 @@ final class Rescoring implements SegmentSearchStrategy {
 
   @Override
   public int unitsPerTask() {
-    return estimating.unitsPerTask();
+    return Math.max(
+        estimating.unitsPerTask(), (int) Math.min(size(), MIN_ROWS_PER_CANDIDATE * wanted));
   }
 
   @Override

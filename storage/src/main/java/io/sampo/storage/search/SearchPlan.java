@@ -139,16 +139,49 @@ public final class SearchPlan {
       return null;
     }
     var graph = multi.graph();
-    return graph == null || !graph.isReliable()
-        ? rows
-        : cheapest(
-            multi, query.search().limit(), new GraphScoring.Multivectors(multi), scan(rows, multi));
+    if (graph == null || !graph.isReliable()) {
+      return rows;
+    }
+    var quantized = multi.quantized();
+    if (quantized != null && !QuantizationPolicy.areIgnored(query.search().params())) {
+      return choose(multi, quantized);
+    }
+    var scoring = new GraphScoring.Multivectors(MaxSimScoring.exact(query, multi));
+    return cheapest(multi, query.search().limit(), scoring, scan(rows, multi));
   }
 
-  /** Chooses between the inverted index and a scan of filter candidates. Both are exact. */
+  private SegmentSearchStrategy choose(MultivectorFieldStorage multi, QuantizedRows quantized) {
+    var params = query.search().params();
+    int limit = query.search().limit();
+    boolean isRescored = QuantizationPolicy.areRescored(quantized.bits(), params);
+    int wanted =
+        Math.min(
+            view.bound(),
+            QuantizationPolicy.oversampled(isRescored ? widened(quantized) : limit, params));
+    var scoring = MaxSimScoring.quantized(query, multi, quantized);
+    var scan =
+        new RowByRowScoringScan(
+            query,
+            view,
+            segment,
+            slot,
+            filter,
+            scoring.nanosPerRow(),
+            scoring.bytesPerRow(),
+            scoring.scorers());
+    var estimating = cheapest(multi, wanted, new GraphScoring.Multivectors(scoring), scan);
+    return isRescored
+        ? new Rescoring(estimating, wanted, multi, query.vector(), segment)
+        : estimating;
+  }
+
+  /** Chooses between the inverted index and a scan of filter candidates. */
   private SegmentSearchStrategy choose(SparseFieldStorage sparse) {
     var postings = new PostingScan(query, view, segment, sparse, filter);
     var rows = new RowByRowScoringScan(query, view, segment, slot, filter, SearchCost.SPARSE_ROW);
+    if (sparse.isApproximate() && query.search().params().exact()) {
+      return rows;
+    }
     return filter.candidates() != null && rows.costNanos() < postings.costNanos() ? rows : postings;
   }
 
@@ -340,7 +373,7 @@ public final class SearchPlan {
     return limit + Math.max(2, limit / 8);
   }
 
-  /** Returns how many candidates to rescore after ranking by the graph's 8-bit or 4-bit vectors. */
+  /** Returns how many candidates to rescore after ranking by these quantized vectors. */
   private int widened(QuantizedRows own) {
     return own.bits() == Byte.SIZE ? widened() : (int) Math.min(2L * widened() + 6, view.bound());
   }

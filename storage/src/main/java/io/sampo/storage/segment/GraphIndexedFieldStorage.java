@@ -35,7 +35,7 @@ public abstract sealed class GraphIndexedFieldStorage extends VectorFieldStorage
   }
 
   @Override
-  public final boolean isOutdated(VectorIndexPolicy indexing) {
+  public boolean isOutdated(VectorIndexPolicy indexing) {
     return graphs.areOutdated(indexing);
   }
 }

@@ -9,7 +9,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,12 +85,7 @@ public final class LazyBinaryQuantizedVectors {
   }
 
   private BinaryQuantizedTable first(int bound) {
-    int count = Math.min(bound, VectorSample.size(dimension));
-    var sample =
-        new VectorSample(
-            IntStream.range(0, count)
-                .mapToObj(i -> vectors.apply((int) ((long) i * bound / count)))
-                .toList());
+    var sample = VectorSample.evenlySpaced(bound, vectors);
     var space = QuantizationTransform.fitting(distance, sample, sample.maxLength());
     return new BinaryQuantizedTable(allocate(bound, space), space);
   }

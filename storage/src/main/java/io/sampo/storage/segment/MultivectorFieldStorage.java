@@ -3,9 +3,13 @@ package io.sampo.storage.segment;
 import io.sampo.storage.index.graph.GraphBuildParallelLoop;
 import io.sampo.storage.index.graph.MergeSourceGraph;
 import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.quantization.BinaryQuantizedTable;
+import io.sampo.storage.quantization.QuantizedRows;
+import io.sampo.storage.quantization.QuantizedVectorFile;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import io.sampo.storage.vector.MaxSim;
 import io.sampo.storage.vector.MeanVector;
@@ -34,6 +38,9 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
 
   /** The file of mean vectors; {@code null} until a graph is built. */
   private volatile @Nullable AppendFile means;
+
+  /** All rows' vectors, quantized; {@code null} without a graph or without quantization. */
+  private volatile @Nullable QuantizedVectorFile quantized;
 
   private MultivectorFieldStorage(VectorField field, VariableLengthRows store) {
     super(field);
@@ -130,6 +137,10 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
     if (file != null) {
       files.put(SegmentFiles.means(field()), file);
     }
+    var compact = quantized;
+    if (compact != null) {
+      files.put(SegmentFiles.quantized(field()), compact.file());
+    }
     return files;
   }
 
@@ -142,6 +153,9 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
               place.disk(), place.file(name), place.vectorChunkBytes(), files.extent(name));
       means = file;
       graphs.open(place, files, rows(file));
+      if (graph() != null && files.extents().containsKey(SegmentFiles.quantized(field()))) {
+        openQuantized(place, files);
+      }
     }
   }
 
@@ -159,7 +173,54 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
       means = file;
       writeMeans(file, workers);
       graphs.build(place, indexing, rows(file), bytes(), rows, known, workers);
+      if (graph() != null && bits(indexing) > 0) {
+        quantize(place, bits(indexing), workers);
+      }
     }
+  }
+
+  @Override
+  public @Nullable QuantizedRows quantized() {
+    var file = quantized;
+    return file == null ? null : file.rows();
+  }
+
+  @Override
+  public boolean isOutdated(VectorIndexPolicy indexing) {
+    var rows = quantized();
+    return super.isOutdated(indexing)
+        || (graph() != null && bits(indexing) != (rows == null ? 0 : rows.bits()));
+  }
+
+  private int bits(VectorIndexPolicy indexing) {
+    return QuantizationPolicy.vectorBits(field(), indexing.quantization(field()));
+  }
+
+  private void quantize(SegmentIo io, int bits, GraphBuildParallelLoop workers) {
+    var file =
+        AppendFile.create(
+            io.disk(), io.file(SegmentFiles.quantized(field())), io.vectorChunkBytes());
+    try {
+      quantized =
+          QuantizedVectorFile.write(
+              file, field().distance(), bits, first(store.count()), this::vector, workers::check);
+    } catch (RuntimeException e) {
+      file.close();
+      throw e;
+    }
+  }
+
+  private void openQuantized(SegmentIo io, SegmentFiles files) {
+    var name = SegmentFiles.quantized(field());
+    var file =
+        AppendFile.openSealed(io.disk(), io.file(name), io.vectorChunkBytes(), files.extent(name));
+    quantized =
+        QuantizedVectorFile.read(file, field().distance(), field().size(), first(store.count()))
+            .orElseThrow(
+                () ->
+                    new StorageException(
+                        new StorageFailure.Corrupt(
+                            io.file(name), 0, "it does not match the vectors")));
   }
 
   private VectorRows rows(AppendFile file) {

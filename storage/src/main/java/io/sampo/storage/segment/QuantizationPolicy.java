@@ -16,9 +16,14 @@ public final class QuantizationPolicy {
 
   private QuantizationPolicy() {}
 
-  /** Returns the bits per dimension, or 0 if the vectors are not quantized. */
+  /** Returns the bits per dimension of the quantized vectors in a graph's file; 0 for none. */
   static int bits(VectorField field, @Nullable QuantizationConfig config) {
-    if (config == null || !field.isPlain() || !QuantizedRows.supports(field.distance())) {
+    return field.isPlain() ? vectorBits(field, config) : 0;
+  }
+
+  /** Returns the bits per dimension of a dense or multivector field; 0 if it is not quantized. */
+  static int vectorBits(VectorField field, @Nullable QuantizationConfig config) {
+    if (config == null || !QuantizedRows.supports(field.distance())) {
       return 0;
     }
     int bits =

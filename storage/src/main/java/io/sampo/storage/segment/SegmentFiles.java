@@ -1,6 +1,7 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.index.graph.GraphIndex;
+import io.sampo.storage.index.sparse.WeightEncoding;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The files of a segment by name, each with its valid length and checksums. */
 public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
@@ -40,8 +42,20 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
   }
 
   /** Returns the name of a sparse vector's inverted index file. */
-  public static String postings(VectorField field) {
-    return "postings-" + field.number();
+  public static String postings(VectorField field, WeightEncoding encoding) {
+    return "postings-" + field.number() + encoding.fileSuffix();
+  }
+
+  /** Returns the encoding of a sparse vector's inverted index file, or empty if there is none. */
+  public Optional<WeightEncoding> postingsEncoding(VectorField field) {
+    return Stream.of(WeightEncoding.values())
+        .filter(encoding -> extents.containsKey(postings(field, encoding)))
+        .findFirst();
+  }
+
+  /** Returns the name of the file with a multivector's quantized vectors. */
+  static String quantized(VectorField field) {
+    return "quantized-" + field.number();
   }
 
   /** Returns the file name for a multivector's per-row means, on which its graph is built. */

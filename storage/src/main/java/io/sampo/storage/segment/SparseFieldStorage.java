@@ -6,6 +6,7 @@ import io.sampo.storage.index.sparse.AppendableSparseIndex;
 import io.sampo.storage.index.sparse.InvertedIndex;
 import io.sampo.storage.index.sparse.PostingsFile;
 import io.sampo.storage.index.sparse.PostingsWriter;
+import io.sampo.storage.index.sparse.WeightEncoding;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.Reservation;
@@ -164,14 +165,17 @@ public final class SparseFieldStorage extends VectorFieldStorage {
   @Override
   public Map<String, AppendFile> indexFiles() {
     var written = file;
-    return written == null ? Map.of() : Map.of(SegmentFiles.postings(field()), written.file());
+    return written == null
+        ? Map.of()
+        : Map.of(SegmentFiles.postings(field(), written.encoding()), written.file());
   }
 
   @Override
   void openIndex(SegmentIo place, SegmentFiles files) {
-    var name = SegmentFiles.postings(field());
-    if (files.extents().containsKey(name)) {
-      file = PostingsFile.open(place.disk(), place.file(name), files.extent(name));
+    var encoding = files.postingsEncoding(field());
+    if (encoding.isPresent()) {
+      var name = SegmentFiles.postings(field(), encoding.get());
+      file = PostingsFile.open(place.disk(), place.file(name), files.extent(name), encoding.get());
     }
   }
 
@@ -183,14 +187,27 @@ public final class SparseFieldStorage extends VectorFieldStorage {
       List<MergeSourceGraph> known,
       GraphBuildParallelLoop workers) {
     if (rowsWithVector.length > 0) {
-      var path = place.file(SegmentFiles.postings(field()));
+      var encoding = indexing.sparseWeights(field());
+      var path = place.file(SegmentFiles.postings(field(), encoding));
       int bound = rowsWithVector[rowsWithVector.length - 1] + 1;
-      file = PostingsWriter.write(place.disk(), path, rows, bound, memory);
+      file = PostingsWriter.write(place.disk(), path, rows, bound, encoding, memory);
     }
   }
 
   @Override
   public long unindexedBytes(VectorIndexPolicy indexing) {
     return file == null ? bytes() : 0;
+  }
+
+  @Override
+  public boolean isOutdated(VectorIndexPolicy indexing) {
+    var written = file;
+    return written != null && written.encoding() != indexing.sparseWeights(field());
+  }
+
+  /** Returns true if the inverted index holds rounded weights. */
+  public boolean isApproximate() {
+    var written = file;
+    return written != null && written.encoding() != WeightEncoding.FLOAT32;
   }
 }

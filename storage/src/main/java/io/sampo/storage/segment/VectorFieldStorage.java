@@ -7,6 +7,7 @@ import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.memory.PageCacheControl;
 import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import java.lang.foreign.MemorySegment;
@@ -132,6 +133,12 @@ public abstract sealed class VectorFieldStorage
   /** Returns the main graph, or {@code null} if there is none. */
   public @Nullable GraphIndex graph() {
     return null;
+  }
+
+  /** Returns the configured quantized vectors, which are in the index files, or {@code null}. */
+  public @Nullable QuantizedRows quantized() {
+    var graph = graph();
+    return graph == null ? null : graph.compact();
   }
 
   /** Returns the graphs that exist: the main one and the per-payload-value one. */

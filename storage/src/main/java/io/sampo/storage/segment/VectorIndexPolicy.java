@@ -2,6 +2,7 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.index.field.FieldIndexes;
 import io.sampo.storage.index.graph.GraphSettings;
+import io.sampo.storage.index.sparse.WeightEncoding;
 import io.sampo.storage.quantization.BinaryQuantizedBlock;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.HnswConfig;
@@ -10,7 +11,9 @@ import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.QuantizationConfig;
 import io.sampo.storage.schema.RescoringStrategy;
+import io.sampo.storage.schema.SparseVectorParams;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,6 +88,15 @@ public record VectorIndexPolicy(CollectionConfig config, FieldIndexes payloads) 
     return config.rescoring() == null || quantization(field) == null
         ? RescoringStrategy.AUTO
         : config.rescoring();
+  }
+
+  /** Returns how the inverted index of a sparse field stores its weights. */
+  WeightEncoding sparseWeights(VectorField field) {
+    return WeightEncoding.of(
+        Optional.ofNullable(config.params().sparseVectors().get(field.name()))
+            .map(SparseVectorParams::index)
+            .map(SparseVectorParams.Index::datatype)
+            .orElse(null));
   }
 
   /** Returns the field's quantization settings, which default to the collection's. */

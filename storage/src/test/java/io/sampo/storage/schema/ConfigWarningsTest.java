@@ -2,6 +2,7 @@ package io.sampo.storage.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.engine.EngineHarness;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -46,14 +47,23 @@ class ConfigWarningsTest {
         .asString()
         .contains("multivectors");
     assertThat(warnings(Distance.MANHATTAN, false, null, BINARY))
-        .singleElement()
-        .asString()
-        .contains("Manhattan");
+        .hasSize(2)
+        .allMatch(warning -> warning.contains("Manhattan"));
   }
 
   @Test
   void isSilentWhereInlineStorageWorksOrIsOffForTheVector() {
     assertThat(warnings(Distance.DOT, false, null, BINARY)).isEmpty();
     assertThat(warnings(Distance.DOT, false, false, null)).isEmpty();
+  }
+
+  @Test
+  void warnsOfQuantizationWithoutAGraph() {
+    var noGraph = new HnswConfig(0L, null, null, null, null, null, null, null);
+    var vector = new VectorParams(64, Distance.DOT, noGraph, BINARY, null, null, null, true);
+    assertThat(ConfigWarnings.of(EngineHarness.config(VectorsConfig.unnamed(vector))))
+        .singleElement()
+        .asString()
+        .contains("`quantization_config`", "`m: 0`");
   }
 }

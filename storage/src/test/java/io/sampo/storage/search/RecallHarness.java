@@ -158,10 +158,7 @@ public final class RecallHarness implements AutoCloseable {
     var field = rig.engine().view().schema().require("");
     var slot = view.segment().vectors(view.slot(field));
     var graph = Objects.requireNonNull(slot.graph());
-    var steering =
-        slot instanceof MultivectorFieldStorage multi
-            ? new GraphScoring.Multivectors(multi)
-            : new GraphScoring.Vectors();
+
     var scope =
         step == 1
             ? GraphSearchFilter.ALL
@@ -171,14 +168,14 @@ public final class RecallHarness implements AutoCloseable {
         query -> {
           var search = new VectorSearch("", query, Filter.ALL, SearchParams.DEFAULT, null, LIMIT);
           var found = new ArrayList<PointId>();
+          var nearest = NearestQuery.of(field, search, EngineHarness.LATE);
+          var steering =
+              slot instanceof MultivectorFieldStorage multi
+                  ? new GraphScoring.Multivectors(MaxSimScoring.exact(nearest, multi))
+                  : new GraphScoring.Vectors();
           var _ =
               steering.walk(
-                  NearestQuery.of(field, search, EngineHarness.LATE),
-                  graph,
-                  ef * step,
-                  scope,
-                  LIMIT,
-                  (row, _) -> found.add(view.id(row)));
+                  nearest, graph, ef * step, scope, LIMIT, (row, _) -> found.add(view.id(row)));
           return found;
         });
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.engine.EngineHarness;
 import io.sampo.storage.engine.SegmentedShardTest;
+import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
@@ -13,9 +14,11 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PointVectors;
 import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Payloads;
+import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.OptimizersConfig;
@@ -24,6 +27,7 @@ import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
+import io.sampo.storage.shard.VectorSearch;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,6 +39,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests sparse search over enough rows to span several blocks, with the index in memory and on
@@ -205,5 +211,41 @@ class SparseSearchTest {
             segments,
             now.tombstones());
     disk.replace(file, ManifestCodec.encode(before));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"FLOAT16, 0.78, 0.002", "UINT8, 0.67, 0.02"})
+  void aSmallerDatatypeShrinksTheIndexAndRoundsOnlyItsWeights(
+      Datatype datatype, double maxSize, float maxError) {
+    try (var rig = filled()) {
+      rig.runBackground();
+      long fullBytes = indexBytes(rig);
+      var params =
+          new SparseVectorParams(new SparseVectorParams.Index(null, null, null, datatype), null);
+      rig.engine().configure(EngineHarness.config(VectorsConfig.NONE, Map.of("s", params), SOON));
+      rig.runBackground();
+      rig.flush();
+      rig.reopen();
+      assertThat((double) indexBytes(rig) / fullBytes).isBetween(0.6, maxSize);
+
+      var query = vector(8);
+      var expected = best(query, false, 100);
+      assertThat(rig.search("s", query, Filter.ALL, 100))
+          .extracting(ScoredPoint::score)
+          .isNotEqualTo(expected)
+          .zipSatisfy(
+              expected, (score, exact) -> assertThat(Math.abs(score - exact)).isLessThan(maxError));
+      var exact = new SearchParams(null, true, false, null, null, null);
+      assertThat(rig.searching(new VectorSearch("s", query, Filter.ALL, exact, null, 100)).join())
+          .extracting(ScoredPoint::score)
+          .isEqualTo(expected);
+    }
+  }
+
+  private static long indexBytes(EngineHarness rig) {
+    return rig.engine().view().segments().stream()
+        .flatMap(view -> view.segment().vectors(0).indexFiles().values().stream())
+        .mapToLong(AppendFile::lengthBytes)
+        .sum();
   }
 }

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 ///
 /// | bytes | content |
 /// |---|---|
-/// | 8 per posting | per dimension, ascending: its 4-byte rows, then their float32 weights |
+/// | 5 to 8 per posting | per dimension, ascending: its 4-byte rows, then their encoded weights |
 /// | 16 per dimension | the dimension index, its posting count, its 8-byte offset |
 /// | 8 | the number of dimensions and the number of non-empty rows |
 public final class PostingsFile implements InvertedIndex {
@@ -27,12 +27,14 @@ public final class PostingsFile implements InvertedIndex {
       ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private final AppendFile file;
+  private final WeightEncoding encoding;
   private final MemorySegment memory;
   private final int indices;
   private final int rows;
   private final long directory;
 
-  PostingsFile(AppendFile file) {
+  PostingsFile(AppendFile file, WeightEncoding encoding) {
+    this.encoding = encoding;
     this.file = file;
     memory = file.whole();
     long end = memory.byteSize() - TRAILER;
@@ -41,8 +43,13 @@ public final class PostingsFile implements InvertedIndex {
     directory = end - (long) indices * ENTRY;
   }
 
-  public static PostingsFile open(Disk disk, Path path, FileLengthAndChecksums extent) {
-    return new PostingsFile(AppendFile.openSealed(disk, path, CHUNK, extent));
+  public static PostingsFile open(
+      Disk disk, Path path, FileLengthAndChecksums extent, WeightEncoding encoding) {
+    return new PostingsFile(AppendFile.openSealed(disk, path, CHUNK, extent), encoding);
+  }
+
+  public WeightEncoding encoding() {
+    return encoding;
   }
 
   public AppendFile file() {
@@ -63,7 +70,8 @@ public final class PostingsFile implements InvertedIndex {
       long entry = directory + (long) middle * ENTRY;
       int order = Integer.compareUnsigned(memory.get(INT, entry), index);
       if (order == 0) {
-        return new Mapped(memory, memory.get(LONG, entry + 8), memory.get(INT, entry + 4));
+        int count = memory.get(INT, entry + 4);
+        return new Mapped(memory, memory.get(LONG, entry + 8), count, encoding.forList(count));
       }
       if (order < 0) {
         low = middle + 1;
@@ -74,7 +82,8 @@ public final class PostingsFile implements InvertedIndex {
     return NoPostings.INSTANCE;
   }
 
-  private record Mapped(MemorySegment memory, long rowsAt, int count) implements Postings {
+  private record Mapped(MemorySegment memory, long rowsAt, int count, WeightEncoding encoding)
+      implements Postings {
     @Override
     public int row(int position) {
       return memory.get(INT, rowsAt + (long) position * Integer.BYTES);
@@ -85,12 +94,11 @@ public final class PostingsFile implements InvertedIndex {
       long weightsAt = rowsAt + (long) count * Integer.BYTES;
       int at = position;
       for (; at < count; at++) {
-        long offset = (long) at * Integer.BYTES;
-        int row = memory.get(INT, rowsAt + offset);
+        int row = row(at);
         if (row >= end) {
           break;
         }
-        sums[row - first] += factor * memory.get(FLOAT, weightsAt + offset);
+        sums[row - first] += factor * encoding.decode(memory, weightsAt, count, at);
       }
       return at;
     }

@@ -9,12 +9,11 @@ import java.lang.foreign.MemorySegment;
 /** Validates a {@link PostingsFile} from a snapshot or another node. */
 public final class PostingsValidator {
   private static final int TRAILER_BYTES = 2 * Integer.BYTES;
-  private static final int POSTING_BYTES = Integer.BYTES + Float.BYTES;
 
   private PostingsValidator() {}
 
   /** Returns true if every posting list is within the file, sorted, and refers to existing rows. */
-  public static boolean isValid(MemorySegment file, int rows) {
+  public static boolean isValid(MemorySegment file, int rows, WeightEncoding encoding) {
     long end = file.byteSize() - TRAILER_BYTES;
     long directory = end < 0 ? -1 : end - Integer.toUnsignedLong(file.get(INT, end)) * ENTRY;
     if (directory < 0) {
@@ -24,7 +23,7 @@ public final class PostingsValidator {
       long count = Integer.toUnsignedLong(file.get(INT, entry + Integer.BYTES));
       long start = file.get(LONG, entry + Long.BYTES);
       if (start < 0
-          || start > directory - count * POSTING_BYTES
+          || start > directory - encoding.listBytes(count)
           || !ascends(file.asSlice(start, count * Integer.BYTES), rows)) {
         return false;
       }

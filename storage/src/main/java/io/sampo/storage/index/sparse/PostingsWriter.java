@@ -23,6 +23,7 @@ public final class PostingsWriter {
 
   private final SparseRows rows;
   private final int rowCount;
+  private final WeightEncoding encoding;
   private final long bufferBytes;
   private final PostingCounts counts;
 
@@ -32,17 +33,28 @@ public final class PostingsWriter {
   /** Number of rows with a non-empty vector. */
   private int weighted;
 
-  PostingsWriter(SparseRows rows, int rowCount, long bufferBytes, Reservation memory) {
+  PostingsWriter(
+      SparseRows rows,
+      int rowCount,
+      WeightEncoding encoding,
+      long bufferBytes,
+      Reservation memory) {
     this.counts = new PostingCounts(memory);
     this.rows = rows;
     this.rowCount = rowCount;
+    this.encoding = encoding;
     this.bufferBytes = bufferBytes;
   }
 
   /** Writes the index of the rows below {@code rowCount}. */
   public static PostingsFile write(
-      Disk disk, Path path, SparseRows rows, int rowCount, Reservation memory) {
-    var writer = new PostingsWriter(rows, rowCount, BUFFER_BYTES, memory);
+      Disk disk,
+      Path path,
+      SparseRows rows,
+      int rowCount,
+      WeightEncoding encoding,
+      Reservation memory) {
+    var writer = new PostingsWriter(rows, rowCount, encoding, BUFFER_BYTES, memory);
     var file = AppendFile.create(disk, path, PostingsFile.CHUNK);
     try {
       return writer.write(file);
@@ -77,7 +89,7 @@ public final class PostingsWriter {
     }
     writeDirectory(file, places);
     file.seal();
-    return new PostingsFile(file);
+    return new PostingsFile(file, encoding);
   }
 
   private void append(AppendFile file, int[] places, int from, int to, long bytes) {
@@ -92,10 +104,25 @@ public final class PostingsWriter {
       for (int row = 0; row < rowCount; row++) {
         put(row, buffer);
       }
-      for (long at = 0; at < bytes; at += PostingsFile.CHUNK) {
-        file.append(buffer.asSlice(at, Math.min(PostingsFile.CHUNK, bytes - at)).asByteBuffer());
+      long length = encode(buffer, places, from, to);
+      for (long at = 0; at < length; at += PostingsFile.CHUNK) {
+        file.append(buffer.asSlice(at, Math.min(PostingsFile.CHUNK, length - at)).asByteBuffer());
       }
     }
+  }
+
+  /** Encodes the buffered lists, moves them together and returns their new size. */
+  private long encode(MemorySegment buffer, int[] places, int from, int to) {
+    long read = 0;
+    long written = 0;
+    for (int i = from; i < to; i++) {
+      int count = counts.count(places[i]);
+      encoding.forList(count).encode(buffer.asSlice(read + (long) count * Integer.BYTES), count);
+      MemorySegment.copy(buffer, read, buffer, written, encoding.listBytes(count));
+      read += count * POSTING_BYTES;
+      written += encoding.listBytes(count);
+    }
+    return written;
   }
 
   private void put(int row, MemorySegment buffer) {
@@ -120,7 +147,7 @@ public final class PostingsWriter {
       directory.putInt(counts.index(place));
       directory.putInt(counts.count(place));
       directory.putLong(begin);
-      begin += counts.count(place) * POSTING_BYTES;
+      begin += encoding.listBytes(counts.count(place));
     }
     directory.putInt(places.length);
     directory.putInt(weighted);

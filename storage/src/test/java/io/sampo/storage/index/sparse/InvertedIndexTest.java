@@ -87,9 +87,11 @@ class InvertedIndexTest {
     }
     var path = folder.resolve("postings");
     var written =
-        new PostingsWriter(rows, ROWS, bufferBytes, Reservation.UNLIMITED)
+        new PostingsWriter(rows, ROWS, WeightEncoding.FLOAT32, bufferBytes, Reservation.UNLIMITED)
             .write(AppendFile.create(LocalDisk.INSTANCE, path, PostingsFile.CHUNK));
-    var opened = PostingsFile.open(LocalDisk.INSTANCE, path, written.file().extent());
+    var opened =
+        PostingsFile.open(
+            LocalDisk.INSTANCE, path, written.file().extent(), WeightEncoding.FLOAT32);
 
     var byIndex = new HashMap<Integer, Map<Integer, Float>>();
     for (int row = 0; row < ROWS; row++) {

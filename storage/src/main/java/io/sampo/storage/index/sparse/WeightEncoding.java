@@ -1,0 +1,103 @@
+package io.sampo.storage.index.sparse;
+
+import static io.sampo.storage.index.sparse.PostingsFile.FLOAT;
+
+import io.sampo.storage.schema.Datatype;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** How a {@link PostingsFile} stores the weights of a posting list. Its file name tells which. */
+public enum WeightEncoding {
+  FLOAT32(""),
+  /** Weights beyond the range of float16 are clamped. */
+  FLOAT16("-float16"),
+  /** One of 256 levels per weight, followed by the list's minimum and step as floats. */
+  UINT8("-uint8");
+
+  private static final ValueLayout.OfShort SHORT =
+      ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+  private static final float MAX_FLOAT16 = 65_504;
+  private static final int MAX_LEVEL = 255;
+
+  private final String suffix;
+
+  WeightEncoding(String suffix) {
+    this.suffix = suffix;
+  }
+
+  public static WeightEncoding of(@Nullable Datatype datatype) {
+    if (datatype == Datatype.FLOAT16) {
+      return FLOAT16;
+    }
+    return datatype == Datatype.UINT8 ? UINT8 : FLOAT32;
+  }
+
+  public String fileSuffix() {
+    return suffix;
+  }
+
+  /** Returns the size of a posting list: its rows and weights. */
+  long listBytes(long count) {
+    return count * Integer.BYTES + forList(count).weightBytes(count);
+  }
+
+  /**
+   * Returns the encoding of one list. The shortest ones stay float32, which is smaller for them.
+   */
+  WeightEncoding forList(long count) {
+    return weightBytes(count) < FLOAT32.weightBytes(count) ? this : FLOAT32;
+  }
+
+  private long weightBytes(long count) {
+    return switch (this) {
+      case FLOAT32 -> count * Float.BYTES;
+      case FLOAT16 -> count * Short.BYTES;
+      case UINT8 -> count + 2 * Float.BYTES;
+    };
+  }
+
+  /** Converts float32 weights in place. */
+  void encode(MemorySegment weights, int count) {
+    switch (this) {
+      case FLOAT32 -> {}
+      case FLOAT16 -> {
+        for (int i = 0; i < count; i++) {
+          float weight = Math.clamp(weights.getAtIndex(FLOAT, i), -MAX_FLOAT16, MAX_FLOAT16);
+          weights.setAtIndex(SHORT, i, Float.floatToFloat16(weight));
+        }
+      }
+      case UINT8 -> quantize(weights, count);
+    }
+  }
+
+  private static void quantize(MemorySegment weights, int count) {
+    var range =
+        IntStream.range(0, count)
+            .mapToDouble(i -> weights.getAtIndex(FLOAT, i))
+            .summaryStatistics();
+    double step = (range.getMax() - range.getMin()) / MAX_LEVEL;
+    for (int i = 0; i < count; i++) {
+      long level =
+          step == 0 ? 0 : Math.round((weights.getAtIndex(FLOAT, i) - range.getMin()) / step);
+      weights.set(ValueLayout.JAVA_BYTE, i, (byte) level);
+    }
+    weights.set(FLOAT, count, (float) range.getMin());
+    weights.set(FLOAT, (long) count + Float.BYTES, (float) step);
+  }
+
+  /** Reads one of the {@code count} weights that start at {@code offset}. */
+  float decode(MemorySegment memory, long offset, int count, long position) {
+    if (this == FLOAT32) {
+      return memory.get(FLOAT, offset + position * Float.BYTES);
+    }
+    if (this == FLOAT16) {
+      return Float.float16ToFloat(memory.get(SHORT, offset + position * Short.BYTES));
+    }
+    int level = Byte.toUnsignedInt(memory.get(ValueLayout.JAVA_BYTE, offset + position));
+    return memory.get(FLOAT, offset + count)
+        + level * memory.get(FLOAT, offset + count + Float.BYTES);
+  }
+}
