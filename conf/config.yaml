@@ -36,6 +36,8 @@ service:
   max_request_size_mb: 32
   # Share of the heap above 48 MiB that requests, unapplied writes and indexes may reserve.
   memory_budget_percent: 80
+  # How long an idle REST connection stays open; at least 120. Exceed your load balancer's value.
+  http_keep_alive_timeout_sec: 120
   # Allows cross-origin requests from browsers.
   enable_cors: true
   # Serves the dashboard at `/dashboard`.
@@ -79,6 +81,8 @@ tls:
 audit:
   # Logs every request except health checks as a line of JSON.
   enabled: false
+  # Destination of the lines. `both` means files and standard output.
+  output: file
   # Directory of the audit log. It does not follow `storage.storage_path`.
   dir: ./storage/audit
   # How often a new file starts.
@@ -121,7 +125,7 @@ storage:
       prefix: null
       # If unset, `AWS_REGION`, then `AWS_DEFAULT_REGION`, then `us-east-1`.
       region: null
-      # If unset, `AWS_ACCESS_KEY_ID`.
+      # If unset, `AWS_ACCESS_KEY_ID`, then the role of the pod, container or instance.
       access_key: null
       # If unset, `AWS_SECRET_ACCESS_KEY`.
       secret_key: null
@@ -246,8 +250,6 @@ cluster:
   peer_id: null
   # Failure domain of this peer. Replicas of a shard go to different zones where possible.
   zone: null
-  # Timeout of a request to another peer.
-  grpc_timeout_ms: 60000
   # Timeout for connecting to another peer.
   connection_timeout_ms: 2000
   # Allows clients to change the number of shards.
@@ -279,7 +281,5 @@ cluster:
     bootstrap_timeout_sec: 15
     # Number of applied entries after which the Raft log is compacted. 0 means never.
     compact_wal_entries: 128
-    # Maximum number of Raft messages queued for one peer.
-    max_message_queue_size: 100
     # Only reported in telemetry. Use `silence_limit_ms` to tune failure detection.
     tick_period_ms: 100

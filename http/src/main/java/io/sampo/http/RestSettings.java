@@ -79,6 +79,23 @@ public record RestSettings(
         entrance);
   }
 
+  /** Returns settings whose idle timeout is at least {@code minimum}. */
+  public RestSettings keepingAliveFor(Duration minimum) {
+    return new RestSettings(
+        host,
+        port,
+        maxBodyBytes,
+        maxRequests,
+        memory,
+        minimum.compareTo(keepAlive) > 0 ? minimum : keepAlive,
+        cors,
+        identity,
+        serving,
+        nanoClock,
+        metricsPrefix,
+        entrance);
+  }
+
   private static void require(boolean condition, String why) {
     if (!condition) {
       throw new IllegalArgumentException(why);

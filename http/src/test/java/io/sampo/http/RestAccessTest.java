@@ -160,6 +160,12 @@ class RestAccessTest {
   }
 
   @Test
+  void theIdleTimeoutCanOnlyBeRaised() {
+    assertThat(SETTINGS.keepingAliveFor(Duration.ofHours(1)).keepAlive()).hasHours(1);
+    assertThat(SETTINGS.keepingAliveFor(Duration.ZERO)).isEqualTo(SETTINGS);
+  }
+
+  @Test
   void corsPreflightNeedsNoKey() throws Exception {
     var preflight =
         request("OPTIONS /collections")

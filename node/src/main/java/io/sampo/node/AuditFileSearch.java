@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Searches the files of {@link FileAuditLog} backwards, and translates lines to Qdrant's fields.
+ * Searches the files of {@link JsonAuditLog} backwards, and translates lines to Qdrant's fields.
  */
 final class AuditFileSearch {
   private static final ObjectMapper JSON = new ObjectMapper();

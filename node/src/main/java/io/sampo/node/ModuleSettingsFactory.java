@@ -221,16 +221,17 @@ final class ModuleSettingsFactory {
       ClientSecuritySettings security,
       BooleanSupplier serving) {
     return RestSettings.of(
-        host,
-        port,
-        service.maxRequestBytes(),
-        memory,
-        service.cors(),
-        new Identity(TITLE, Version.WIRE, Version.commit()),
-        serving,
-        System::nanoTime,
-        service.metricsPrefix(),
-        security);
+            host,
+            port,
+            service.maxRequestBytes(),
+            memory,
+            service.cors(),
+            new Identity(TITLE, Version.WIRE, Version.commit()),
+            serving,
+            System::nanoTime,
+            service.metricsPrefix(),
+            security)
+        .keepingAliveFor(service.keepAlive());
   }
 
   /** Returns the settings of the metrics-only server. */

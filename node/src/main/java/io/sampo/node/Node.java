@@ -158,7 +158,7 @@ final class Node {
     var service = settings.service();
     var existence = ValueExistsLookup.among(opened.internalPoints());
     if (service.audit().isPresent()) {
-      audit = FileAuditLog.open(service.audit().get(), InstantSource.system());
+      audit = JsonAuditLog.open(service.audit().get(), InstantSource.system());
     }
     var history = new RequestHistory(InstantSource.system());
     var overview =

@@ -262,8 +262,11 @@ final class ConfigKeyRegistry {
     add("service.enable_static_content", new ConfigValueType.Flag(), true, EFFECTIVE);
     optional("service.static_content_dir", new ConfigValueType.Text(), EFFECTIVE);
     add("service.enable_snapshot_url_recovery", new ConfigValueType.Flag(), true, EFFECTIVE);
-    optional(
-        "service.http_keep_alive_timeout_sec", new ConfigValueType.IntegerRange(0, 86_400), LATER);
+    add(
+        "service.http_keep_alive_timeout_sec",
+        new ConfigValueType.IntegerRange(0, 86_400),
+        120L,
+        EFFECTIVE);
     optional(
         "service.http_client_request_timeout_sec",
         new ConfigValueType.IntegerRange(0, 86_400),
@@ -314,17 +317,13 @@ final class ConfigKeyRegistry {
         "cluster.consensus.max_message_queue_size",
         new ConfigValueType.IntegerRange(1, 1 << 20),
         100L,
-        EFFECTIVE);
+        LATER);
     add(
         "cluster.consensus.silence_limit_ms",
         new ConfigValueType.IntegerRange(500, 60_000),
         1500L,
         EFFECTIVE);
-    add(
-        "cluster.grpc_timeout_ms",
-        new ConfigValueType.IntegerRange(1, 86_400_000),
-        60_000L,
-        EFFECTIVE);
+    add("cluster.grpc_timeout_ms", new ConfigValueType.IntegerRange(1, 86_400_000), 60_000L, LATER);
     add(
         "cluster.connection_timeout_ms",
         new ConfigValueType.IntegerRange(1, 86_400_000),
@@ -344,6 +343,11 @@ final class ConfigKeyRegistry {
         false,
         EFFECTIVE);
     add("audit.enabled", new ConfigValueType.Flag(), false, EFFECTIVE);
+    add(
+        "audit.output",
+        new ConfigValueType.OneOf(words("file", "stdout", "stderr", "both")),
+        "file",
+        EFFECTIVE);
     add("audit.dir", new ConfigValueType.Text(), "./storage/audit", EFFECTIVE);
     add("audit.rotation", new ConfigValueType.OneOf(words("daily", "hourly")), "daily", EFFECTIVE);
     add("audit.max_log_files", new ConfigValueType.IntegerRange(0, 1 << 20), 7L, EFFECTIVE);

@@ -130,7 +130,8 @@ public final class ConfigLoader {
         new ServiceSettings.Dashboard(
             from.flag("service.enable_static_content"),
             from.optionalText("service.static_content_dir").map(workingFolder::resolve),
-            from.flag("service.hide_jwt_dashboard")));
+            from.flag("service.hide_jwt_dashboard")),
+        Duration.ofSeconds(from.whole("service.http_keep_alive_timeout_sec")));
   }
 
   private static Optional<ServiceSettings.Audit> audit(MergedConfig from, Path workingFolder) {
@@ -140,7 +141,9 @@ public final class ConfigLoader {
                 workingFolder.resolve(from.text("audit.dir")).normalize(),
                 from.text("audit.rotation").equals("hourly"),
                 (int) from.whole("audit.max_log_files"),
-                from.flag("audit.trust_forwarded_headers")))
+                from.flag("audit.trust_forwarded_headers"),
+                ServiceSettings.AuditOutput.valueOf(
+                    from.text("audit.output").toUpperCase(Locale.ROOT))))
         : Optional.empty();
   }
 

@@ -1,8 +1,10 @@
 package io.sampo.node.config;
 
 import io.sampo.cluster.operations.snapshot.S3BucketSettings;
+import io.sampo.cluster.operations.snapshot.S3Credentials;
 import io.sampo.cluster.operations.snapshot.SnapshotUrls;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +20,10 @@ record S3Config(MergedConfig from, Map<String, String> environment) {
   private static final String SECTION = "storage.snapshots_config.";
   private static final String S3 = SECTION + "s3_config.";
   private static final String DEFAULT_REGION = "us-east-1";
-  private static final List<String> NEEDED = List.of("bucket", "access_key", "secret_key");
+  private static final String TOKEN_FILE = "AWS_WEB_IDENTITY_TOKEN_FILE";
+  private static final String ROLE = "AWS_ROLE_ARN";
+  private static final String STS_ENDPOINT = "AWS_ENDPOINT_URL_STS";
+  private static final String METADATA_ENDPOINT = "AWS_EC2_METADATA_SERVICE_ENDPOINT";
 
   /** The environment variables for each key; the first one that is set wins. */
   private static final Map<String, List<String>> VARIABLES =
@@ -32,12 +37,16 @@ record S3Config(MergedConfig from, Map<String, String> environment) {
   List<ConfigError> faults() {
     var faults = new ArrayList<ConfigError>();
     if (isWanted()) {
-      for (var key : NEEDED) {
+      for (var key :
+          usesKeys() ? List.of("bucket", "access_key", "secret_key") : List.of("bucket")) {
         if (value(key).isEmpty()) {
           faults.add(
               new ConfigError(
                   SECTION + "snapshots_storage is \"s3\", but " + S3 + key + " is not given"));
         }
+      }
+      if (!usesKeys()) {
+        faults.addAll(roleFaults());
       }
       var url = value("endpoint_url");
       if (url.isPresent() && endpoint().isEmpty()) {
@@ -62,11 +71,52 @@ record S3Config(MergedConfig from, Map<String, String> environment) {
                 value("bucket").orElseThrow(),
                 value("prefix").orElse(""),
                 value("region").orElse(DEFAULT_REGION),
-                value("access_key").orElseThrow(),
-                value("secret_key").orElseThrow(),
-                sessionToken(),
+                credentials(),
                 endpoint()))
         : Optional.empty();
+  }
+
+  private boolean usesKeys() {
+    return value("access_key").isPresent() || value("secret_key").isPresent();
+  }
+
+  private S3Credentials credentials() {
+    if (usesKeys()) {
+      return new S3Credentials.Keys(
+          value("access_key").orElseThrow(), value("secret_key").orElseThrow(), sessionToken());
+    }
+    if (variable(TOKEN_FILE).isPresent()) {
+      return new S3Credentials.WebIdentity(
+          variable(ROLE).orElseThrow(),
+          Path.of(variable(TOKEN_FILE).orElseThrow()),
+          variable("AWS_ROLE_SESSION_NAME").orElse("sampo"),
+          url(STS_ENDPOINT));
+    }
+    return variable("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI").isPresent()
+            || variable("AWS_CONTAINER_CREDENTIALS_FULL_URI").isPresent()
+        ? new S3Credentials.ContainerRole()
+        : new S3Credentials.InstanceRole(url(METADATA_ENDPOINT));
+  }
+
+  private List<ConfigError> roleFaults() {
+    if (variable(TOKEN_FILE).isPresent() && variable(ROLE).isEmpty()) {
+      return List.of(new ConfigError(TOKEN_FILE + " is set, but " + ROLE + " is not"));
+    }
+    if (credentials() instanceof S3Credentials.InstanceRole
+        && variable("AWS_EC2_METADATA_DISABLED").filter(Boolean::parseBoolean).isPresent()) {
+      return List.of(
+          new ConfigError(
+              S3
+                  + "access_key is not given, and AWS_EC2_METADATA_DISABLED rules out an instance role"));
+    }
+    return Stream.of(STS_ENDPOINT, METADATA_ENDPOINT)
+        .filter(name -> variable(name).isPresent() && url(name).isEmpty())
+        .map(name -> new ConfigError(name + " must be an http or https URL"))
+        .toList();
+  }
+
+  private Optional<URI> url(String variable) {
+    return variable(variable).flatMap(SnapshotUrls::parse).filter(SnapshotUrls::isHttp);
   }
 
   private Optional<URI> endpoint() {

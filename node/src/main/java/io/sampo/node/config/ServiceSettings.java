@@ -22,6 +22,7 @@ import java.util.OptionalInt;
  * @param keys the API keys that clients must send; never logged
  * @param tls empty disables TLS
  * @param audit empty disables the audit log
+ * @param keepAlive how long an idle REST connection must stay open
  */
 public record ServiceSettings(
     String host,
@@ -38,7 +39,8 @@ public record ServiceSettings(
     Optional<Tls> tls,
     Optional<Audit> audit,
     boolean reportsUsage,
-    Dashboard dashboard) {
+    Dashboard dashboard,
+    Duration keepAlive) {
   /**
    * What {@code /dashboard} serves.
    *
@@ -54,7 +56,21 @@ public record ServiceSettings(
    * @param mostFiles number of files to keep; 0 keeps all
    * @param trustsForwarded whether client addresses are taken from {@code X-Forwarded-For}
    */
-  public record Audit(Path folder, boolean hourly, int mostFiles, boolean trustsForwarded) {}
+  public record Audit(
+      Path folder, boolean hourly, int mostFiles, boolean trustsForwarded, AuditOutput output) {}
+
+  /** Where audit lines go. */
+  public enum AuditOutput {
+    FILE,
+    STDOUT,
+    STDERR,
+    /** Files and standard output. */
+    BOTH;
+
+    public boolean hasFiles() {
+      return this == FILE || this == BOTH;
+    }
+  }
 
   /**
    * The PEM files for TLS with clients.

@@ -55,7 +55,8 @@ class ConfigLoaderTest {
                 Optional.empty(),
                 Optional.empty(),
                 false,
-                new ServiceSettings.Dashboard(true, Optional.empty(), false)));
+                new ServiceSettings.Dashboard(true, Optional.empty(), false),
+                Duration.ofMinutes(2)));
     assertThat(loaded.settings().storage().storagePath()).isEqualTo(folder.resolve("storage"));
     assertThat(loaded.settings().log().level()).contains(Level.INFO);
     assertThat(loaded.notes())
@@ -244,7 +245,9 @@ class ConfigLoaderTest {
   void anAuditLogIsKeptWhereItIsWanted() {
     write("config/config.yaml", "audit: {enabled: true, rotation: hourly, max_log_files: 3}");
     assertThat(usable(Map.of()).settings().service().audit())
-        .contains(new ServiceSettings.Audit(folder.resolve("storage/audit"), true, 3, false));
+        .contains(
+            new ServiceSettings.Audit(
+                folder.resolve("storage/audit"), true, 3, false, ServiceSettings.AuditOutput.FILE));
     assertThat(faults(Map.of("QDRANT__AUDIT__ROTATION", "weekly"))).hasSize(1);
   }
 

@@ -3,12 +3,16 @@ package io.sampo.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.operations.snapshot.S3BucketSettings;
+import io.sampo.cluster.operations.snapshot.S3Credentials;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class S3ConfigTest {
   private static final String S3 = "QDRANT__STORAGE__SNAPSHOTS_CONFIG__S3_CONFIG__";
@@ -45,9 +49,7 @@ class S3ConfigTest {
                 "b",
                 "",
                 "eu-west-1",
-                "temporary",
-                "secret",
-                Optional.of("token"),
+                new S3Credentials.Keys("temporary", "secret", Optional.of("token")),
                 Optional.of(URI.create("http://minio_1:9000"))));
 
     environment.put("AWS_REGION", "eu-north-1");
@@ -61,8 +63,8 @@ class S3ConfigTest {
     var settings = bucket().settings().orElseThrow();
 
     assertThat(settings.region()).isEqualTo("us-west-2");
-    assertThat(settings.accessKey()).isEqualTo("permanent");
-    assertThat(settings.sessionToken()).isEmpty();
+    assertThat(settings.credentials())
+        .isEqualTo(new S3Credentials.Keys("permanent", "secret", Optional.empty()));
   }
 
   @Test
@@ -72,5 +74,37 @@ class S3ConfigTest {
     assertThat(bucket().faults().toString())
         .contains("AWS_ENDPOINT", "ftp://minio")
         .doesNotContain("password");
+  }
+
+  @Test
+  void withoutKeysTheMostSpecificRoleIsUsed() {
+    environment.keySet().removeIf(name -> name.contains("ACCESS_KEY"));
+    environment.put("AWS_EC2_METADATA_SERVICE_ENDPOINT", "http://127.0.0.1:1");
+    assertThat(credentials())
+        .isEqualTo(new S3Credentials.InstanceRole(Optional.of(URI.create("http://127.0.0.1:1"))));
+    environment.put("AWS_CONTAINER_CREDENTIALS_FULL_URI", "http://127.0.0.1:1");
+    assertThat(credentials()).isEqualTo(new S3Credentials.ContainerRole());
+    environment.putAll(Map.of("AWS_WEB_IDENTITY_TOKEN_FILE", "token", "AWS_ROLE_ARN", "role"));
+    assertThat(credentials())
+        .isEqualTo(
+            new S3Credentials.WebIdentity("role", Path.of("token"), "sampo", Optional.empty()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "AWS_WEB_IDENTITY_TOKEN_FILE",
+        "AWS_EC2_METADATA_DISABLED",
+        "AWS_EC2_METADATA_SERVICE_ENDPOINT"
+      })
+  void aRoleThatCannotWorkIsAnError(String variable) {
+    environment.keySet().removeIf(name -> name.contains("ACCESS_KEY"));
+    environment.put(variable, "true");
+    assertThat(bucket().faults()).singleElement().asString().contains(variable);
+  }
+
+  private S3Credentials credentials() {
+    assertThat(bucket().faults()).isEmpty();
+    return bucket().settings().orElseThrow().credentials();
   }
 }

@@ -7,16 +7,13 @@ import java.util.Optional;
  * The location and credentials of a bucket in Amazon S3 or a compatible service.
  *
  * @param prefix key prefix of all objects; empty or ending in a slash
- * @param sessionToken the token of temporary credentials
  * @param endpoint the service URL; empty means Amazon's endpoint for the region
  */
 public record S3BucketSettings(
     String bucket,
     String prefix,
     String region,
-    String accessKey,
-    String secretKey,
-    Optional<String> sessionToken,
+    S3Credentials credentials,
     Optional<URI> endpoint) {
   public S3BucketSettings {
     var folder = prefix.replaceAll("^/+|/+$", "");
@@ -31,7 +28,12 @@ public record S3BucketSettings(
       String accessKey,
       String secretKey,
       Optional<URI> endpoint) {
-    this(bucket, prefix, region, accessKey, secretKey, Optional.empty(), endpoint);
+    this(
+        bucket,
+        prefix,
+        region,
+        new S3Credentials.Keys(accessKey, secretKey, Optional.empty()),
+        endpoint);
   }
 
   /** Returns the S3 URL without credentials, so that it is safe to log. */

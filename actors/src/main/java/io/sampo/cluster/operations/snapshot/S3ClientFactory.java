@@ -2,10 +2,6 @@ package io.sampo.cluster.operations.snapshot;
 
 import java.net.URI;
 import java.time.Duration;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.AwsCredentials;
-import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -34,12 +30,13 @@ final class S3ClientFactory {
 
   private S3ClientFactory() {}
 
-  /** Builds an S3 client that connects lazily and contacts only the bucket's endpoint. */
+  /** Builds an S3 client that connects lazily. */
   static S3Client of(S3BucketSettings settings, Duration firstBackoff) {
+    var region = Region.of(settings.region());
     var client =
         S3Client.builder()
-            .region(Region.of(settings.region()))
-            .credentialsProvider(StaticCredentialsProvider.create(credentials(settings)))
+            .region(region)
+            .credentialsProvider(S3CredentialsProviders.of(settings.credentials(), region))
             .defaultsMode(DefaultsMode.STANDARD)
             // Not every S3-compatible service supports the optional checksums.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -51,15 +48,6 @@ final class S3ClientFactory {
                     .socketTimeout(READ_TIMEOUT));
     settings.endpoint().ifPresent(endpoint -> sendTo(endpoint, client));
     return client.build();
-  }
-
-  private static AwsCredentials credentials(S3BucketSettings settings) {
-    return settings
-        .sessionToken()
-        .<AwsCredentials>map(
-            token ->
-                AwsSessionCredentials.create(settings.accessKey(), settings.secretKey(), token))
-        .orElseGet(() -> AwsBasicCredentials.create(settings.accessKey(), settings.secretKey()));
   }
 
   private static RetryStrategy retries(Duration firstBackoff) {

@@ -35,7 +35,11 @@ class S3SnapshotStoreTest {
     var endpoint = URI.create("http://" + LoopbackNames.WITH_UNDERSCORE + ":" + server.port());
     var settings =
         new S3BucketSettings(
-            "b", "", "us-east-1", "key", "secret", Optional.of("token"), Optional.of(endpoint));
+            "b",
+            "",
+            "us-east-1",
+            new S3Credentials.Keys("key", "secret", Optional.of("token")),
+            Optional.of(endpoint));
     return new S3SnapshotStore(settings, S3ClientFactory.of(settings, Duration.ofNanos(1)));
   }
 

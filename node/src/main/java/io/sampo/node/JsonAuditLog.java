@@ -1,7 +1,9 @@
 package io.sampo.node;
 
 import ch.qos.logback.core.AsyncAppenderBase;
+import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.ContextBase;
+import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.EncoderBase;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.TimeBasedRollingPolicy;
@@ -12,6 +14,8 @@ import io.sampo.cluster.data.access.AuditQuery;
 import io.sampo.cluster.data.access.Credentials;
 import io.sampo.cluster.data.access.ErrorTextTruncator;
 import io.sampo.node.config.ServiceSettings;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Deadline;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,6 +23,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -27,10 +32,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the audit log as JSON lines, with one file per day or hour. A request blocks only if the
- * queue of unwritten lines is full. Thread-safe.
+ * Writes the audit log as JSON lines, to the console or to one file per day or hour. A request
+ * blocks only if the queue of unwritten lines is full. Thread-safe.
  */
-final class FileAuditLog implements AuditLog {
+final class JsonAuditLog implements AuditLog {
   private static final int MAX_WAITING = 1024;
 
   /** Length limit of a logged field; fits any collection name of 255 four-byte characters. */
@@ -42,17 +47,36 @@ final class FileAuditLog implements AuditLog {
   private final InstantSource clock;
   private final JsonFactory json = new JsonFactory();
   private final ContextBase context = new ContextBase();
-  private final RollingFileAppender<byte[]> files = new RollingFileAppender<>();
-  private final AsyncAppenderBase<byte[]> waiting = new AsyncAppenderBase<>();
+  private final List<AsyncAppenderBase<byte[]>> queues = new ArrayList<>();
 
-  private FileAuditLog(ServiceSettings.Audit settings, InstantSource clock) {
+  private JsonAuditLog(ServiceSettings.Audit settings, InstantSource clock) {
     this.settings = settings;
     this.clock = clock;
   }
 
-  /** Creates the directory and starts the writer. */
-  static FileAuditLog open(ServiceSettings.Audit settings, InstantSource clock)
+  /** Starts the writers, and creates the directory if files are written. */
+  static JsonAuditLog open(ServiceSettings.Audit settings, InstantSource clock)
       throws StartFailure {
+    var log = new JsonAuditLog(settings, clock);
+    switch (settings.output()) {
+      case FILE -> log.start(log.files());
+      case STDOUT -> log.start(console("System.out"));
+      case STDERR -> log.start(console("System.err"));
+      case BOTH -> {
+        log.start(log.files());
+        log.start(console("System.out"));
+      }
+    }
+    return log;
+  }
+
+  private static ConsoleAppender<byte[]> console(String target) {
+    var console = new ConsoleAppender<byte[]>();
+    console.setTarget(target);
+    return console;
+  }
+
+  private RollingFileAppender<byte[]> files() throws StartFailure {
     try {
       Files.createDirectories(settings.folder());
     } catch (IOException e) {
@@ -61,12 +85,7 @@ final class FileAuditLog implements AuditLog {
     if (!Files.isWritable(settings.folder())) {
       throw new StartFailure("Nothing can be written to audit.dir, " + settings.folder());
     }
-    var log = new FileAuditLog(settings, clock);
-    log.start();
-    return log;
-  }
-
-  private void start() {
+    var files = new RollingFileAppender<byte[]>();
     var rolling = new TimeBasedRollingPolicy<byte[]>();
     rolling.setContext(context);
     rolling.setParent(files);
@@ -80,16 +99,22 @@ final class FileAuditLog implements AuditLog {
     rolling.setMaxHistory(settings.mostFiles() == 0 ? 0 : Math.max(settings.mostFiles() - 1, 1));
     rolling.setCleanHistoryOnStart(true);
     rolling.start();
-    files.setContext(context);
-    files.setName("audit");
-    files.setEncoder(new Bytes());
     files.setRollingPolicy(rolling);
-    files.start();
-    waiting.setContext(context);
-    waiting.setName("audit-queue");
-    waiting.setQueueSize(MAX_WAITING);
-    waiting.addAppender(files);
-    waiting.start();
+    return files;
+  }
+
+  private void start(OutputStreamAppender<byte[]> output) {
+    output.setContext(context);
+    output.setName("audit");
+    output.setEncoder(new Bytes());
+    output.start();
+    var queue = new AsyncAppenderBase<byte[]>();
+    queue.setContext(context);
+    queue.setName("audit-queue");
+    queue.setQueueSize(MAX_WAITING);
+    queue.addAppender(output);
+    queue.start();
+    queues.add(queue);
   }
 
   @Override
@@ -124,7 +149,7 @@ final class FileAuditLog implements AuditLog {
       throw new UncheckedIOException(e);
     }
     line.write('\n');
-    waiting.doAppend(line.toByteArray());
+    queues.forEach(queue -> queue.doAppend(line.toByteArray()));
   }
 
   private static String bounded(String field) {
@@ -142,6 +167,11 @@ final class FileAuditLog implements AuditLog {
 
   @Override
   public List<AuditEntry> search(AuditQuery query, Deadline deadline) {
+    if (!settings.output().hasFiles()) {
+      throw new RejectedException(
+          new Rejection.BadRequest(
+              "The audit log can only be searched if audit.output is file or both"));
+    }
     return AuditFileSearch.search(settings.folder(), query, deadline);
   }
 
@@ -154,11 +184,10 @@ final class FileAuditLog implements AuditLog {
     }
   }
 
-  /** Flushes the queued lines, waiting at most one second. */
+  /** Flushes the queued lines, waiting at most one second per output. */
   @Override
   public void close() {
-    waiting.stop();
-    files.stop();
+    queues.forEach(AsyncAppenderBase::stop); // each then stops its output
     context.stop();
   }
 

@@ -8,8 +8,12 @@ import com.auth0.jwt.algorithms.Algorithm;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.node.config.ServiceSettings;
+import io.sampo.node.config.ServiceSettings.AuditOutput;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -23,21 +27,23 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-class FileAuditLogTest {
+class JsonAuditLogTest {
   private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
   private static final String TOKEN =
       JWT.create().withSubject("Zoë \"Q\"").sign(Algorithm.HMAC256("secret"));
 
   @TempDir Path folder;
 
-  private FileAuditLog open(int maxFiles, boolean trustsForwarded) throws StartFailure {
-    return FileAuditLog.open(
-        new ServiceSettings.Audit(folder, false, maxFiles, trustsForwarded),
+  private JsonAuditLog open(int maxFiles, boolean trustsForwarded) throws StartFailure {
+    return JsonAuditLog.open(
+        new ServiceSettings.Audit(folder, false, maxFiles, trustsForwarded, AuditOutput.FILE),
         InstantSource.fixed(NOW));
   }
 
-  private static void record(FileAuditLog log, Map<String, String> headers) throws IOException {
+  private static void record(JsonAuditLog log, Map<String, String> headers) throws IOException {
     var from = InetAddress.getByAddress(new byte[] {10, 0, 0, 7});
     log.record(
         "PUT /x", "c\n1", 200, Optional.of(from), name -> Optional.ofNullable(headers.get(name)));
@@ -130,9 +136,41 @@ class FileAuditLogTest {
   @Test
   void aFolderThatCannotBeMadeEndsTheStart() throws IOException {
     var file = Files.writeString(folder.resolve("file"), "");
-    var settings = new ServiceSettings.Audit(file.resolve("audit"), false, 7, false);
-    assertThatThrownBy(() -> FileAuditLog.open(settings, InstantSource.fixed(NOW)))
+    var settings =
+        new ServiceSettings.Audit(file.resolve("audit"), false, 7, false, AuditOutput.FILE);
+    assertThatThrownBy(() -> JsonAuditLog.open(settings, InstantSource.fixed(NOW)))
         .isInstanceOf(StartFailure.class)
         .hasMessageContaining("audit.dir");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"FILE, 1, 0, 0", "STDOUT, 0, 1, 0", "STDERR, 0, 0, 1", "BOTH, 1, 1, 0"})
+  void writesToTheConfiguredOutputs(AuditOutput output, int files, int outLines, int errLines)
+      throws Exception {
+    var stdout = System.out;
+    var stderr = System.err;
+    var out = new ByteArrayOutputStream();
+    var err = new ByteArrayOutputStream();
+    System.setOut(new PrintStream(out));
+    System.setErr(new PrintStream(err));
+    try (var log =
+        JsonAuditLog.open(
+            new ServiceSettings.Audit(folder, false, 7, false, output), InstantSource.fixed(NOW))) {
+      record(log, Map.of());
+    } finally {
+      System.setOut(stdout);
+      System.setErr(stderr);
+    }
+    assertThat(files()).hasSize(files);
+    assertThat(auditLines(out)).isEqualTo(outLines);
+    assertThat(auditLines(err)).isEqualTo(errLines);
+  }
+
+  private static long auditLines(ByteArrayOutputStream console) {
+    return console
+        .toString(StandardCharsets.UTF_8)
+        .lines()
+        .filter(line -> line.contains("PUT /x"))
+        .count();
   }
 }
