@@ -15,6 +15,11 @@
     <dependency><groupId>org.commonmark</groupId><artifactId>commonmark</artifactId><scope>test</scope></dependency>
   </dependencies>
 
+  <properties>
+    <!-- The vector kernels need the optimizing compiler. -->
+    <test.jvm.flags>@../target/jit-options</test.jvm.flags>
+  </properties>
+
   <build>
     <plugins>
       <plugin>
