@@ -79,6 +79,24 @@ def notices(libraries: list[Json], lib: Path) -> str:
     return "\n".join(lines) + "\n"
 
 
+def browser_libraries(lib: Path) -> Iterator[tuple[Json, str]]:
+    """Yields the component and the notice of each library that is unpacked into the dashboard."""
+    (jar,) = lib.glob("sampo-http-*.jar")
+    for folder in sorted(zipfile.Path(jar, "dashboard/vendor/").iterdir(), key=str):
+        package = json.loads((folder / "package.json").read_bytes())
+        name, version, licence = package["name"], package["version"], package["license"]
+        component = {
+            "type": "library",
+            "name": name,
+            "version": version,
+            "purl": f"pkg:npm/{name}@{version}",
+            "licenses": [{"expression": licence}],
+        }
+        title = f"org.webjars.npm:{name}:{version} ({licence}), in the dashboard"
+        text = (folder / "LICENSE").read_text(encoding="utf-8").strip()
+        yield component, "\n".join(["", RULE, title, RULE, "", text, ""])
+
+
 def java_runtime(runtime: Path) -> Json:
     release = dict(re.findall(r'(\w+)="(.*)"', (runtime / "release").read_text()))
     version = release["JAVA_VERSION"]
@@ -110,11 +128,12 @@ def describe_bundle(bundle: Path, bom: Json) -> None:
     if difference := listed ^ {jar.name for jar in lib.glob("*.jar")}:
         sys.exit(f"sbom.py: the SBOM and {lib} differ in {', '.join(sorted(difference))}")
     libraries = [each for each in bom["components"] if each["group"] != "io.sampo"]
-    (bundle / "THIRD-PARTY-NOTICES.txt").write_text(notices(libraries, lib))
+    unpacked, texts = zip(*browser_libraries(lib), strict=True)
+    (bundle / "THIRD-PARTY-NOTICES.txt").write_text(notices(libraries, lib) + "".join(texts))
     for component in bom["components"]:  # the notices have each text once
         for entry in component["licenses"]:
             entry.get("license", {}).pop("text", None)
-    write_sbom(bundle, bom, [java_runtime(bundle / "runtime")])
+    write_sbom(bundle, bom, [*unpacked, java_runtime(bundle / "runtime")])
 
 
 def main() -> None:

@@ -1,0 +1,41 @@
+// What the credential allows. The server enforces it; views use it to hide what would fail.
+import { request } from "./client.js";
+
+/** @type {Api.Access} */
+let access = { auth_required: true, global: null, collections: {} };
+
+/** @param {AbortSignal} signal */
+export async function loadAccess(signal) {
+  access = await request("GET", "/access", undefined, signal);
+  return access;
+}
+
+/**
+ * @param {string} collection
+ * @param {string[]} levels
+ */
+const has = (collection, ...levels) => levels.includes(access.collections[collection] ?? "");
+
+export const can = {
+  signOut: () => access.auth_required,
+  manage: () => access.global === "m",
+  readAll: () => access.global != null,
+  /**
+   * Whether snapshots can be listed.
+   * @param {string} collection
+   */
+  inspect: (collection) => can.readAll() || has(collection, "r", "rw"),
+  /** @param {string} collection */
+  changePoints: (collection) => can.manage() || has(collection, "prw", "rw"),
+  /**
+   * Whether payload indexes and snapshots can be changed.
+   * @param {string} collection
+   */
+  changeCollection: (collection) => can.manage() || has(collection, "rw"),
+};
+
+export function describeAccess() {
+  if (!access.auth_required) return "No API key is set";
+  if (can.manage()) return "Full access";
+  return can.readAll() ? "Read-only access" : "Access to some collections";
+}

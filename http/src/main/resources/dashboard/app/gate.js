@@ -1,0 +1,47 @@
+import { loadAccess } from "../api/access.js";
+import { ApiError, setCredential } from "../api/client.js";
+import { h, useState } from "../ui/dom.js";
+import { form, input, submitButton } from "../ui/fields.js";
+import { loaded, useResource } from "../ui/resource.js";
+import { notice } from "../ui/widgets.js";
+import { brand, Shell } from "./shell.js";
+/** @import { Values } from "../ui/fields.js" */
+
+/** How soon an expired or revoked credential leads back to the sign-in form. */
+const ACCESS_POLL_MS = 15_000;
+
+/** Shows the dashboard if the server accepts the credential, and the sign-in form if not. */
+export function Gate() {
+  const [attempts, setAttempts] = useState(0);
+  const access = useResource(loadAccess, [attempts], ACCESS_POLL_MS);
+  const { data, error } = access;
+  const denied = error instanceof ApiError && [401, 403].includes(error.status);
+  if (data && !denied) return h(Shell, null);
+
+  /** @param {Values} value */
+  const signIn = (value) => {
+    setCredential(value("credential").trim());
+    setAttempts(attempts + 1);
+  };
+  return h(
+    "main",
+    { class: "gate" },
+    denied
+      ? form(
+          "card",
+          signIn,
+          brand(),
+          h("h1", null, "Sign in"),
+          // Other characters cannot be sent in a header.
+          input(
+            "API key or token",
+            "credential",
+            { type: "password", autofocus: true, pattern: "[ -ÿ]+" },
+            "It is stored in this tab until you close it.",
+          ),
+          (attempts > 0 || !!data) && notice("bad", error.message),
+          submitButton("Sign in"),
+        )
+      : loaded(access, "the dashboard", () => null),
+  );
+}

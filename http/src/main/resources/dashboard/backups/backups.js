@@ -1,0 +1,59 @@
+import { can } from "../api/access.js";
+import { path, request } from "../api/client.js";
+import { ask } from "../ui/dialog.js";
+import { select } from "../ui/fields.js";
+import { bytes, names } from "../ui/format.js";
+import { button, card } from "../ui/widgets.js";
+import { deleteArchiveButton, useArchives } from "./archives.js";
+
+/** @param {string[]} collections */
+const scopeField = (collections) =>
+  select("Collections", "collection", [["", "All, with their aliases"], ...collections]);
+
+/** @param {string} collection */
+const scopeBody = (collection) => (collection ? { collections: [collection] } : {});
+
+/** @param {{collections: string[]}} props */
+export function Backups({ collections }) {
+  /** @type {ReturnType<typeof useArchives<Api.Backup>>} */
+  const list = useArchives("/backups", "backup");
+  const create = () =>
+    ask({
+      title: "New backup",
+      text: "Reads and writes continue. Files that earlier backups have are not stored again.",
+      fields: scopeField(collections),
+      verb: "Back up",
+      run: (value) => request("POST", "/backups", scopeBody(value("collection"))),
+      done: "The backup is complete.",
+    });
+  return card(
+    "Backups",
+    can.manage() && collections.length > 0 && button("New backup", create, "primary"),
+    list("A backup is listed on the peer that made it, or on all peers if they share a bucket.", [
+      ["New data", (backup) => bytes(backup.added), "number"],
+      ["Collections", (backup) => names(backup.collections, 3), "wide"],
+      [
+        "",
+        (backup) =>
+          can.manage() && [
+            button("Restore", () => restore(backup), "quiet"),
+            deleteArchiveButton("/backups", "backup", backup.name),
+          ],
+        "actions",
+      ],
+    ]),
+  );
+}
+
+/** @param {Api.Backup} backup */
+function restore({ name, collections }) {
+  ask({
+    title: "Restore backup",
+    text: `“${name}” holds ${names(collections, 20)}. Restoring replaces all points of the selected collections, so later changes are lost.`,
+    fields: scopeField(collections),
+    verb: "Restore",
+    destructive: true,
+    run: (value) => request("POST", path`/backups/${name}/restore`, scopeBody(value("collection"))),
+    done: "The backup was restored.",
+  });
+}

@@ -1,0 +1,23 @@
+import { can } from "../api/access.js";
+import { div, h } from "../ui/dom.js";
+import { empty, pageHeader } from "../ui/widgets.js";
+import { Backups } from "./backups.js";
+import { Snapshots } from "./snapshots.js";
+
+/** @param {ViewProps} props */
+export function BackupsView({ overview, params }) {
+  const collections = overview.collections
+    .map((each) => each.name)
+    .filter(can.inspect)
+    .sort();
+  return [
+    pageHeader(
+      "Backups",
+      "Backups protect the whole cluster. Snapshots export one peer's data as a file.",
+    ),
+    can.readAll() && h(Backups, { collections }),
+    can.readAll() || collections.length > 0
+      ? h(Snapshots, { overview, collections, initial: params.get("collection") })
+      : div("card", empty("No access", "Your token does not allow reading snapshots.")),
+  ];
+}

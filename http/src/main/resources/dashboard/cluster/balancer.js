@@ -1,0 +1,89 @@
+import { can } from "../api/access.js";
+import { request } from "../api/client.js";
+import { ask } from "../ui/dialog.js";
+import { li, p, ul } from "../ui/dom.js";
+import { loaded, useGet } from "../ui/resource.js";
+import { usePages } from "../ui/table.js";
+import { badge, button, captioned, card, segmented } from "../ui/widgets.js";
+import { changeShards } from "./actions.js";
+import { peerName, withPeerNames } from "./model.js";
+/** @import { Resource } from "../ui/resource.js" */
+
+const MODES = { off: "Off", plan: "Propose", on: "Automatic" };
+
+/** @type {Record<string, string>} */
+const EFFECTS = {
+  off: "No moves are proposed or made. Lost replicas are still rebuilt.",
+  plan: "Moves are proposed here, and made only when you run them.",
+  on: "Shards move by themselves, and replicas beyond the replication factor are dropped.",
+};
+
+/**
+ * Shows the balancer's mode and its plan.
+ * @param {{overview: Api.Overview}} props
+ */
+export function Balancer({ overview }) {
+  /** @type {Resource<Api.Plan>} */
+  const plan = useGet("/cluster/plan", 10_000);
+  const [steps, pages] = usePages(plan.data?.steps ?? [], 5);
+  const mode = plan.data?.auto;
+  return card(
+    "Balancer",
+    mode &&
+      (can.manage()
+        ? segmented("Balancing", MODES, mode, switchMode)
+        : badge("plain", MODES[mode])),
+    loaded(plan, "the plan", ({ auto }) =>
+      steps.length
+        ? ul(
+            "list",
+            steps.map((step) => stepItem(overview, step)),
+          )
+        : p("muted", `Nothing is planned. ${EFFECTS[auto]}`),
+    ),
+    pages,
+  );
+}
+
+/** @param {string} auto */
+function switchMode(auto) {
+  ask({
+    title: "Switch balancing",
+    text: EFFECTS[auto],
+    verb: "Switch",
+    run: () => request("PUT", "/cluster/plan", { auto }),
+  });
+}
+
+/**
+ * @param {Api.Overview} overview
+ * @param {Api.Step} step
+ */
+function stepItem(overview, { action, collection, why, automatic, ...command }) {
+  const shard = `shard ${command.shard_id} of ${collection}`;
+  const route = `from ${peerName(overview, command.from_peer_id)} to ${peerName(overview, command.to_peer_id)}`;
+  const peer = peerName(overview, command.peer_id);
+  const title = {
+    move_shard: `Move ${shard} ${route}`,
+    replicate_shard: `Copy ${shard} ${route}`,
+    drop_replica: `Drop ${shard} from ${peer}`,
+    remove_peer: `Remove ${peer}`,
+  }[action];
+  const reason = `Reason: ${withPeerNames(overview, why)}`;
+  /** @param {string} name */
+  const run = (name) =>
+    ask({
+      title,
+      text: reason,
+      verb: "Run",
+      destructive: action === "drop_replica",
+      run: () => changeShards(name, { [action]: command }),
+    });
+  return li(
+    "split",
+    captioned(title, reason),
+    automatic
+      ? badge("busy", "Automatic")
+      : can.manage() && collection && button("Run", () => run(collection)),
+  );
+}

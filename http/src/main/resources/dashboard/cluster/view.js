@@ -1,0 +1,77 @@
+import { routeTo } from "../app/router.js";
+import { welcome } from "../collections/empty.js";
+import { clusterProblems } from "../health/problems.js";
+import { div, h } from "../ui/dom.js";
+import { bytes, count, plural, sum } from "../ui/format.js";
+import { badge, link, pageHeader, stat } from "../ui/widgets.js";
+import { Activity } from "./activity.js";
+import { Balancer } from "./balancer.js";
+import { Events } from "./events.js";
+import { peerName, peersByZone, replicaCondition, replicasOf } from "./model.js";
+import { peerCard } from "./peers.js";
+import { ShardMap } from "./shard-map.js";
+
+/** @param {ViewProps} props */
+export function ClusterView({ overview }) {
+  return [
+    pageHeader(
+      "Cluster",
+      overview.distributed
+        ? `Live, as seen from ${peerName(overview, overview.peer_id)}`
+        : "A single node, without replication",
+      verdict(overview),
+    ),
+    overview.collections.length === 0 ? welcome() : totals(overview),
+    div(
+      "peers",
+      peersByZone(overview).map((peer) => peerCard(overview, peer)),
+    ),
+    overview.collections.length > 0 && h(ShardMap, { overview }),
+    div(
+      "columns",
+      overview.distributed && div("stack", h(Activity, { overview }), h(Balancer, { overview })),
+      h(Events, { overview }),
+    ),
+  ];
+}
+
+/** @param {Api.Overview} overview */
+function verdict(overview) {
+  const problems = clusterProblems(overview);
+  return link(
+    problems[0]
+      ? badge(problems[0].tone, plural(problems.length, "issue"))
+      : badge("good", "All shards are serving"),
+    routeTo("health"),
+  );
+}
+
+/** @param {Api.Overview} overview */
+function totals(overview) {
+  const { peers, collections } = overview;
+  const replicas = collections.flatMap(replicasOf);
+  const active = replicas.filter((replica) => replicaCondition(overview, replica).tone === "good");
+  const zones = new Set(peers.flatMap((peer) => peer.zone || []));
+  return div(
+    "stats",
+    stat(
+      "Peers up",
+      `${peers.filter((peer) => peer.up).length} / ${peers.length}`,
+      zones.size ? `in ${plural(zones.size, "zone")}` : "no zones are set",
+    ),
+    stat(
+      "Active replicas",
+      `${count(active.length)} / ${count(replicas.length)}`,
+      `of ${plural(
+        sum(collections, (each) => each.shards.length),
+        "shard",
+      )}`,
+    ),
+    stat(
+      "Points",
+      count(sum(collections, (each) => each.points_count)),
+      `in ${plural(collections.length, "collection")}`,
+    ),
+    stat("Data", bytes(sum(replicas, (each) => each.size_bytes ?? 0)), "with replication"),
+  );
+}

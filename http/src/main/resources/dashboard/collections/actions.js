@@ -1,0 +1,67 @@
+import { path, request } from "../api/client.js";
+import { parseObject } from "../api/json.js";
+import { navigate } from "../app/router.js";
+import { ask } from "../ui/dialog.js";
+import { div, h } from "../ui/dom.js";
+import { countInput, input, jsonInput, select } from "../ui/fields.js";
+import { plural } from "../ui/format.js";
+
+/** @param {Api.Overview} overview */
+export function createCollection({ peers, distributed }) {
+  ask({
+    title: "New collection",
+    fields: [
+      input("Name", "name"),
+      div(
+        "pair",
+        countInput("Dimensions", "size", 384, "The length of your model's vectors."),
+        select(
+          "Distance",
+          "distance",
+          ["Cosine", "Dot", "Euclid", "Manhattan"],
+          "Most text models use Cosine.",
+        ),
+        countInput("Shards", "shards", peers.length, "Parts that can be on different peers."),
+        distributed &&
+          countInput(
+            "Replication factor",
+            "replicas",
+            Math.min(peers.length, 2),
+            "Two copies survive the loss of a peer.",
+          ),
+      ),
+      h(
+        "details",
+        null,
+        h("summary", null, "More settings"),
+        jsonInput(
+          "JSON",
+          "more",
+          "{}",
+          "Fields of the create request, such as sparse_vectors. They replace those above.",
+        ),
+      ),
+    ],
+    verb: "Create",
+    run: (value) =>
+      request("PUT", path`/collections/${value("name")}`, {
+        vectors: { size: Number(value("size")), distance: value("distance") },
+        shard_number: Number(value("shards")),
+        replication_factor: Number(value("replicas") || 1),
+        ...parseObject(value("more")),
+      }),
+    done: "The collection was created.",
+  });
+}
+
+/** @param {Api.Collection} collection */
+export function deleteCollection({ name, points_count }) {
+  ask({
+    title: "Delete collection",
+    text: `This permanently deletes “${name}” and its ${plural(points_count, "point")} from all peers.`,
+    verb: "Delete collection",
+    destructive: true,
+    run: () => request("DELETE", path`/collections/${name}`).then(() => navigate("collections")),
+    done: "The collection was deleted.",
+  });
+}

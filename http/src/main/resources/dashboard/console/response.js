@@ -1,0 +1,47 @@
+import { send } from "../api/client.js";
+import { parseVerbatim, pretty } from "../api/json.js";
+import { count } from "../ui/format.js";
+import { asError } from "../ui/resource.js";
+
+/** @typedef {{tone: Tone, status: string, text: string}} Outcome */
+
+/** The console stops reading here, because a response may be a whole snapshot. */
+const MAX_CHARACTERS = 2_000_000;
+
+/** @param {Response} response */
+async function readText(response) {
+  const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
+  let text = "";
+  while (reader && text.length < MAX_CHARACTERS) {
+    const { done, value } = await reader.read();
+    if (done)
+      return text && response.headers.get("content-type")?.includes("json")
+        ? pretty(parseVerbatim(text))
+        : text;
+    text += value;
+  }
+  await reader?.cancel();
+  return text;
+}
+
+/**
+ * Sends a request as it was typed, and describes the response or the failure.
+ * @param {string} method
+ * @param {string} target
+ * @param {string} body
+ * @returns {Promise<Outcome>}
+ */
+export async function execute(method, target, body) {
+  const start = performance.now();
+  try {
+    const response = await send(method, target, body || undefined);
+    const text = await readText(response);
+    return {
+      tone: response.ok ? "good" : "bad",
+      status: `${response.status} · ${count(performance.now() - start)} ms`,
+      text,
+    };
+  } catch (thrown) {
+    return { tone: "bad", status: "Failed", text: asError(thrown).message };
+  }
+}

@@ -1,0 +1,83 @@
+// The search box's language, as pure functions.
+import { isObject, parseObject } from "../api/json.js";
+
+/** A word or quoted text, optionally after a field and an operator. */
+const TERM = /(?:([^\s:<>"]+)(:|[<>]=?))?(?:"([^"]*)"|(\S+))/g;
+const INTEGER = /^(0|-?[1-9]\d*)$/;
+const NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?$/;
+/** @type {Record<string, string>} */
+const BOUNDS = { "<": "lt", "<=": "lte", ">": "gt", ">=": "gte" };
+const MAX_FIELDS = 50;
+
+/**
+ * @param {string} text
+ * @returns {Api.Id}
+ */
+export const parseId = (text) => (INTEGER.test(text) ? JSON.rawJSON(text) : text);
+
+/**
+ * Lists the scalar values of a payload, each with its key as a filter spells it.
+ * @param {unknown} value
+ * @returns {[key: string, value: unknown][]}
+ */
+export function leaves(value, key = "") {
+  if (Array.isArray(value))
+    return value.flatMap((each) => leaves(each, isObject(each) ? `${key}[]` : key));
+  if (!isObject(value)) return [[key, value]];
+  return Object.entries(value)
+    .filter(([name]) => /^[^"\\]+$/.test(name)) // Filter keys have no escapes.
+    .flatMap(([name, each]) =>
+      leaves(each, (key && `${key}.`) + (/^[\w-]+$/.test(name) ? name : `"${name}"`)),
+    );
+}
+
+/**
+ * Lists the keys under which the points have an accepted value.
+ * @param {Api.Point[]} points
+ * @param {(value: unknown) => boolean} accept
+ */
+export function fieldsOf(points, accept) {
+  const keys = points
+    .flatMap((point) => leaves(point.payload ?? {}))
+    .flatMap(([key, value]) => (accept(value) ? key : []));
+  return [...new Set(keys)].slice(0, MAX_FIELDS);
+}
+
+/**
+ * Matches the text as the type of the field's index, or else as each type that it can spell.
+ * @param {string} key
+ * @param {string} text
+ * @param {string} indexType
+ */
+function equals(key, text, indexType = "") {
+  /** @type {Record<string, object>} */
+  const byType = { keyword: { key, match: { value: text } } };
+  if (text === "true" || text === "false") byType.bool = { key, match: { value: text === "true" } };
+  if (INTEGER.test(text)) byType.integer = { key, match: { value: JSON.rawJSON(text) } };
+  if (NUMBER.test(text) && Math.abs(+text) <= Number.MAX_SAFE_INTEGER) {
+    byType.float = { key, range: { gte: +text, lte: +text } };
+  }
+  return byType[indexType] ?? { should: Object.values(byType) };
+}
+
+/**
+ * Turns a search into a filter in which all terms must match. Throws on invalid JSON.
+ * @param {string} search
+ * @param {string[]} textFields the keys in which bare words are searched
+ * @param {Api.CollectionInfo["payload_schema"]} indexes
+ * @returns {object | undefined}
+ */
+export function toFilter(search, textFields, indexes) {
+  if (search.startsWith("{")) return parseObject(search);
+  const must = [...search.matchAll(TERM)].map(([, key, operator = "", quoted, bare = ""]) => {
+    const text = quoted ?? bare;
+    const bound = BOUNDS[operator];
+    if (bound) return { key, range: { [bound]: NUMBER.test(text) ? JSON.rawJSON(text) : text } };
+    if (key) return equals(key, text, indexes[key]?.data_type);
+    if (bare.startsWith("#")) return { has_id: [parseId(bare.slice(1))] };
+    // An empty `should` would match every point.
+    if (textFields.length === 0) return { has_id: [] };
+    return { should: textFields.map((field) => ({ key: field, match: { text } })) };
+  });
+  return must.length > 0 ? { must } : undefined;
+}

@@ -1,0 +1,127 @@
+import { path, request } from "../api/client.js";
+import { navigate } from "../app/router.js";
+import { missingCollection, welcome } from "../collections/empty.js";
+import { vectorsOf } from "../collections/vectors.js";
+import { div, h, useLayoutEffect, useState, valueOf } from "../ui/dom.js";
+import { form, picker, submitButton } from "../ui/fields.js";
+import { plural } from "../ui/format.js";
+import { loaded, useResource } from "../ui/resource.js";
+import { pageHeader, segmented } from "../ui/widgets.js";
+import { fieldsOf, toFilter } from "./filter.js";
+import { PointList } from "./list.js";
+import { PointMap } from "./map.js";
+import { Recall } from "./recall.js";
+import { postPoints } from "./requests.js";
+
+/**
+ * What the tabs of this view work on.
+ *
+ * @typedef {object} Scope
+ * @property {string} collection
+ * @property {number} pageSize
+ * @property {string | undefined} using the vector's name, or undefined if there are no vectors
+ * @property {() => object | undefined} filter throws if the search is invalid
+ * @property {string} similar the id of the point whose neighbours are listed, or empty
+ * @property {(changes: Record<string, string>) => void} update changes the route's parameters
+ */
+
+const TABS = { "": "List", map: "Map", recall: "Recall" };
+const PAGE_SIZE = 12;
+
+/** @param {ViewProps} props */
+export function PointsView({ overview: { collections }, params }) {
+  const all = collections.map((each) => each.name).sort();
+  const name = params.get("collection") ?? all[0];
+  if (name === undefined) return [pageHeader("Points", "Vectors with their payloads"), welcome()];
+  const collection = collections.find((each) => each.name === name);
+  if (!collection) return missingCollection(name);
+  return [
+    pageHeader(
+      "Points",
+      `${plural(collection.points_count, "point")} in ${name}`,
+      picker("Collection", all, name, (next) => navigate("points", { collection: next })),
+    ),
+    h(Explorer, { key: name, collection: name, params }),
+  ];
+}
+
+/**
+ * Learns the payload's fields from the indexes and the first page of points.
+ * @param {string} collection
+ * @param {AbortSignal} signal
+ */
+async function loadSchema(collection, signal) {
+  /** @type {Api.CollectionInfo} */
+  const info = await request("GET", path`/collections/${collection}`, undefined, signal);
+  const strict = info.config.strict_mode_config;
+  const pageSize = Math.min(PAGE_SIZE, (strict?.enabled && strict.max_query_limit) || Infinity);
+  /** @type {Api.Page} */
+  const { points } = await postPoints(collection, "/scroll", { limit: pageSize }, signal);
+  const indexed = Object.entries(info.payload_schema).flatMap(([key, { data_type }]) =>
+    ["text", "keyword"].includes(data_type) ? key : [],
+  );
+  const sampled = fieldsOf(points, (value) => typeof value === "string");
+  return {
+    pageSize,
+    indexes: info.payload_schema,
+    vectors: vectorsOf(info.config),
+    textFields: [...new Set([...indexed, ...sampled])],
+  };
+}
+
+/** @param {{collection: string, params: URLSearchParams}} props */
+function Explorer({ collection, params }) {
+  const schema = useResource((signal) => loadSchema(collection, signal), [collection]);
+  const route = Object.fromEntries(params);
+  const { search = "", tab = "", similar = "" } = route;
+  /** @type {Scope["update"]} */
+  const update = (changes) => navigate("points", { ...route, collection, ...changes });
+  return loaded(schema, "the collection", ({ vectors, textFields, indexes, pageSize }) => {
+    const using = route.using ?? vectors[0]?.name;
+    const props = {
+      key: params.toString(),
+      collection,
+      using,
+      similar,
+      pageSize,
+      update,
+      filter: () => toFilter(search, textFields, indexes),
+    };
+    return [
+      div(
+        "row",
+        vectors.length > 0 &&
+          segmented("Show", TABS, tab, (next) => update({ tab: next, similar: "" })),
+        h(SearchBox, { search, update }),
+        vectors.length > 1 &&
+          picker(
+            "Vector",
+            vectors.map(({ name, label }) => [name, label]),
+            using ?? "",
+            (next) => update({ using: next }),
+          ),
+      ),
+      h(tab === "map" ? PointMap : tab === "recall" ? Recall : PointList, props),
+    ];
+  });
+}
+
+/** @param {{search: string, update: Scope["update"]}} props */
+function SearchBox({ search, update }) {
+  const [draft, setDraft] = useState(search);
+  useLayoutEffect(() => setDraft(search), [search]);
+  return form(
+    "row grow",
+    () => update({ search: draft.trim() }),
+    h("input", {
+      type: "search",
+      name: "search",
+      class: "grow",
+      "aria-label": "Search payloads",
+      placeholder: "Words, field:value, price<20, #id or a JSON filter",
+      value: draft,
+      onInput: (event) => setDraft(valueOf(event)),
+    }),
+    submitButton("Search"),
+  );
+}
