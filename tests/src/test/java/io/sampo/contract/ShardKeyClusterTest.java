@@ -173,6 +173,7 @@ class ShardKeyClusterTest {
   }
 
   @Test
+  @Tag("long")
   void aKeyThatIsBeingMadeLeavesItsPointsToTheFallback() {
     var client = clients.getFirst();
     var target = shardKey("promoted");

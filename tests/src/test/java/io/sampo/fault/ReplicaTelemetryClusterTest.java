@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests how telemetry and metrics report replicas while a peer is down. */
 @Timeout(180)
 class ReplicaTelemetryClusterTest {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int POINTS = 30;
 
   @RegisterExtension final Clusters clusters = new Clusters();

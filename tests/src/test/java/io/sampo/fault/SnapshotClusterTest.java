@@ -16,8 +16,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that a snapshot taken on one peer can be restored on another, and that all replicas
@@ -35,11 +33,16 @@ class SnapshotClusterTest {
    * In Qdrant, priority {@code replica} halts consensus, and {@code no_sync} can leave replicas
    * diverged.
    */
-  @ParameterizedTest
-  @ValueSource(strings = {"no_sync", "snapshot", "replica"})
-  void allReplicasAreEqualAfterARestoration(String priority) {
+  @Test
+  void allReplicasAreEqualAfterARestoration() {
     var cluster = clusters.direct(2);
     cluster.start();
+    restoreAndCompare(cluster, "no_sync");
+    restoreAndCompare(cluster, "snapshot");
+    restoreAndCompare(cluster, "replica");
+  }
+
+  private static void restoreAndCompare(LocalCluster cluster, String priority) {
     var collection = ReplicatedCollection.create(cluster, 2, 2, 1);
     var maker = cluster.peer(0);
     var restorer = cluster.peer(1);
