@@ -72,11 +72,13 @@ public final class Main {
       cluster.warnings().forEach(log::warn);
       initFile.remove();
       var pod = PodStartup.of(loaded.settings(), System.getenv());
-      shutdown.stops(
+      var node =
           pod.isPresent()
               ? pod.get().start(cluster, snapshots)
-              : Node.start(loaded.settings(), cluster, snapshots));
-      initFile.write();
+              : Node.start(loaded.settings(), cluster, snapshots);
+      shutdown.stops(node);
+      // The image's entrypoint enters recovery mode only after a crash without the marker.
+      node.whenLoaded(initFile::write);
     } catch (StartFailure e) {
       log.debug("Start failed", e);
       log.error("{}", e.reason());

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -340,6 +341,11 @@ final class Node {
   /** Returns the warm-up, unless it is switched off. */
   Optional<Warmup> warmup() {
     return Optional.ofNullable(warmup);
+  }
+
+  /** Runs the callback once every shard has opened or failed to; a peer starts before that. */
+  void whenLoaded(Runnable reaction) {
+    Objects.requireNonNull(local).loaded().whenComplete((_, _) -> reaction.run());
   }
 
   /** Runs the callback if the actor system terminates unexpectedly. */
