@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recognises a storage folder that Qdrant wrote. Sampo cannot read it and uses some of the same
+ * Recognises a storage folder that Qdrant wrote. Sampo has its own format but uses some of the same
  * file names, so starting on it would overwrite Qdrant's files. Only reads.
  */
 final class QdrantStorageDetector {
@@ -38,12 +38,10 @@ final class QdrantStorageDetector {
       return;
     }
     throw new StartFailure(
-        ("storage folder %s was written by Qdrant (it contains %s), and Sampo cannot read Qdrant's"
-                + " files. The folder was left untouched. To move the data, run Qdrant on this"
-                + " folder, start Sampo with an empty storage.storage_path, and copy the"
-                + " collections through the API, for example with QdrantClient.migrate of the"
-                + " Python client")
-            .formatted(storage, storage.relativize(found.get())));
+        ("storage folder %s was written by Qdrant (it contains %s), and Sampo cannot run on it."
+                + " The folder was left untouched. To move the data, start Sampo with an empty"
+                + " storage.storage_path, and run: sampo import %s")
+            .formatted(storage, storage.relativize(found.get()), storage));
   }
 
   private static Optional<Path> qdrantFile(Path storage, String raftState) {

@@ -30,12 +30,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Imports between two real nodes with different API keys. In JSON, ' stands for a double quote. */
 class ImportCommandTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String PLAIN = "{'vectors': {'size': 2, 'distance': 'Dot'}}";
+
   private static final String MAX_U64 = "18446744073709551615";
 
   @TempDir static Path folder;
@@ -235,7 +237,7 @@ class ImportCommandTest {
           path + "/points",
           """
           {'shard_key': %s, 'points': [
-            {'id': 0, 'vector': {}, 'payload': {'key': %s}},
+            {'id': 0, 'vector': {}, 'payload': {'😀': %s}},
             {'id': 18446744073709551615, 'vector': {'size': [3, 7], 'half': [0.1, 1e-6]},
              'payload': {'a': {'b': [9007199254740993, 1.0, null]}, 't': '😀 \\' ]}'}},
             {'id': 'ffffffff-0000-0000-0000-000000000001', 'vector': {'byte': [3, 255],
@@ -371,10 +373,57 @@ class ImportCommandTest {
     runFrom(folder.resolve("absent")).assertExit(2, "neither a URL");
     runFrom(target.url().replace("127.0.0.1", "localhost"), "--source-api-key", "target")
         .assertExit(1, "same server");
+    source.call(
+        "PUT",
+        "/c/index",
+        "{'field_name': 't', 'field_schema': {'type': 'keyword', 'is_tenant': true}}");
+    source.call(
+        "PATCH", "/c", "{'strict_mode_config': {'enabled': true, 'require_tenant_filter': true}}");
+    run("c", "--as", "d").assertExit(1, "require_tenant_filter");
     source.alias("taken", "a");
     run("a").assertExit(6, "move the alias 'taken' from 'c' to 'a'");
 
     assertThat(target.names()).containsExactly("c");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "storage.tar.gz, keyed named plain, today",
+    "keyed.snapshot.gz, keyed, ''",
+    "named.snapshot.gz, named, ''",
+    "plain.snapshot.gz, plain, ''"
+  })
+  void importsFilesThatQdrantWrote(String file, String collections, String aliases)
+      throws Exception {
+    var bytes = QdrantFixtures.compressed(file.replace(".gz", ""));
+    var copy = folder.resolve(file.replace(".snapshot", "-4711-2026-01-02-03-04-05.snapshot"));
+    runFrom(Files.write(copy, Arrays.copyOf(bytes, bytes.length - 1000)))
+        .assertExit(1, "cannot be imported");
+    assertThat(target.names()).isEmpty();
+
+    runFrom(Files.write(copy, bytes)).assertExit(0);
+
+    assertThat(target.names()).containsExactlyInAnyOrder(collections.split(" "));
+    assertThat(
+            String.join(
+                " ",
+                JSON.readTree(target.send("GET", "/aliases", "").body())
+                    .findValuesAsText("alias_name")))
+        .isEqualTo(aliases);
+    for (var name : target.names()) {
+      var expected = QdrantFixtures.expected(name);
+      var info = target.call("GET", "/" + name, "");
+      assertThat(info.at("/config/params/vectors")).isEqualTo(expected.get("vectors"));
+      assertThat(info.at("/config/params/sparse_vectors").properties())
+          .isEqualTo(expected.get("sparse_vectors").properties());
+      expected
+          .get("indexes")
+          .forEachEntry(
+              (field, type) ->
+                  assertThat(info.at("/payload_schema/" + field + "/data_type")).isEqualTo(type));
+      QdrantFixtures.assertSamePoints(
+          target.content("/" + name).getLast().path("points"), expected.get("points"));
+    }
   }
 
   @Test

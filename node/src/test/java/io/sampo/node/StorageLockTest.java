@@ -44,7 +44,7 @@ class StorageLockTest {
     assertThatThrownBy(() -> StorageLock.take(storage))
         .isInstanceOfSatisfying(
             StartFailure.class,
-            failure -> assertThat(failure.reason()).contains("written by Qdrant", "the API"));
+            failure -> assertThat(failure.reason()).contains("written by Qdrant", "sampo import "));
     assertThat(files()).isEqualTo(before);
   }
 

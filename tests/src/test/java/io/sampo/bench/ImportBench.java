@@ -38,6 +38,7 @@ final class ImportBench {
   private static final int BATCH = 256;
   private static final int EXIT_DIFFERENT = 9;
   private static final int EXIT_KILLED = 137;
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(50);
 
   /** Exceeds the flush interval. */
@@ -50,10 +51,11 @@ final class ImportBench {
   private ImportBench() {}
 
   static void run(DataSet data, Path folder) throws IOException {
-    try (var source = SampoProcess.start(Files.createDirectory(folder.resolve("source")), SERVER)) {
+    try (var source =
+        SampoProcess.launched(Files.createDirectory(folder.resolve("source")), SERVER)) {
       double upload = cpuSeconds("plain upload", source, () -> upload(source, data));
       try (var target =
-          SampoProcess.start(Files.createDirectory(folder.resolve("target")), SERVER)) {
+          SampoProcess.launched(Files.createDirectory(folder.resolve("target")), SERVER)) {
         double imported = cpuSeconds("import", target, () -> migrate(source, target, data));
         System.out.printf("import / upload: %.2f (limit %.1f)%n", imported / upload, MAX_CPU_RATIO);
         System.out.printf(
@@ -68,6 +70,7 @@ final class ImportBench {
 
   private static double cpuSeconds(String title, SampoProcess server, Load load)
       throws IOException {
+    server.awaitReady(START_TIMEOUT);
     var cpu = ServerCpu.of(server.pid());
     var before = cpu.total();
     load.run();
@@ -93,7 +96,9 @@ final class ImportBench {
   private static void migrate(SampoProcess source, SampoProcess target, DataSet data)
       throws IOException {
     var stop = new AtomicBoolean();
-    var writer = CompletableFuture.supplyAsync(() -> write(source, data, stop));
+    // Not in the common pool: Process.onExit needs that, and it may have a single thread.
+    var writer =
+        CompletableFuture.supplyAsync(() -> write(source, data, stop), Thread.ofPlatform()::start);
     try {
       runCommand("killed halfway", source, target, EXIT_KILLED);
       runCommand("resumed under writes", source, target, EXIT_DIFFERENT);

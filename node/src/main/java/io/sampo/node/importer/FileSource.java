@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.node.importer.ImportException.Side;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.qdrant.QdrantData;
 import io.sampo.storage.snapshot.BadSnapshotException;
+import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,9 +45,12 @@ public final class FileSource extends ImportSource implements AutoCloseable {
     try {
       var real = path.toRealPath();
       var scratch = createScratch(temporary, cleanup).resolve("data");
-      var data = SampoFiles.open(real, scratch, cleanup::push);
+      var data =
+          (UnpackedSnapshot.canOpen(real) && !QdrantData.isSnapshot(real))
+              ? SampoFiles.open(real, scratch, cleanup::push)
+              : QdrantFiles.open(real, scratch, cleanup::push);
       return new FileSource(real, data, cleanup);
-    } catch (BadSnapshotException | IOException | StorageException e) {
+    } catch (BadSnapshotException | IOException | RejectedException | StorageException e) {
       cleanup.forEach(Runnable::run);
       throw unreadable(e);
     }
@@ -61,6 +67,9 @@ public final class FileSource extends ImportSource implements AutoCloseable {
   }
 
   static ImportException unreadable(Exception cause) {
+    if (cause instanceof RejectedException) {
+      return ImportException.tooLarge("The files need more memory than the command has");
+    }
     return cause instanceof BadSnapshotException
         ? ImportException.rejected(
             Side.SOURCE,

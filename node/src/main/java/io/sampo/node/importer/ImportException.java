@@ -29,6 +29,13 @@ public final class ImportException extends Exception {
     return new ImportException(side, Kind.REJECTED, message, hint);
   }
 
+  static ImportException tooLarge(String message) {
+    return rejected(
+        Side.SOURCE,
+        message,
+        "Raise the heap, as with SAMPO_CLI_OPTS=-Xmx2g, and run the command again.");
+  }
+
   public Side side() {
     return side;
   }

@@ -2,7 +2,6 @@ package io.sampo.node.importer;
 
 import io.sampo.node.admin.AdminException.Kind;
 import io.sampo.node.importer.CollectionTally.Mismatch;
-import io.sampo.node.importer.ImportException.Side;
 import io.sampo.storage.model.PointId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -109,11 +108,9 @@ final class PointSync {
     workers.runExclusively(
         () -> {
           if (!trySync(ids, onTarget, MAX_POINT_BYTES)) {
-            throw ImportException.rejected(
-                Side.SOURCE,
+            throw ImportException.tooLarge(
                 "In '%s', %s is too large to read"
-                    .formatted(target.collection().name(), label(ids.getFirst())),
-                "Raise the heap, as with SAMPO_CLI_OPTS=-Xmx2g, and run the command again.");
+                    .formatted(target.collection().name(), label(ids.getFirst())));
           }
         });
   }

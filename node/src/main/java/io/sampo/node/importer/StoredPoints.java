@@ -5,6 +5,7 @@ import io.sampo.node.admin.AdminException.Kind;
 import io.sampo.node.importer.ImportException.Side;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.util.List;
@@ -38,7 +39,7 @@ final class StoredPoints implements PointReader {
           pageEnds.add(page.getLast());
         }
       }
-    } catch (BadSnapshotException | StorageException e) {
+    } catch (BadSnapshotException | RejectedException | StorageException e) {
       throw FileSource.unreadable(e);
     }
     var next = pageEnds.pollFirst();
@@ -66,7 +67,7 @@ final class StoredPoints implements PointReader {
                           ring.owner(point.id()).value() == shard.getKey() ? own : other);
                   return bytes.addAndGet(json.sizeBytes()) <= maxBytes;
                 });
-      } catch (BadSnapshotException | StorageException e) {
+      } catch (BadSnapshotException | RejectedException | StorageException e) {
         throw FileSource.unreadable(e);
       }
       if (bytes.get() > maxBytes) {
