@@ -21,11 +21,12 @@ def main():
     options.add_argument("--queries", type=int, default=20, help="for each case")
     options.add_argument("--seconds", type=float, help="begins no other case after them")
     options.add_argument("--ports", type=int, nargs=2, help="REST and gRPC of a running server")
+    options.add_argument("--local-only", action="store_true", help="the client's mode judges every case alone")
     given = options.parse_args()
     warnings.filterwarnings("ignore")
     wrong = done = 0
     with running(given.ports) as ports:
-        bench = Bench(*ports, queries=given.queries)
+        bench = Bench(*ports, queries=given.queries, with_engine=not given.local_only)
         end = time.monotonic() + given.seconds if given.seconds else float("inf")
         for seed in range(given.first, given.first + given.seeds):
             if time.monotonic() > end:

@@ -110,6 +110,9 @@ class Engine:
     def query(self, asked):
         if asked.lookup_from:
             raise Unable("lookups")
+        if isinstance(asked.query, models.DiscoverQuery) and asked.score_threshold is not None:
+            if self.fields[asked.using or ""].distance in (models.Distance.EUCLID, models.Distance.MANHATTAN):
+                raise Unable("takes the threshold for a distance, as Qdrant did before 1.21")
         query, used = self._query(asked.query, asked.using or "", asked.limit)
         prefetches = [self._prefetch(stage, used) for stage in stages(asked.prefetch)]
         hits = self.shard.query(
@@ -357,6 +360,8 @@ def expression(value):
     match what:
         case list():
             return getattr(make, camel(name))([expression(one) for one in what])
+        case models.GeoDistanceParams(to="stops"):
+            raise Unable("distances to several points")
         case models.GeoDistanceParams():
             return make.GeoDistance(words(what.origin), what.to)
         case models.DivParams():

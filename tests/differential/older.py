@@ -16,7 +16,7 @@ def endpoint(asked, fields):
             return "search"
         case models.RecommendQuery():
             return "recommend"
-        case models.DiscoverQuery() | models.ContextQuery():
+        case models.DiscoverQuery() | models.ContextQuery() if asked.score_threshold is None:
             return "discover"
     return None
 

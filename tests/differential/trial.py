@@ -3,6 +3,7 @@
 import random
 from collections import Counter
 
+import httpx
 from qdrant_client import QdrantClient, models
 
 from differential import comparison, older
@@ -27,7 +28,7 @@ class Refused(str):
 def answer(ask, *what):
     try:
         return ask(*what)
-    except Unable:
+    except (Unable, NotImplementedError):
         return None
     except Exception as refused:  # each engine has errors of its own kind
         return Refused(f"{type(refused).__name__}: {str(refused)[:300]}")
@@ -36,13 +37,19 @@ def answer(ask, *what):
 class Bench:
     """The engines that live for longer than one case."""
 
-    def __init__(self, http, grpc, queries):
+    def __init__(self, http, grpc, queries, with_engine):
+        self.with_engine = with_engine and Engine is not None
         self.queries = queries
         self.asked = Counter()
         self.memory = QdrantClient(":memory:")
         self.sampo = {
             name: QdrantClient(
-                host="127.0.0.1", port=http, grpc_port=grpc, prefer_grpc=name == "gRPC", timeout=60
+                host="127.0.0.1",
+                port=http,
+                grpc_port=grpc,
+                prefer_grpc=name == "gRPC",
+                timeout=60,
+                limits=httpx.Limits(),  # by default the client reconnects to localhost for each request
             )
             for name in ("REST", "gRPC")
         }
@@ -57,7 +64,7 @@ class Bench:
         return ", ".join(f"{count} {what}" for what, count in sorted(self.asked.items()))
 
     def differences(self, seed):
-        trial = Trial(self, Case(seed, can_round=Engine is not None))
+        trial = Trial(self, Case(seed, can_round=self.with_engine))
         try:
             yield from trial.run()
         finally:
@@ -85,7 +92,7 @@ class Trial:
         for one, more in ((self.judges[0], {}), (self.sampo["REST"], case.layout())):
             one.drop()
             one.create(case, **more)
-        self.engine = Engine and Engine(case)
+        self.engine = Engine(case) if bench.with_engine else None
         if self.engine:
             self.judges.append(self.engine)
         self.heard = [self.engine] if case.rounds() else self.judges  # the client's mode knows float32 alone
