@@ -221,6 +221,7 @@ class MembershipClusterTest {
 
   private static void isRejected(Peer peer) {
     var from = System.nanoTime();
+    peer.set("cluster.consensus.bootstrap_timeout_sec", "15");
     peer.launch();
     assertThat(peer.process().awaitExit()).isEqualTo(REJECTED_JOIN);
     assertThat(Duration.ofNanos(System.nanoTime() - from)).isLessThan(REJECTION_LIMIT);
