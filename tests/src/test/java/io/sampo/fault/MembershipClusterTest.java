@@ -216,12 +216,13 @@ class MembershipClusterTest {
   @Tag("long")
   void aPeerThatCannotReachItsBootstrapPeerExits() {
     var cluster = clusters.direct(1);
-    isRejected(cluster.addJoining("http://127.0.0.1:" + FreePortAllocator.next()));
+    var peer = cluster.addJoining("http://127.0.0.1:" + FreePortAllocator.next());
+    peer.set("cluster.consensus.bootstrap_timeout_sec", "3");
+    isRejected(peer);
   }
 
   private static void isRejected(Peer peer) {
     var from = System.nanoTime();
-    peer.set("cluster.consensus.bootstrap_timeout_sec", "15");
     peer.launch();
     assertThat(peer.process().awaitExit()).isEqualTo(REJECTED_JOIN);
     assertThat(Duration.ofNanos(System.nanoTime() - from)).isLessThan(REJECTION_LIMIT);
