@@ -59,12 +59,14 @@ function tasksOf(overview, { name, transfers, resharding }) {
   if (resharding) {
     const { direction, shard_id, stage, progress } = resharding;
     const step = RESHARDING_STAGES[stage] ?? words(stage);
+    const migrating = stage === "MigratingPoints";
     tasks.unshift({
       collection: name,
       title: `Resharding ${name}`,
       detail: `${direction === "up" ? "Adding" : "Removing"} shard ${shard_id} · ${step}`,
-      progress,
-      abort: stage === "MigratingPoints" && { abort_resharding: {} },
+      // The counts and the time left cover only the migration.
+      progress: migrating ? progress : { elapsed_sec: progress.elapsed_sec },
+      abort: migrating && { abort_resharding: {} },
     });
   }
   return tasks;
