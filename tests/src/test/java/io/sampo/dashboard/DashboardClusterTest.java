@@ -1,0 +1,346 @@
+package io.sampo.dashboard;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.peers.LocalCluster;
+import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+/** Drives each view against three peers. The tests that disturb the cluster run last. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class DashboardClusterTest {
+  private static final int POINTS = 60;
+
+  @TempDir private static Path folder;
+  @AutoClose private static Browser browser;
+  @AutoClose private static LocalCluster cluster;
+
+  @BeforeAll
+  static void start() {
+    browser = new Browser(folder);
+    cluster = LocalCluster.direct(folder, 3);
+    cluster.peer(0).set("service.slow_query_secs", "0.000001");
+    cluster.peers().forEach(Peer::launch);
+    cluster.awaitAgreement(Browser.STARTUP_TIMEOUT);
+    create("items", 1, 3);
+  }
+
+  @AfterEach
+  void noScriptFailed() {
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  @Test
+  void aCollectionIsCreatedChangedAndDeleted() {
+    var page = open("collections").click("New collection");
+    browser.dialog().fill("name", "items").click("Create").shows("already exists");
+    browser.dialog().fill("name", "books").fill("size", "7").fill("shards", "1");
+    browser.confirm("Create");
+    page.click("books").shows("7 dimensions", "Point ids").click("Change");
+    browser.dialog().fill("indexing_threshold", "1234");
+    browser.confirm("Save");
+    page.shows("1234").click("Add index");
+    browser.dialog().fill("field", "year").click("integer");
+    browser.confirm("Add");
+    page.click("Add alias");
+    browser.dialog().fill("alias", "shelf");
+    browser.confirm("Add");
+    assertThat(get("/collections/shelf").at("/payload_schema/year/data_type").asText())
+        .isEqualTo("integer");
+
+    page.click("Delete collection");
+    browser.dialog().shows("“books”");
+    browser.press(Keys.ENTER); // The focus starts on Cancel.
+    page.click("Delete collection");
+    assertThat(LocalCluster.lists(cluster.peer(0), "books")).isTrue();
+    browser.confirm("Delete collection");
+    assertThat(LocalCluster.lists(cluster.peer(0), "books")).isFalse();
+  }
+
+  @Test
+  void pointsArePagedSearchedMappedAndCheckedForRecall() {
+    var page = open("points?collection=items");
+    page.click("Next").shows("Point 13").lacks("Point 12");
+    page.fill("search", "odd rank>=57" + Keys.ENTER)
+        .shows("Point 57", "Point 59")
+        .lacks("Point 58");
+    page.fill("search", "{broken" + Keys.ENTER).shows("Cannot load points");
+    page.fill("search", "parity:even" + Keys.ENTER).shows("Point 24");
+    browser.region("Point 24").click("Find similar");
+    browser.region("Point 26").shows("Score 2.000");
+
+    page.click("Map");
+    browser.region("Map of 30 points").click("parity").shows("even").lacks("odd");
+    page.click("Recall").click("Measure").shows("100%", "200 of 200 neighbours");
+  }
+
+  @Test
+  void editingKeepsLargeIdsAndTheTypesOfNumbers() {
+    create("numbers", 1, 1);
+    var id = "18446744073709551615";
+    var payload = "{'big':9007199254740993,'whole':1.0}";
+    upsert("numbers", "{'id': %s, 'vector': [0, 0], 'payload': %s}".formatted(id, payload));
+    var page = open("points?collection=numbers&search=%23" + id);
+    browser.region("Point " + id).shows("9007199254740993").click("Edit");
+    browser.dialog().shows("Payload");
+    browser.press(Keys.chord(Keys.CONTROL, Keys.HOME), Keys.RIGHT, "\"added\": true,");
+    browser.confirm("Save");
+    assertThat(get("/collections/numbers/points/" + id).path("payload").toString())
+        .contains("\"added\":true", ":9007199254740993", ":1.0");
+
+    page.click("Delete");
+    browser.confirm("Delete point");
+    page.shows("No points");
+    assertThat(count("numbers")).isEqualTo(POINTS);
+  }
+
+  @Test
+  void markupInNamesAndPayloadsStaysText() {
+    var markup = "<img id=injected src=x onerror=alert(1)>";
+    var name = "a&lt;b #1 100%"; // The server allows no angle brackets here.
+    var encoded = URLEncoder.encode(name, UTF_8).replace("+", "%20");
+    var path = "/collections/" + encoded;
+    send(
+        "PUT",
+        path,
+        "{'vectors': {'%s': {'size': 1, 'distance': 'Dot'}}, 'sharding_method': 'custom'}"
+            .formatted(name));
+    send("PUT", path + "/shards", "{'shard_key': '%s', 'shards_number': 1}".formatted(markup));
+    send(
+        "PUT",
+        path + "/index?wait=true",
+        "{'field_name': '\\'%s\\'', 'field_schema': 'keyword'}".formatted(markup));
+    var point =
+        "'vector': {'%s': [1]}, 'payload': {'%2$s': '%2$s', 'list': ['%2$s']}"
+            .formatted(name, markup);
+    send(
+        "PUT",
+        path + "/points?wait=true",
+        "{'shard_key': '%s', 'points': [{'id': 1, %2$s}, {'id': 2, %2$s}]}"
+            .formatted(markup, point));
+
+    var page = open("collections");
+    var steps =
+        List.<Runnable>of(
+            () -> page.click(name).shows("Payload indexes", markup),
+            () -> page.click("Browse points").shows("Point 2", markup),
+            () -> page.click("Map").shows("Map of 2 points", markup),
+            () -> page.click("JSON").shows("\"shard_key\": \"" + markup),
+            () -> open("points?collection=" + markup).shows("“" + markup + "” does not exist"));
+    for (var step : steps) {
+      step.run();
+      assertThat(browser.evaluate("document.querySelectorAll('#injected').length")).isEqualTo(0L);
+    }
+  }
+
+  @Test
+  void aBackupIsRestored() {
+    create("saved", 3, 1);
+    open("backups").shows("saved").click("New backup");
+    browser.dialog().click("saved");
+    browser.confirm("Back up");
+    send("DELETE", "/collections/saved", "");
+
+    var backups = browser.region("Backups").click("Restore");
+    browser.dialog().shows("holds saved.");
+    browser.confirm("Restore");
+    assertThat(count("saved")).isEqualTo(POINTS);
+
+    backups.click("Delete");
+    browser.confirm("Delete backup");
+    backups.shows("No backups yet");
+  }
+
+  @Test
+  void healthShowsTrafficAndFixesAnIssue() {
+    send("DELETE", "/issues", "");
+    send(
+        "POST",
+        "/collections/items/points/count",
+        "{'filter': {'must': {'key': 'city', 'match': {'value': 'Oulu'}}}}");
+    open("health").shows("Requests per second", "Read p99");
+    browser.region("Slow requests").shows("points-update");
+    browser.region("Issues").shows("city").click("Fix");
+    browser.confirm("Apply");
+    browser.await(
+        () -> assertThat(get("/collections/items").path("payload_schema").has("city")).isTrue());
+  }
+
+  @Test
+  void theConsoleCompletesPathsAndBodiesByKeyboard() {
+    var page = open("console").fill("target", "/collections/items/points/co").click("Count points");
+    page.fill("body", "{\"filter\": {\"must\": [{\"has_i");
+    browser.region("Completions").shows("has_id").lacks("has_vector");
+    browser.press(Keys.TAB, Keys.ENTER, "[1, 2]}]}}", Keys.chord(Keys.CONTROL, Keys.ENTER));
+    browser.region("Response").shows("200", "\"count\": 2");
+
+    page.click("DELETE").fill("target", "/collections/items/index/.." + Keys.ENTER);
+    browser.confirm("Send");
+    browser.region("Response").shows("cannot request");
+  }
+
+  @Test
+  void everyViewFitsANarrowScreen() {
+    var views =
+        List.of(
+            Map.entry("cluster", "Recent events"),
+            Map.entry("collections", "Browse"),
+            Map.entry("collections?collection=items", "Point ids"),
+            Map.entry("points?collection=items", "Point 12"),
+            Map.entry("backups", "Snapshots"),
+            Map.entry("health", "Read p99"),
+            Map.entry("console", "Endpoints"));
+    browser.resize(360);
+    try {
+      for (var view : views) {
+        open(view.getKey()).shows(view.getValue()).lacks("Loading");
+        assertThat((Long) browser.evaluate("document.documentElement.scrollWidth"))
+            .as(view.getKey())
+            .isLessThanOrEqualTo(360);
+      }
+    } finally {
+      browser.resize(1440);
+    }
+  }
+
+  @Test
+  void aReplicaIsDroppedMovedAndCopied() {
+    create("moved", 1, 3);
+    var shards = shardsOf("moved").click(replica("moved", 0, "Active"));
+    browser.dialog().click("Drop").shows("“moved” from " + name(0));
+    browser.confirm("Drop replica");
+
+    shards.shows("–").click(replica("moved", 1, "Active"));
+    browser.dialog().click("Move").shows("To peer");
+    browser.confirm("Move");
+    browser.region(replica("moved", 0, "Active")).shows("0");
+    assertThat(get("/collections/moved/cluster").at("/local_shards/0/points_count").asInt())
+        .isEqualTo(POINTS);
+
+    shards.shows("–").click(replica("moved", 0, "Active"));
+    browser.dialog().click("Copy").shows("To peer");
+    browser.confirm("Copy");
+    browser.region(replica("moved", 1, "Active")).shows("0");
+  }
+
+  /** The last stage of resharding waits for the killed peer, so the page cannot miss it. */
+  @Test
+  @Order(Order.DEFAULT + 1)
+  void aKilledPeerAndAReshardingAreFollowedUntilAllReplicasAreActive() {
+    var shards = shardsOf("items");
+    cluster.peer(2).kill();
+    var peer = browser.region("Peer " + name(2)).shows("Down");
+    browser.await(() -> upsert("items", point(1))); // It may fail until there is a new leader.
+    browser.region(replica("items", 2, "Dead")).shows("Dead");
+
+    shards.click("Reshard");
+    browser.confirm("Start resharding");
+    var activity = browser.region("Transfers and resharding");
+    activity.shows("Resharding items", "Adding shard 1", "step 4 of 4").lacks(" left");
+
+    cluster.peer(2).start(Browser.STARTUP_TIMEOUT);
+    peer.shows("Heap").lacks("Down");
+    browser.region(replica("items", 2, "Active")).shows("0");
+    browser.region("Shard 1 of items on " + name(2) + ": Active").shows("1");
+    activity.shows("No data is moving");
+    assertThat(get("/collections/items").at("/config/params/shard_number").asInt()).isEqualTo(2);
+    assertThat(count("items")).isEqualTo(POINTS);
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 2)
+  void balancingIsSwitchedAndAPeerIsDrained() {
+    var page = open("cluster");
+    browser.region("Balancing").click("Off");
+    browser.confirm("Switch");
+    assertThat(get("/cluster/plan").path("auto").asText()).isEqualTo("off");
+
+    browser.region("Peer " + name(2)).click("Drain");
+    browser.confirm("Drain and remove");
+    page.shows("Peers up\n2 / 2");
+    browser.region("Recent events").shows("removed");
+    assertThat(get("/cluster").path("peers")).hasSize(2);
+  }
+
+  private static Browser.Region open(String route) {
+    browser.open(cluster.peer(0).process().url(), route);
+    return browser.page();
+  }
+
+  /** Opens the shard map with only this collection. */
+  private static Browser.Region shardsOf(String collection) {
+    open("cluster");
+    return browser
+        .region("Shards")
+        .fill("find", collection)
+        .shows(POINTS + " points")
+        .lacks("Initializing");
+  }
+
+  private static String name(int peer) {
+    return URI.create(cluster.peer(peer).uri()).getAuthority();
+  }
+
+  private static String replica(String collection, int peer, String state) {
+    return "Shard 0 of %s on %s: %s".formatted(collection, name(peer), state);
+  }
+
+  private static void create(String collection, int shards, int replicas) {
+    send(
+        "PUT",
+        "/collections/" + collection + "?timeout=" + Browser.TIMEOUT.toSeconds(),
+        "{'vectors': {'size': 2, 'distance': 'Euclid'}, 'shard_number': %d, 'replication_factor': %d}"
+            .formatted(shards, replicas));
+    upsert(
+        collection,
+        IntStream.rangeClosed(1, POINTS)
+            .mapToObj(DashboardClusterTest::point)
+            .collect(joining(",")));
+  }
+
+  private static String point(int id) {
+    return "{'id': %1$d, 'vector': [%1$d, 0], 'payload': {'rank': %1$d, 'parity': '%2$s'}}"
+        .formatted(id, id % 2 == 0 ? "even" : "odd");
+  }
+
+  private static void upsert(String collection, String points) {
+    send("PUT", "/collections/" + collection + "/points?wait=true", "{'points': [" + points + "]}");
+  }
+
+  private static int count(String collection) {
+    return send("POST", "/collections/" + collection + "/points/count", "{'exact': true}")
+        .path("count")
+        .asInt();
+  }
+
+  private static JsonNode get(String path) {
+    return send("GET", path, "");
+  }
+
+  /** Sends JSON that is written with single quotes, and returns the result. */
+  private static JsonNode send(String method, String path, String json) {
+    var body = Optional.of(json.replace('\'', '"')).filter(text -> !text.isEmpty());
+    var outcome = cluster.peer(0).send(method, path, body, Browser.TIMEOUT);
+    assertThat(outcome).matches(RequestOutcome::isOk);
+    return ((RequestOutcome.Responded) outcome).result();
+  }
+}

@@ -1,0 +1,66 @@
+package io.sampo.dashboard;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.List;
+import java.util.concurrent.Executors;
+
+/** A reverse proxy that serves a node below a path prefix, and nothing outside it. */
+final class PrefixProxy implements AutoCloseable {
+  private static final String PREFIX = "/team/vectors";
+
+  private final HttpClient client =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final HttpServer server;
+
+  PrefixProxy(URI node) throws IOException {
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(PREFIX, exchange -> forward(exchange, node));
+    server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
+    server.start();
+  }
+
+  URI url() {
+    return URI.create("http://localhost:" + server.getAddress().getPort() + PREFIX);
+  }
+
+  private void forward(HttpExchange exchange, URI node) throws IOException {
+    try (exchange) {
+      var target = exchange.getRequestURI().toString().substring(PREFIX.length());
+      var body = BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes());
+      var request =
+          HttpRequest.newBuilder(node.resolve(target)).method(exchange.getRequestMethod(), body);
+      for (var name : List.of("api-key", "content-type", "accept-encoding")) {
+        exchange
+            .getRequestHeaders()
+            .getOrDefault(name, List.of())
+            .forEach(value -> request.header(name, value));
+      }
+      var response = client.send(request.build(), BodyHandlers.ofByteArray());
+      for (var name : List.of("content-type", "content-encoding", "content-security-policy")) {
+        response
+            .headers()
+            .firstValue(name)
+            .ifPresent(value -> exchange.getResponseHeaders().set(name, value));
+      }
+      exchange.sendResponseHeaders(response.statusCode(), response.body().length);
+      exchange.getResponseBody().write(response.body());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+    client.shutdownNow();
+  }
+}
