@@ -20,10 +20,7 @@ import io.sampo.storage.schema.RescoringStrategy;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.shard.VectorSearch;
-import io.sampo.storage.vector.DistanceMatrix;
-import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -119,16 +116,10 @@ class IndexSettingsTest {
         null);
   }
 
-  /** Returns the graph file without its header, which holds the settings. */
-  private static byte[] content(GraphIndex graph) {
-    return graph.file().whole().asSlice(64).toArray(ValueLayout.JAVA_BYTE);
-  }
-
   @Test
   void aChangeOfTheAlgorithmRebuildsTheGraph() {
     try (var shard = new EngineHarness(folder, builtBy(HnswConfig.Algorithm.AUTO))) {
-      insert(shard, 0, 9_000, 4);
-      var inBulk = content(graphs(shard).getFirst());
+      insert(shard, 0, 1_000, 4);
 
       shard.engine().configure(builtBy(HnswConfig.Algorithm.HNSW));
       shard.runBackground();
@@ -136,9 +127,6 @@ class IndexSettingsTest {
       var graph = graphs(shard).getFirst();
       assertThat(graph.settings().pointByPoint()).isTrue();
       assertThat(graph.settings().ef()).isEqualTo(64);
-      assertThat(Arrays.equals(content(graph), inBulk))
-          .as("both methods are the same only on processors without bulk builds")
-          .isEqualTo(!DistanceMatrix.isSupported());
     }
   }
 }

@@ -7,6 +7,7 @@ import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.quantization.BinaryQuantizedQuery;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.vector.CosineNormalizer;
+import io.sampo.storage.vector.DistanceMatrix;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -457,6 +458,31 @@ class GraphIndexTest {
       assertThatThrownBy(() -> build(rows, new GraphSettings(16, 100, true), workers))
           .isInstanceOf(CancellationException.class);
       assertThat(asked[0]).isLessThan(30);
+    }
+  }
+
+  @Test
+  void aPointByPointBuildInsertsNothingInBulk() {
+    try (var arena = Arena.ofShared()) {
+      var members = IntStream.range(0, 50).toArray();
+      var auto = new GraphSettings(16, 100, false);
+      var index =
+          GraphIndex.build(
+              LocalDisk.INSTANCE,
+              folder.resolve("graph"),
+              rows(arena, members.length, 4, Distance.EUCLID),
+              members,
+              List.of(members),
+              auto,
+              Optional.empty(),
+              ALONE);
+      var order = new int[BulkInsertion.MIN_ROWS];
+      for (var settings : List.of(auto, new GraphSettings(16, 100, false, 0, 0, true))) {
+        var bulk = new BulkInsertion(index.graph(), settings, ALONE, List.of());
+        assertThat(bulk.start(order, 0, new float[0]) < order.length)
+            .isEqualTo(!settings.pointByPoint() && DistanceMatrix.isSupported());
+      }
+      index.file().close();
     }
   }
 }
