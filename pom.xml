@@ -78,7 +78,7 @@
       <dependency><groupId>io.sampo</groupId><artifactId>sampo-grpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.sampo</groupId><artifactId>sampo-node</artifactId><version>${project.version}</version></dependency>
 
-      <!-- Its one compile dependency beside SLF4J is a build plug-in that brings an old Maven and more along. -->
+      <!-- Besides SLF4J, MicroRaft depends only on a build plug-in, which would pull in an old Maven. -->
       <dependency>
         <groupId>io.microraft</groupId><artifactId>microraft</artifactId><version>${microraft.version}</version>
         <exclusions>
@@ -88,19 +88,19 @@
       <!-- Annotations that MicroRaft's classes carry, for the compiler only. -->
       <dependency><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId><version>3.0.2</version></dependency>
 
-      <!-- Pekko gRPC's runtime asks for two artifacts that are not published for this line; its server needs neither. -->
+      <!-- Pekko gRPC depends on two artifacts that are not published for this version. Its server needs neither. -->
       <dependency>
         <groupId>org.apache.pekko</groupId><artifactId>pekko-grpc-runtime_2.13</artifactId><version>${pekko-grpc.version}</version>
         <exclusions>
           <exclusion><groupId>org.apache.pekko</groupId><artifactId>pekko-discovery_2.13</artifactId></exclusion>
           <exclusion><groupId>org.apache.pekko</groupId><artifactId>pekko-http-cors_2.13</artifactId></exclusion>
-          <!-- 10 MB that only its client uses. -->
+          <!-- 10 MB that only the gRPC client uses. -->
           <exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></exclusion>
         </exclusions>
       </dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>io.qdrant</groupId><artifactId>client</artifactId><version>${qdrant-client.version}</version></dependency>
-      <!-- One by one: this line has no BOM, and the runtime's older ones would win. -->
+      <!-- Pinned individually: this gRPC version has no BOM, and Pekko gRPC would select older ones. -->
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId><version>${grpc.version}</version></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-core</artifactId><version>${grpc.version}</version></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-context</artifactId><version>${grpc.version}</version></dependency>
@@ -113,28 +113,28 @@
       <!-- Reflection messages, and the health client of the tests; 1.82.0 itself was not published. -->
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId><version>1.82.2</version></dependency>
 
-      <!-- Checks answers of the contract tests against our OpenAPI description. Later lines need another Jackson. -->
+      <!-- Validates responses against the OpenAPI description in tests. Later versions need another Jackson. -->
       <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>2.0.8</version></dependency>
 
-      <!-- Before the native one, which brings an older copy of the same API: it runs with the newer, the pure-Java one does not run with the older. -->
+      <!-- Must precede leveldbjni-all, which bundles an older copy of this API that the pure-Java LevelDB cannot use. -->
       <dependency><groupId>io.github.pcmind</groupId><artifactId>leveldb-api</artifactId><version>1.2</version></dependency>
       <dependency><groupId>org.fusesource.leveldbjni</groupId><artifactId>leveldbjni-all</artifactId><version>1.8</version></dependency>
       <dependency><groupId>io.github.pcmind</groupId><artifactId>leveldb</artifactId><version>1.2</version></dependency>
-      <!-- What the JDK does not unpack: Brotli and Zstandard, both in Java alone. -->
+      <!-- Pure-Java decoders for Brotli and Zstandard, which the JDK lacks. -->
       <dependency><groupId>org.brotli</groupId><artifactId>dec</artifactId><version>0.1.2</version></dependency>
       <dependency><groupId>io.airlift</groupId><artifactId>aircompressor</artifactId><version>2.0.3</version></dependency>
-      <!-- The one that gRPC asks for, for all modules. -->
+      <!-- All modules use the Guava version that gRPC requires. -->
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.5.0-jre</version></dependency>
       <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId><version>1.3.0</version></dependency>
-      <!-- Stemmers and folding of letters for text indexes. -->
+      <!-- Stemmers and ASCII folding for text indexes. -->
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>10.5.2</version></dependency>
-      <!-- Words of scripts without blanks, by dictionaries. -->
+      <!-- Dictionary-based word segmentation for scripts without spaces. -->
       <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>78.3</version></dependency>
-      <!-- Checks access tokens; needs nothing but Jackson, which is here. -->
+      <!-- Verifies JWTs. Its only dependency is Jackson. -->
       <dependency><groupId>com.auth0</groupId><artifactId>java-jwt</artifactId><version>4.5.0</version></dependency>
-      <!-- DER of private keys; the version that pekko-pki uses. -->
+      <!-- Parses DER-encoded private keys. The version matches that of pekko-pki. -->
       <dependency><groupId>com.hierynomus</groupId><artifactId>asn-one</artifactId><version>0.6.0</version></dependency>
-      <!-- Tar headers of snapshots. Test libraries would bring older versions of the two that it needs. -->
+      <!-- Tar headers of snapshots. Its two dependencies are pinned, as test libraries would select older versions. -->
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>1.28.0</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>3.18.0</version></dependency>
       <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>2.20.0</version></dependency>
@@ -142,7 +142,7 @@
       <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>2.10</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
-      <!-- Of a Scala and a configuration library that are older than the actor library's, and would win. -->
+      <!-- Kamon's older Scala and Config libraries are excluded, as they would override Pekko's. -->
       <dependency>
         <groupId>io.kamon</groupId><artifactId>kamon-core_2.13</artifactId><version>${kamon.version}</version>
         <exclusions>
@@ -150,7 +150,7 @@
           <exclusion><groupId>com.typesafe</groupId><artifactId>config</artifactId></exclusion>
         </exclusions>
       </dependency>
-      <!-- Its HTTP client is for a gateway that nobody here pushes to. -->
+      <!-- OkHttp is only needed for the Prometheus Pushgateway, which Sampo does not use. -->
       <dependency>
         <groupId>io.kamon</groupId><artifactId>kamon-prometheus_2.13</artifactId><version>${kamon.version}</version>
         <exclusions>
@@ -159,7 +159,7 @@
       </dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
 
-      <!-- What it needs to keep files at others than itself. -->
+      <!-- The S3 server for tests, without the SDKs of its cloud backends. -->
       <dependency>
         <groupId>org.gaul</groupId><artifactId>s3proxy</artifactId><version>${s3proxy.version}</version>
         <exclusions>
@@ -191,14 +191,14 @@
             <fork>true</fork>
             <compilerArgs>
               <arg>--add-modules</arg><arg>jdk.incubator.vector</arg>
-              <!-- incubating: announced at every compilation; processing: JUnit and JSpecify annotations have no processor; path: a module without sources has no classes folder. -->
+              <!-- Disabled lints: incubating warns at every compilation; processing, because JUnit and JSpecify annotations have no processor; path, because a module without sources has no classes folder. -->
               <arg>-Xlint:all,-processing,-incubating,-classfile,-path</arg>
               <arg>-Werror</arg>
               <arg>-Xdoclint:all,-missing</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <!-- Off by name: StringSplitter and UnusedVariable have false alarms on record patterns; the rest are matters of taste that STYLE settles otherwise. -->
+              <!-- Disabled checks: StringSplitter and UnusedVariable have false positives on record patterns; the rest conflict with this project's style. -->
               <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:UnusedVariable:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ImmutableEnumChecker:OFF -Xep:EqualsGetClass:OFF -Xep:JavaTimeDefaultTimeZone:OFF -Xep:ArrayRecordComponent:OFF -Xep:InlineMeSuggester:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:StringConcatToTextBlock:OFF -Xep:PatternMatchingInstanceof:OFF -Xep:VoidUsed:OFF -Xep:EffectivelyPrivate:OFF -Xep:AssignmentExpression:OFF</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
@@ -211,7 +211,7 @@
               <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
               <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
               <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-              <!-- A compiler lives for seconds: to optimise its own code costs more than it saves. -->
+              <!-- javac runs for seconds, so the optimizing JIT compiler costs more than it saves. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseParallelGC</arg>
             </compilerArgs>

@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.sampo</groupId><artifactId>sampo</artifactId><version>0.2.0</version></parent>
   <artifactId>sampo-actors</artifactId>
-  <description>What many peers agree on: catalog, coordinator, routing.</description>
+  <description>The cluster: catalog, coordinator and request routing.</description>
   <properties>
     <!-- The simulations need the optimizing compiler. -->
     <test.jvm.flags>@../target/jit-options</test.jvm.flags>
@@ -14,7 +14,7 @@
     <dependency><groupId>io.microraft</groupId><artifactId>microraft</artifactId></dependency>
     <dependency><groupId>com.auth0</groupId><artifactId>java-jwt</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
-    <!-- Snapshots in S3. The JDK's own HTTP client is enough for the few large requests that there are. -->
+    <!-- Snapshots in S3. The JDK's HTTP client is enough for their few large requests. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId>
       <exclusions>
@@ -46,7 +46,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- What ./dev sim runs with. -->
+        <!-- Writes the class path for ./dev sim. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions><execution>
           <id>class-path-of-programs</id><phase>process-test-classes</phase><goals><goal>build-classpath</goal></goals>

@@ -31,7 +31,7 @@
             <configuration><includeScope>runtime</includeScope><outputDirectory>${project.build.directory}/jars</outputDirectory></configuration>
           </execution>
           <execution>
-            <!-- So that no start unpacks it into the temporary folder. -->
+            <!-- Unpacks the native LevelDB library, so that the server need not do so at each start. -->
             <id>native</id><phase>prepare-package</phase><goals><goal>unpack-dependencies</goal></goals>
             <configuration><includeArtifactIds>leveldbjni-all</includeArtifactIds><includes>META-INF/native/linux64/*,META-INF/native/osx/*</includes><outputDirectory>${project.build.directory}/dist/lib/native</outputDirectory></configuration>
           </execution>

@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.sampo</groupId><artifactId>sampo</artifactId><version>0.2.0</version></parent>
   <artifactId>sampo-shard-actors</artifactId>
-  <description>One replica and its set.</description>
+  <description>Shard replicas and their replication.</description>
   <dependencies>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-storage</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-typed_2.13</artifactId></dependency>

@@ -35,7 +35,7 @@
         <configuration><environmentVariables><LC_ALL>C.UTF-8</LC_ALL></environmentVariables></configuration>
       </plugin>
       <plugin>
-        <!-- What ./dev bench plan runs with. -->
+        <!-- Writes the class path for ./dev bench plan. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions><execution>
           <id>class-path-of-programs</id><phase>process-test-classes</phase><goals><goal>build-classpath</goal></goals>

@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.sampo</groupId><artifactId>sampo</artifactId><version>0.2.0</version></parent>
   <artifactId>sampo-tests</artifactId>
-  <description>Rules of the build, contract tests, fault tests, benchmarks.</description>
+  <description>Architecture tests, contract tests, fault tests and benchmarks.</description>
   <dependencies>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-node</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.qdrant</groupId><artifactId>client</artifactId><scope>test</scope></dependency>
@@ -34,7 +34,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- What ./dev runs programs of this module with. -->
+        <!-- Writes the class path with which ./dev runs this module's programs. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions><execution>
           <id>class-path-of-programs</id><phase>process-test-classes</phase><goals><goal>build-classpath</goal></goals>

@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.sampo</groupId><artifactId>sampo</artifactId><version>0.2.0</version></parent>
   <artifactId>sampo-transfer-fsm</artifactId>
-  <description>Moving a shard, changing the shard count.</description>
+  <description>Shard transfers: their state machine and actors.</description>
   <dependencies>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-shard-actors</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_2.13</artifactId><scope>test</scope></dependency>

@@ -1,11 +1,11 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A program of its own, outside the product's build: its embedding model and word net are large. -->
+<!-- Separate from the main build, because its embedding model and WordNet data are large. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.sampo</groupId>
   <artifactId>sampo-demo</artifactId>
   <version>0.1.0</version>
-  <description>A LangChain4j program that searches glosses by meaning.</description>
+  <description>A LangChain4j program for semantic search over WordNet definitions.</description>
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>

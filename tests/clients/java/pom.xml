@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Says what the program needs, outside the product's build; it is compiled when it is started. -->
+<!-- Declares the client program's dependencies, outside the main build. The program is compiled when it starts. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.sampo</groupId>
