@@ -53,10 +53,7 @@ final class Node {
   /** Shutdown delay between unbinding the ports and closing idle connections. */
   private static final Duration LAST_REQUESTS = Duration.ofMillis(200);
 
-  /**
-   * The same delay in a pod, whose Service does not retry a request that races with the close. A
-   * client that sends a request within this time is told to reconnect instead.
-   */
+  /** Shutdown delay before a Kubernetes pod closes idle connections. A Service does not retry a request that races with the close, so clients that send one in this time are told to reconnect. */
   private static final Duration LAST_REQUESTS_IN_POD = Duration.ofSeconds(3);
 
   /** Timeout of each shutdown step, shorter than the usual grace period before SIGKILL. */
@@ -410,7 +407,7 @@ final class Node {
   private void close(List<ServerBinding> closing) {
     servers.removeAll(closing);
     endAll(closing, ServerBinding::unbind);
-    // only now: clients would reconnect, and connections made during the unbind are lost
+    // End keep-alive only after the unbind, because a client that reconnects during it is dropped.
     serving = false;
     awaitLastRequests(scaleDown == null ? LAST_REQUESTS : LAST_REQUESTS_IN_POD);
     endAll(closing, server -> server.terminate(SHUTDOWN_GRACE));

@@ -180,7 +180,7 @@ final class ClusterMetadataPlane implements MetadataPlane {
             this::others,
             settings.clock(),
             settings.nanoTime());
-    // Creating a collection waits until every peer's heartbeat confirms it.
+    // Send a heartbeat early: creating a collection waits until all peers report that they know it.
     metadata.catalog().listenToCollections(_ -> heartbeatSender.soon());
     this.membership =
         MembershipService.start(

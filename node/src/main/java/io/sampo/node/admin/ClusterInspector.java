@@ -115,7 +115,8 @@ public final class ClusterInspector {
     var found = new ArrayList<Problem>();
     HealthRules.unavailableShards(name, layout, reachable).ifPresent(found::add);
     Long points = null;
-    if (found.isEmpty()) { // the info needs a response from every shard
+    // Collection info is available only if every shard responds.
+    if (found.isEmpty()) {
       var info = info(name, found);
       points = info.has("points_count") ? info.path("points_count").asLong() : null;
       int wanted =
@@ -127,7 +128,7 @@ public final class ClusterInspector {
     return new CollectionReport(name, Health.worst(found), points, active, layout);
   }
 
-  /** Returns the collection's info or a missing node, and adds the server's errors to the list. */
+  /** Fetches the collection info, or a JSON {@code MissingNode}. Adds server errors to {@code found}. */
   private JsonNode info(String name, List<Problem> found)
       throws AdminException, InterruptedException {
     try {

@@ -7,12 +7,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The replicas of a collection and the operations that move them. A shard key is a JSON string or
- * number, and a missing node with automatic sharding.
- *
- * @param shardCount includes shards without any replica, and a shard that is being added
- */
+/** The replicas of a collection and the operations that move them. A shard key is a JSON string or number, or a {@code MissingNode} with automatic sharding.
+ * @param shardCount includes shards without any replica, and a shard that is being added */
 public record CollectionLayout(
     int shardCount,
     List<Replica> replicas,
@@ -106,7 +102,7 @@ public record CollectionLayout(
         .toList();
   }
 
-  /** Returns the number of shards of a key, or of the whole collection for a missing node. */
+  /** Counts the shards of a shard key, or all shards if {@code key} is a JSON {@code MissingNode}. */
   public int shardsOf(JsonNode key) {
     return key.isMissingNode()
         ? shardCount

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 public final class Poller {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** Long enough for a leader election or the restart of a peer. */
+  /** How long transient failures are retried: enough for a leader election or a peer restart. */
   private static final Duration MAX_OUTAGE = Duration.ofSeconds(60);
 
   /** Rate limits are per minute, and other clients compete for them. */

@@ -37,7 +37,7 @@ public final class RestClient implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Holds the telemetry of about 80,000 replicas, and fits a small heap when parsed. */
+  /** Response size limit: enough for the telemetry of about 80,000 replicas, yet safe to parse. */
   private static final int MAX_RESPONSE_BYTES = 16 << 20;
 
   /** How much of a plain-text error is quoted. */

@@ -62,7 +62,7 @@ final class ConnectionOptions {
         .client(url(environment), environment, requestTimeout);
   }
 
-  /** An empty variable is an error, so that a script's mistake does not select the default. */
+  /** Returns the server's URL. An empty {@code SAMPO_URL} is an error, so that a script's mistake does not select the default server. */
   URI url(Map<String, String> environment) throws CommandFailure {
     return url != null
         ? parseUrl(url, "--url")
@@ -87,7 +87,7 @@ final class ConnectionOptions {
     }
   }
 
-  /** Does not quote the URL, which may contain a password. */
+  /** Returns the error for an invalid URL, without quoting it, as it may contain a password. */
   private static CommandFailure invalidUrl(String origin) {
     return CommandFailure.usage(
         origin + " is not a valid server address",

@@ -27,7 +27,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       CompletionCommand.class
     })
 public final class OperatorCommands {
-  /** Wide enough for the longest option, so that each description starts on its line. */
+  /** Width of the option column in help text, enough for the longest option. */
   private static final int OPTIONS_WIDTH = 26;
 
   @Option(

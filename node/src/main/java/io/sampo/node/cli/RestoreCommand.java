@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code sampo restore}. */
+/** The {@code sampo restore} command, which restores collections from a backup. */
 @Command(
     name = "restore",
     description = "Restore collections from a backup, replacing their points.")

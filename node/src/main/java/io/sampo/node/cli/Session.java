@@ -6,7 +6,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 
-/** A running command's server and output. */
+/** The server connection and output settings of a running CLI command. */
 record Session(
     URI url,
     RestClient client,

@@ -71,7 +71,8 @@ public record Heartbeat(
         out.writeLong(now.formation());
         out.writeBoolean(now.up());
       }
-      if (opensNothing || cold) { // omitted otherwise, as in the first release's format
+      // The flags are omitted if none is set, so that a normal heartbeat has the original format.
+      if (opensNothing || cold) {
         out.writeBoolean(opensNothing);
         out.writeBoolean(cold);
       }

@@ -221,7 +221,7 @@ public final class QueryExecutor {
             .toList())
         .thenApply(
             lists -> {
-              // The outer stage copies every hit into its own maps and lists.
+              // Reserve memory for the enclosing query stage, which copies every prefetched hit.
               deadline.check();
               deadline
                   .memory()
