@@ -53,7 +53,10 @@ final class Node {
   /** Shutdown delay between unbinding the ports and closing idle connections. */
   private static final Duration LAST_REQUESTS = Duration.ofMillis(200);
 
-  /** Shutdown delay before a Kubernetes pod closes idle connections. A Service does not retry a request that races with the close, so clients that send one in this time are told to reconnect. */
+  /**
+   * Shutdown delay before a Kubernetes pod closes idle connections. A Service does not retry a
+   * request that races with the close, so clients that send one in this time are told to reconnect.
+   */
   private static final Duration LAST_REQUESTS_IN_POD = Duration.ofSeconds(3);
 
   /** Timeout of each shutdown step, shorter than the usual grace period before SIGKILL. */

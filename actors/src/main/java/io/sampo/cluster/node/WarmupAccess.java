@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /** Gives the JIT warm-up a local replica to search, and reads that leave no trace. Thread-safe. */
 public final class WarmupAccess {
-  /** Smaller indexes are searched quickly even by code that is not compiled yet. */
+  /** The smallest index that is worth a warm-up; smaller ones are fast even without it. */
   private static final int MIN_INDEXED_VECTORS = 2_000;
 
   /**

@@ -128,7 +128,10 @@ public final class ClusterInspector {
     return new CollectionReport(name, Health.worst(found), points, active, layout);
   }
 
-  /** Fetches the collection info, or a JSON {@code MissingNode}. Adds server errors to {@code found}. */
+  /**
+   * Fetches the collection info, or a JSON {@code MissingNode}. Adds server errors to {@code
+   * found}.
+   */
   private JsonNode info(String name, List<Problem> found)
       throws AdminException, InterruptedException {
     try {

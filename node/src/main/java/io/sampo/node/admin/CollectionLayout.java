@@ -7,8 +7,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The replicas of a collection and the operations that move them. A shard key is a JSON string or number, or a {@code MissingNode} with automatic sharding.
- * @param shardCount includes shards without any replica, and a shard that is being added */
+/**
+ * The replicas of a collection and the operations that move them. A shard key is a JSON string or
+ * number, or a {@code MissingNode} with automatic sharding.
+ *
+ * @param shardCount includes shards without any replica, and a shard that is being added
+ */
 public record CollectionLayout(
     int shardCount,
     List<Replica> replicas,
@@ -102,7 +106,9 @@ public record CollectionLayout(
         .toList();
   }
 
-  /** Counts the shards of a shard key, or all shards if {@code key} is a JSON {@code MissingNode}. */
+  /**
+   * Counts the shards of a shard key, or all shards if {@code key} is a JSON {@code MissingNode}.
+   */
   public int shardsOf(JsonNode key) {
     return key.isMissingNode()
         ? shardCount

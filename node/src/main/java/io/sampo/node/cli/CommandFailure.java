@@ -28,8 +28,11 @@ final class CommandFailure extends Exception {
     return new CommandFailure(exit(cause.kind()), cause.getMessage(), hint(cause.kind()));
   }
 
-  /** Converts the error of an operation that may continue on the server after this command exits.
- * @param ifUnfinished the hint if the operation may still be running */
+  /**
+   * Converts the error of an operation that may continue on the server after this command exits.
+   *
+   * @param ifUnfinished the hint if the operation may still be running
+   */
   static CommandFailure of(AdminException cause, String ifUnfinished) {
     return switch (cause.kind()) {
       case UNREACHABLE, DISCONNECTED, REQUEST_TIMEOUT, OPERATION_TIMEOUT ->

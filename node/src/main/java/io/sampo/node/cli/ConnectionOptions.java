@@ -62,7 +62,10 @@ final class ConnectionOptions {
         .client(url(environment), environment, requestTimeout);
   }
 
-  /** Returns the server's URL. An empty {@code SAMPO_URL} is an error, so that a script's mistake does not select the default server. */
+  /**
+   * Returns the server's URL. An empty {@code SAMPO_URL} is an error, so that a script's mistake
+   * does not select the default server.
+   */
   URI url(Map<String, String> environment) throws CommandFailure {
     return url != null
         ? parseUrl(url, "--url")

@@ -20,11 +20,10 @@ public final class Warmup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Warmup.class);
 
   /** The longest time by which the warm-up delays readiness. */
-  private static final Duration MAX_READINESS_DELAY =
-      Duration.ofMillis(Long.getLong("w.delay", 2000));
+  private static final Duration MAX_READINESS_DELAY = Duration.ofSeconds(2);
 
-  /** After these searches the distance kernels are compiled, and little code is interpreted. */
-  private static final int SEARCHES_BEFORE_READY = Integer.getInteger("w.pre", 600);
+  /** The number of searches before readiness, enough to have the distance kernels compiled. */
+  private static final int SEARCHES_BEFORE_READY = 600;
 
   /** The longest time for which other peers read this peer last. */
   private static final Duration MAX_COLD_TIME = Duration.ofMinutes(1);
@@ -35,7 +34,7 @@ public final class Warmup implements AutoCloseable {
   private static final int MAX_SAMPLES = 64;
   private static final int MAX_SAMPLE_VALUES = 1 << 15;
 
-  /** Searches fail if their collection is deleted, or the node is overloaded. */
+  /** The number of failures, as from a deleted collection, after which the warm-up gives up. */
   private static final int MAX_FAILURES = 10;
 
   /** Private REST and gRPC servers on loopback, which accept only {@code apiKey}. */

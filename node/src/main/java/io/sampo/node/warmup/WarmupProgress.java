@@ -12,17 +12,17 @@ import java.time.Duration;
 record WarmupProgress(long searches, long indexedSearches, Duration cpu) {
   static final WarmupProgress NONE = new WarmupProgress(0, 0, Duration.ZERO);
 
-  /** Enough for the optimizing compiler to reach the code that runs once per request. */
-  static final long SEARCHES = Long.getLong("w.n", 16_000);
+  /** The total number of searches, enough to have code that runs once per request optimized. */
+  static final long SEARCHES = 14_000;
 
-  /** Enough for the code of an index, which runs in loops. */
-  static final long INDEXED_SEARCHES = Long.getLong("w.i", 2_000);
+  /** The number of searches on the finished index, whose loops become hot much sooner. */
+  static final long INDEXED_SEARCHES = 2_000;
 
-  /** Leaves room below the documented 20 s for compilations that are still queued. */
-  static final Duration MAX_CPU = Duration.ofSeconds(Long.getLong("w.cpu", 17));
+  /** The CPU limit, which leaves room below the documented 20 s for queued compilations. */
+  static final Duration MAX_CPU = Duration.ofSeconds(17);
 
   /** The part of the CPU time that may be spent while most vectors are unindexed. */
-  static final Duration MAX_CPU_WITHOUT_INDEX = Duration.ofSeconds(Long.getLong("w.cpu0", 12));
+  static final Duration MAX_CPU_WITHOUT_INDEX = Duration.ofSeconds(12);
 
   WarmupProgress plus(long more, boolean indexed, Duration cost) {
     return new WarmupProgress(

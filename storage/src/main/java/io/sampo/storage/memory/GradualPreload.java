@@ -14,7 +14,7 @@ public final class GradualPreload {
   /** The demands before the first step, and between checks of the free memory. */
   static final int DEMANDS_PER_CHECK = 256;
 
-  /** Linux truncates a longer request to the device's read-ahead window. */
+  /** The bytes read per step. Linux may truncate a larger request to its read-ahead window. */
   static final long STEP_BYTES = 128 << 10;
 
   private final MemorySegment file;

@@ -31,7 +31,7 @@ final class ColdSegmentsScan implements SegmentSearchStrategy {
   /** The number of rescored candidates doubles up to this multiple while that finds better hits. */
   private static final int MAX_WIDENING = 4;
 
-  /** Limits the extra reads of one search. */
+  /** Maximum number of graph parts that one search starts to preload. */
   private static final int MAX_PRELOAD_STEPS = 2;
 
   /** Minimum number of top hits examined to decide whether to rescore more candidates. */

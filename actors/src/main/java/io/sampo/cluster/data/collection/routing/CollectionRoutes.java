@@ -139,7 +139,10 @@ public final class CollectionRoutes {
         owner == null ? null : ownedBy(owner));
   }
 
-  /** Returns a filter for the points that hash to the shard. During resharding, the hash ring includes the shard that is being added or removed. */
+  /**
+   * Returns a filter for the points that hash to the shard. During resharding, the hash ring
+   * includes the shard that is being added or removed.
+   */
   private Filter ownedBy(ShardId shard) {
     if (!routers.containsKey(shard)) {
       throw new RejectedException(new Rejection.BadRequest(noShard(shard)));
