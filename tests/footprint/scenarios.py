@@ -81,6 +81,18 @@ def build(server: Server, data: Dataset) -> Figures:
     yield from load(server, data)
 
 
+def ingest(server: Server, data: Dataset) -> Figures:
+    """Uploads without indexing, three times to warm up and twice to measure."""
+    server.start()
+    clock = []
+    for _ in range(5):
+        create(server, data, optimizers_config={"indexing_threshold": 0})
+        upload(server, data.head(100_000))
+        server.call("DELETE", PATH)
+        clock.append(server.cpu_seconds())
+    yield "warm upload of 100,000 vectors: CPU s", (clock[-1] - clock[-3]) / 2
+
+
 def inline(server: Server, data: Dataset) -> Figures:
     yield from load(server, data, hnsw_config={"inline_storage": True})
     yield "16 REST clients: searches per second", throughput(server, data.queries)
@@ -282,7 +294,7 @@ def failover(server: Server, data: Dataset) -> Figures:
 SCENARIOS: dict[str, Callable[[Server, Dataset], Figures]] = {
     scenario.__name__: scenario
     for scenario in (
-        *(life, build, inline, wide, ondisk, small_heap),
+        *(life, build, ingest, inline, wide, ondisk, small_heap),
         *(many, fields, filters, churn, failover),
     )
 }
