@@ -11,7 +11,7 @@ import java.util.zip.CheckedInputStream;
 public record BundledContent(String folder) implements StaticContent {
   public static final BundledContent DASHBOARD = new BundledContent("dashboard");
 
-  /** A class loader also finds folders, which only the missing extension tells from files. */
+  /** Matches file paths. It requires an extension, because a class loader also finds folders. */
   private static final Pattern FILE = Pattern.compile("[\\w./@+-]+\\.[a-z]\\w*");
 
   @Override

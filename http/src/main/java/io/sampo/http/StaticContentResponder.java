@@ -36,12 +36,12 @@ final class StaticContentResponder {
   private static final String ROOT = "dashboard";
   private static final int CHUNK_BYTES = 32 << 10;
 
-  /** Each download holds a file and a compressor for a client that has not authenticated. */
+  /** Limits concurrent downloads, which need no key and each hold a file and a compressor. */
   private static final int MAX_DOWNLOADS = 128;
 
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
-  /** Excludes hidden files, parent folders and encoded separators. */
+  /** Matches a safe path segment: no hidden file, parent folder or encoded separator. */
   private static final Pattern SEGMENT = Pattern.compile("(?!\\.)[^/\\\\\\p{Cntrl}]{1,255}");
 
   private static final List<HttpHeader> HEADERS =
@@ -52,7 +52,7 @@ final class StaticContentResponder {
           RawHeader.create("x-frame-options", "DENY"),
           RawHeader.create("referrer-policy", "no-referrer"));
 
-  /** Only for the bundled dashboard: the needs of another application are unknown. */
+  /** Security headers of the bundled dashboard. They could break a user's own application. */
   private static final List<HttpHeader> STRICT_HEADERS =
       List.of(
           RawHeader.create(

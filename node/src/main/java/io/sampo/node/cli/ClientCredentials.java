@@ -24,7 +24,7 @@ record ClientCredentials(
     @Nullable Path caCert,
     @Nullable Path clientCert,
     @Nullable Path clientKey) {
-  /** Far more than an access token needs. */
+  /** The size limit of a key file, far above the size of an access token. */
   private static final int MAX_KEY_BYTES = 64 << 10;
 
   /** Validates the options, reads their files and creates a client. */

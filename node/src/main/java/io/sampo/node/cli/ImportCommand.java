@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 final class ImportCommand extends ClientCommand {
   private static final String IF_UNFINISHED = "Run the command again to resume.";
 
-  /** As many batches as the default heap holds. */
+  /** The limit on concurrent batches, which must fit into the default heap. */
   private static final int MAX_PARALLEL = 16;
 
   @Parameters(

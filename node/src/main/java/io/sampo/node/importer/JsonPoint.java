@@ -8,7 +8,7 @@ import io.sampo.storage.model.PointId;
  */
 @SuppressWarnings("ArrayRecordComponent") // never modified, and compared by PointComparator
 record JsonPoint(PointId id, byte[] vector, byte[] payload) {
-  /** The most that a UUID, the field names and the punctuation take in a request. */
+  /** Upper bound of a point's JSON overhead: a UUID, field names and punctuation. */
   private static final int FRAME_BYTES = 72;
 
   /** Returns an upper bound of the point's size in a request. */

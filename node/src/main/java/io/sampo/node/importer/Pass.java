@@ -6,7 +6,7 @@ import java.util.Locale;
 
 /** What all collections share during one pass over the source. Thread-safe. */
 final class Pass {
-  /** Without a terminal, each step is a line of output. */
+  /** The number of progress updates per pass; without a terminal, each prints a line. */
   private static final int PROGRESS_STEPS = 20;
 
   private final String title;

@@ -29,7 +29,7 @@ record PointComparator(Map<String, JsonNode> vectorParams) {
   private static final Map<String, Double> QUANTIZATION_ERROR =
       Map.of("turbo4", 0.25, "turbo8", 0.02, "turbo16", 0.001);
 
-  /** Unless it is built to round-trip, Qdrant's JSON library may misread a double's last bit. */
+  /** The tolerance for doubles, whose last bit Qdrant's JSON library may misread. */
   private static final int MAX_DOUBLE_ULPS = 2;
 
   /** Names the part that differs, if one does. */

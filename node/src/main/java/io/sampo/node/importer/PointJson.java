@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the bodies of point requests. */
 final class PointJson {
-  /** A payload has up to 128 levels, and a response adds its own. */
+  /** The JSON nesting limit: a payload has up to 128 levels, and the response adds some. */
   private static final int MAX_DEPTH = 256;
 
   private static final ObjectMapper MAPPER =

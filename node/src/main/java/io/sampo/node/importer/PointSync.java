@@ -16,20 +16,20 @@ import java.util.Set;
  * into batches, and workers compare each batch and write what differs.
  */
 final class PointSync {
-  /** Below 1 MiB, the smallest request limit of a server and the default of nginx. */
+  /** The size of a batch, below the smallest request limit of a server and nginx's default. */
   private static final int BATCH_BYTES = 960 << 10;
 
-  /** A batch whose response is larger is split. */
+  /** The response size above which a batch is split. */
   private static final int MAX_BATCH_RESPONSE_BYTES = 2 << 20;
 
-  /** Up to six copies of a point are in memory while it is read, compared and sent. */
+  /** The size limit of a point, of which up to six copies are in memory at once. */
   private static final int MAX_POINT_BYTES =
       (int) Math.min(Runtime.getRuntime().maxMemory() / 7, 1 << 30);
 
   private static final int FIRST_BATCH_POINTS = 32;
   private static final int MAX_BATCH_POINTS = 1024;
 
-  /** With more, the cause is unlikely to be in the points. */
+  /** The limit on rejected points; more suggest a problem with the target instead. */
   private static final int MAX_REJECTED_POINTS = 100;
 
   private final PointReader source;

@@ -14,7 +14,7 @@ record RemotePoints(RemoteServer server, CollectionDefinition collection, JsonNo
     implements PointReader {
   private static final int MAX_PAGE_POINTS = 4096;
 
-  /** Every id comes with its shard key, which may be long. */
+  /** The size limit of a page of ids. Each id comes with its shard key, which may be long. */
   private static final int MAX_ID_PAGE_BYTES = 16 << 20;
 
   @Override

@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
  * is only compared once more. Thread-safe.
  */
 final class VerifiedPoints {
-  /** Takes 32 MiB. */
+  /** The maximum capacity of the checksum table, which then takes 32 MiB. */
   private static final int MAX_SLOTS = 1 << 22;
 
   private static final int MIN_SLOTS = 1 << 10;

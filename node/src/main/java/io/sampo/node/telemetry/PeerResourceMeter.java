@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Measures this process for the cluster overview, at most once per second. Thread-safe. */
 public final class PeerResourceMeter implements Supplier<PeerResources> {
-  /** CPU time advances in ticks, so a shorter interval would give an erratic load. */
+  /** The shortest interval over which CPU load is measured, as CPU time advances in ticks. */
   private static final long MIN_INTERVAL_MILLIS = 1000;
 
   private final MemoryAndDiskUsageMeter usage;

@@ -51,7 +51,7 @@ final class ReloadingSslContext {
       readNanos = now;
       try {
         context = read(files);
-        LOG.debug("{} is read anew", files.certificate());
+        LOG.debug("Reloaded {}", files.certificate());
       } catch (IOException | GeneralSecurityException e) {
         LOG.warn("{} and its key stay as they were: {}", files.certificate(), e.toString());
       }

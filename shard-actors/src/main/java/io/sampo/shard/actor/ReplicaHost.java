@@ -245,7 +245,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     var desired = replica.desired();
     if (setup.recoveryMode().isEmpty() && replica.mayClear()) {
       replica.clear();
-      getContext().getLog().info("{} begins anew", desired.folder());
+      getContext().getLog().info("Recreating the replica in {}", desired.folder());
       remove(replica);
       return;
     }
@@ -329,7 +329,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     if (replica != null && replica.stage() == Stage.RUNNING) {
       getContext()
           .getLog()
-          .warn("opening {} anew: {}", replica.desired().folder(), failed.why().describe());
+          .warn("Reopening {}: {}", replica.desired().folder(), failed.why().describe());
       replica.enter(Stage.STOPPING);
       running.abandon(failed.id());
     }

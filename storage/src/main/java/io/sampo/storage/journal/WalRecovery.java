@@ -132,7 +132,7 @@ final class WalRecovery {
 
   private LogIndex recreateIndex(@Nullable String reason) {
     if (reason != null && !reason.isEmpty()) {
-      LOG.warn("the index {} {}: it is built anew from the log", indexFolder, reason);
+      LOG.warn("the index {} {}: it is rebuilt from the log", indexFolder, reason);
     }
     LogIndex.destroy(indexFolder);
     return LogIndex.open(indexFolder, nativeIndex);

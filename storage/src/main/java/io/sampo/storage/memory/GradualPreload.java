@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * do not fit never evict each other. Thread-safe.
  */
 public final class GradualPreload {
-  /** The demands before the first step, and between checks of the free memory. */
+  /** Calls of {@link #demand} before preloading starts, and between checks of free memory. */
   static final int DEMANDS_PER_CHECK = 256;
 
   /** The bytes read per step. Linux may truncate a larger request to its read-ahead window. */

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * time, so damage may show only when a cursor reaches it. Thread-safe.
  */
 public final class ShardPoints implements AutoCloseable {
-  /** The position of a mention that deletes a point from a segment. */
+  /** The position that marks a point as deleted from a segment. */
   private static final int DELETED = -1;
 
   /** Iterates over points, on one thread at a time. */

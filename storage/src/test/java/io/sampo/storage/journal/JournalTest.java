@@ -306,7 +306,7 @@ class JournalTest {
         .as("a node may change from one to the other")
         .singleElement()
         .asString()
-        .contains("built anew");
+        .contains("rebuilt");
   }
 
   @Test

@@ -352,7 +352,7 @@ class WalRecoveryTest {
 
     var warnings = warningsOfStart(home);
 
-    assertThat(warnings).singleElement().asString().contains("index", "built anew");
+    assertThat(warnings).singleElement().asString().contains("index", "rebuilt");
     assertFilled(home);
   }
 
@@ -447,7 +447,7 @@ class WalRecoveryTest {
     assertThat(Files.exists(home.resolve("0000000001.log"))).isFalse();
     var folder = crashed("crashed", old, home);
 
-    assertThat(warningsOfStart(folder)).singleElement().asString().contains("built anew");
+    assertThat(warningsOfStart(folder)).singleElement().asString().contains("rebuilt");
     try (var journal = open(folder)) {
       assertThat(numbers(journal, "a")).isEqualTo(LongStream.rangeClosed(51, 60).boxed().toList());
     }

@@ -19,7 +19,7 @@ public final class RequestHistory {
   public static final int INTERVAL_SECONDS = 5;
   public static final int INTERVALS = 180;
 
-  /** The finished intervals and the current one. */
+  /** The number of intervals kept: the finished ones and the current one. */
   private static final int SLOTS = INTERVALS + 1;
 
   private final InstantSource clock;

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 public record ResponseCounts(int errors, SortedMap<Integer, Integer> buckets) {
   public static final ResponseCounts NONE = new ResponseCounts(0, Collections.emptySortedMap());
 
-  /** Enough for latencies of two minutes. */
+  /** The number of histogram buckets, which covers latencies up to two minutes. */
   static final int BUCKETS = 96;
 
   private static final double FIRST_NANOS = 10_000;

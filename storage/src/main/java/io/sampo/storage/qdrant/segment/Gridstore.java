@@ -23,7 +23,7 @@ final class Gridstore {
   private static final int JOURNAL_RECORD_BYTES = Integer.BYTES + POINTER_BYTES;
   private static final int HEAP_BYTES_PER_JOURNAL_RECORD = 112;
 
-  /** A value is on the heap as stored, decompressed and decoded. */
+  /** Heap needed per byte of a value, which is held as stored, decompressed and decoded. */
   private static final int HEAP_BYTES_PER_BYTE = 4;
 
   private static final int MAX_LZ4_RATIO = 255;

@@ -26,7 +26,7 @@ public record Tree(String path, String name, @Nullable Object value) {
   private static final int HEAP_BYTES_PER_NUMBER = 64;
   private static final int HEAP_BYTES_PER_OTHER = 120;
 
-  /** The parser's characters and the string made of them. */
+  /** Heap needed per byte of input, for the parser's buffer and the resulting string. */
   private static final int HEAP_BYTES_PER_BYTE = 4;
 
   /** Parses a JSON file of settings, which stay reserved. */

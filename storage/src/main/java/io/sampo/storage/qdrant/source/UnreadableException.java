@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class UnreadableException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Messages quote the input, which can be of any length. */
+  /** Limits how much of the input an error message quotes. */
   private static final int MAX_QUOTED_CHARS = 300;
 
   public UnreadableException(String message) {

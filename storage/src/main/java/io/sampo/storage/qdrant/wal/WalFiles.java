@@ -19,7 +19,7 @@ import java.util.zip.CRC32C;
 public final class WalFiles {
   private static final int HEADER_BYTES = 8;
 
-  /** An entry, and the operation that is later made of it. */
+  /** Estimated heap size of a WAL entry and of the operation decoded from it. */
   private static final int HEAP_BYTES_PER_ENTRY = 400;
 
   private final SourceFolder folder;
