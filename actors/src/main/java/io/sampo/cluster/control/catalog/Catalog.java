@@ -38,7 +38,9 @@ public final class Catalog {
     return state;
   }
 
-  /** Registers a listener for every later state. It runs on the publishing thread. */
+  /**
+   * Registers a listener for each new catalog state. The listener runs on the publishing thread.
+   */
   public void listen(Consumer<CatalogState> listener) {
     listeners.add(listener);
   }
@@ -48,7 +50,10 @@ public final class Catalog {
     collectionListeners.add(listener);
   }
 
-  /** Publishes a state unless it is older. Notifies listeners only if the index advances. */
+  /**
+   * Makes {@code next} the current state, unless it is older than the current one. Listeners are
+   * notified only if the catalog index advances.
+   */
   public void publish(CatalogState next) {
     var before = state;
     if (next.index() < before.index()) {

@@ -68,7 +68,7 @@ public sealed interface CatalogCommand {
   record DropShardKey(String collection, ShardKey key) implements CatalogCommand {}
 
   /**
-   * Changes the state of a peer's replicas, as a compare-and-set on each.
+   * Changes the state of a peer's replicas. Each replica is updated by compare-and-set.
    *
    * @param collection the collection's id
    * @param from the expected state; replicas in another state are skipped
@@ -116,7 +116,10 @@ public sealed interface CatalogCommand {
       UUID collection, ShardId shard, PeerId from, ShardId toShard, PeerId to, String filter)
       implements CatalogCommand {}
 
-  /** Makes the target of transfer {@code number} Partial, so that it receives live writes. */
+  /**
+   * Sets the target replica of a transfer to the Partial state, so that it receives live writes.
+   * {@code number} is the transfer's id.
+   */
   record OpenTransfer(UUID collection, long number) implements CatalogCommand {}
 
   /** Completes a transfer and makes its target Active. */
@@ -143,31 +146,34 @@ public sealed interface CatalogCommand {
       implements CatalogCommand {}
 
   /**
-   * Moves resharding {@code number} to the stage {@code to}, forward or back.
+   * Moves the resharding operation with id {@code number} forward or back to the stage {@code to}.
    *
    * @param since the catalog index at which the expected current stage began
    */
   record AdvanceResharding(UUID collection, long number, long since, ReshardingStage to)
       implements CatalogCommand {}
 
-  /** Removes resharding {@code number} from the catalog once its last stage is complete. */
+  /** Removes the resharding with id {@code number} from the catalog after its final stage. */
   record EndResharding(UUID collection, long number) implements CatalogCommand {}
 
-  /** Aborts the resharding with this number, or the running one if the number is 0. */
+  /** Aborts the resharding with id {@code number}. An id of 0 selects the running resharding. */
   record AbortResharding(UUID collection, long number, String why) implements CatalogCommand {}
 
   /** Removes a replica, unless it is the last Active one. */
   record DropReplica(UUID collection, ShardId shard, PeerId peer) implements CatalogCommand {}
 
   /**
-   * Recreates a shard that has no in-sync replica left as a Partial replica on {@code peer}, and
-   * marks its other replicas Dead. Rejected if another peer has an in-sync replica.
+   * Recreates a shard that has lost all its in-sync replicas. The replica on {@code peer} becomes
+   * Partial, and all others become Dead. Rejected if another peer has an in-sync replica.
    *
    * @param collection the collection's id
    */
   record ReviveShard(UUID collection, ShardId shard, PeerId peer) implements CatalogCommand {}
 
-  /** Removes a peer. A peer that hosts replicas requires {@code force}, which drops them. */
+  /**
+   * Removes a peer from the cluster. If the peer hosts replicas, {@code force} must be true, and
+   * those replicas are dropped.
+   */
   record RemovePeer(PeerId peer, boolean force) implements CatalogCommand {}
 
   /** Sets a cluster metadata key, or removes it if the value is null. */

@@ -6,8 +6,9 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The coordinator's decision on a command: the events to commit and the result to return. Even a
- * rejection can have events: in a batch of alias actions, those before the failed one.
+ * The coordinator's decision on a command: the events to commit and the result to return. A
+ * rejected command can still have events. If one alias action in a batch fails, the actions before
+ * it are committed.
  */
 public record CatalogDecision(
     List<CatalogEvent> events, boolean result, Optional<Rejection> rejection) {

@@ -24,8 +24,8 @@ import java.io.IOException;
 import java.math.BigInteger;
 
 /**
- * A Jackson module for value types: ids as numbers, paths as strings, shard keys as either, and
- * errors with their kind.
+ * A Jackson module for the catalog's value types. It writes ids as numbers, paths as strings, and
+ * shard keys as numbers or strings. Errors are written with the name of their type.
  */
 final class CatalogJacksonModule extends SimpleModule {
   private static final long serialVersionUID = 1;

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Adapts the catalog to the view of committed replica states that the shard actors need. */
+/** Gives the shard actors read access to the committed replica states in the catalog. */
 public record CatalogReplicaStates(Catalog catalog) implements ReplicaMetadataView {
   @Override
   public long index() {
@@ -57,8 +57,8 @@ public record CatalogReplicaStates(Catalog catalog) implements ReplicaMetadataVi
   }
 
   /**
-   * Returns a test for points that belong to another shard. During resharding, a point that is
-   * moving to or from this shard does not match.
+   * Returns a predicate that matches the points owned by another shard. During resharding, a point
+   * that is moving to or from this shard does not match.
    */
   private static Predicate<PointId> foreign(CollectionEntry entry, ShardId shard) {
     var change = entry.resharding();

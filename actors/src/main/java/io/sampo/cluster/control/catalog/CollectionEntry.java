@@ -67,7 +67,7 @@ public record CollectionEntry(
     keys = keys == null ? List.of() : List.copyOf(keys);
     indexes = Map.copyOf(indexes);
     var copy = new TreeMap<Integer, Map<Long, ReplicaState>>();
-    // Sorted, since the order of Map.copyOf changes from one JVM to the next.
+    // Use a sorted map, because the iteration order of Map.copyOf differs between JVMs.
     shards.forEach(
         (shard, replicas) ->
             copy.put(shard, Collections.unmodifiableSortedMap(new TreeMap<>(replicas))));

@@ -12,8 +12,9 @@ public final class MetadataListenerNotifier {
   private MetadataListenerNotifier() {}
 
   /**
-   * Calls every listener, also after one has thrown. The state is already committed and stored: an
-   * exception that reached Raft would stop consensus on this peer, and again after each restart.
+   * Calls every listener, even if one throws. Exceptions are not propagated, because the state is
+   * already committed and stored. An exception that reached Raft would stop consensus on this peer,
+   * and would do so again after each restart.
    */
   public static <T> void notifyEach(List<Consumer<T>> listeners, T state) {
     for (var listener : listeners) {

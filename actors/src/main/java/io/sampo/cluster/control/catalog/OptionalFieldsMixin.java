@@ -52,11 +52,11 @@ interface OptionalFieldsMixin {
   @JsonInclude(Include.NON_NULL)
   @Nullable TransferPolicy policy();
 
-  /** A graph's build method. */
+  /** The algorithm that builds an HNSW graph. */
   @JsonInclude(Include.NON_NULL)
   HnswConfig.@Nullable Algorithm indexingAlgorithm();
 
-  /** A graph's build effort. */
+  /** The effort level for building an HNSW graph. */
   @JsonInclude(Include.NON_NULL)
   HnswConfig.@Nullable Effort indexingEffort();
 
@@ -64,7 +64,7 @@ interface OptionalFieldsMixin {
   @JsonInclude(Include.NON_NULL)
   @Nullable RescoringStrategy rescoring();
 
-  /** The tenant requirement of strict mode. */
+  /** Whether strict mode requires requests to filter by tenant. */
   @JsonInclude(Include.NON_NULL)
   @Nullable Boolean requireTenantFilter();
 }

@@ -10,7 +10,10 @@ import java.util.UUID;
  * stored result instead of running again. Immutable.
  */
 public record RecentCommandOutcomes(List<Known> latest) {
-  /** Command results retained; more than can complete while one command is being retried. */
+  /**
+   * The number of command results to retain. It exceeds the number of commands that can complete
+   * while one command is being retried.
+   */
   private static final int MAX_RETAINED = 64;
 
   public static final RecentCommandOutcomes NONE = new RecentCommandOutcomes(List.of());

@@ -18,13 +18,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Decides the commands that change replica states, drop replicas or recreate lost shards. */
+/**
+ * Validates replica commands and turns them into catalog events. These commands change replica
+ * states, drop replicas, or recreate shards that have no in-sync replica left.
+ */
 final class ReplicaCommandRules {
   private ReplicaCommandRules() {}
 
   /**
-   * Decides a compare-and-set of replica states. Skips replicas in an unexpected state, and rejects
-   * deactivating the last replica that a shard could be recovered from.
+   * Returns the events for a compare-and-set of replica states. Replicas that are not in the
+   * expected state are skipped. The command is rejected if it would deactivate the only remaining
+   * replica from which a shard can be recovered.
    */
   static CatalogDecision setStates(CatalogState state, SetReplicaStates set) {
     var found = TransferRules.entry(state, set.collection());
@@ -94,8 +98,9 @@ final class ReplicaCommandRules {
   }
 
   /**
-   * Drops a replica and aborts its transfers. The drop is logged as a shard move to this replica
-   * that starts and aborts at once, since older peers already remove an aborted move's target.
+   * Drops a replica and aborts its transfers. The drop is logged as two events: a shard move to
+   * this replica starts, and that move is aborted. Older peers understand this encoding, because
+   * they already remove the target of an aborted move.
    */
   static CatalogDecision drop(CatalogState state, DropReplica drop) {
     var entry = TransferRules.entry(state, drop.collection()).orElse(null);

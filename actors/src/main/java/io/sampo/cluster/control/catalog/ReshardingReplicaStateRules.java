@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.Objects;
 
 /**
- * Sets the in-sync replicas of a shard to Resharding or ReshardingScaleDown while points migrate to
- * it, and to Active otherwise.
+ * Keeps replica states consistent with resharding. While points migrate to a shard, its in-sync
+ * replicas are Resharding or ReshardingScaleDown. At all other times they are Active.
  *
  * <p>The transitions are explicit events in the change that causes them, so peers of every version
  * derive the same metadata from the Raft log.

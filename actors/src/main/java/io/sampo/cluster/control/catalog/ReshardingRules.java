@@ -117,9 +117,9 @@ public final class ReshardingRules {
   }
 
   /**
-   * Returns the new shard's replicas, all Partial until their peers have opened them, because a
-   * peer may still hold an earlier shard with that id. {@link ReshardingReplicaStateRules} then
-   * makes them Resharding.
+   * Returns the initial replica states of the new shard. Each replica is Partial until its peer has
+   * opened it, because the peer may still hold an earlier shard with the same id. {@link
+   * ReshardingReplicaStateRules} then changes the state to Resharding.
    */
   private static Map<Long, ReplicaState> replicas(StartResharding start) {
     var replicas = new HashMap<Long, ReplicaState>();

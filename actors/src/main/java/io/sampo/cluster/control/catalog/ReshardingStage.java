@@ -50,7 +50,10 @@ public enum ReshardingStage {
     };
   }
 
-  /** Returns true if {@code next} is a legal next stage. Ending is not a stage. */
+  /**
+   * Returns true if {@code next} may follow this stage. The end of a resharding is not a stage and
+   * is checked separately.
+   */
   boolean mayBecome(ReshardingStage next) {
     return switch (this) {
       case MIGRATING_POINTS -> next == HANDING_OVER;
@@ -60,7 +63,10 @@ public enum ReshardingStage {
     };
   }
 
-  /** Returns true in a final stage, which only deletes points from shards that do not own them. */
+  /**
+   * Returns true if the resharding may end after this stage. Such a final stage only deletes points
+   * from shards that do not own them.
+   */
   public boolean mayEnd() {
     return switch (this) {
       case WRITE_HASH_RING_COMMITTED, ABORTING -> true;

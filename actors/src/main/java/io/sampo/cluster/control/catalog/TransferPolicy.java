@@ -6,8 +6,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The default transfer method and the limits on automatic recovery. The limits count all transfers
- * of one collection, but delay only the recovery of Dead replicas.
+ * The default transfer method and the concurrency limits for automatic recovery. Every transfer of
+ * a collection counts toward the limits. Only transfers that recover Dead replicas are delayed when
+ * a limit is reached.
  *
  * @param incoming maximum concurrent transfers to one peer; {@code null} means unlimited
  * @param outgoing maximum concurrent transfers from one peer; {@code null} means unlimited

@@ -12,7 +12,7 @@ public final class VectorNameValidator {
 
   private VectorNameValidator() {}
 
-  /** Returns the reason why a name is invalid, without the name itself. */
+  /** Returns an error message if the name is invalid. The message does not include the name. */
   public static Optional<String> fault(String name) {
     if (name.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
       return Optional.of("vector name must be at most " + MAX_BYTES + " bytes long");

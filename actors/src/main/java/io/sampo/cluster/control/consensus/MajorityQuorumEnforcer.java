@@ -12,8 +12,9 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /**
- * Enforces strict majority quorums: the leader sees a follower's match index and leadership
- * acknowledgements only up to what a majority of the voters has reached.
+ * Makes MicroRaft use strict majority quorums. It caps the match index and the leadership
+ * acknowledgement in each follower response at the values that a majority of the voters has
+ * reached.
  *
  * <p>With an even number of voters, MicroRaft accepts half of them, including the leader, as a
  * quorum (Flexible Paxos). That is safe only while membership is fixed. Two of four voters need not

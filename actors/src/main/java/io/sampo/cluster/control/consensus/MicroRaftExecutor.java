@@ -67,7 +67,7 @@ final class MicroRaftExecutor implements RaftNodeExecutor {
       return 0;
     }
     if (task instanceof LeaderElectionTimeoutTask || task instanceof PreVoteTimeoutTask) {
-      // MicroRaft adds only 100 ms of jitter; more resolves split votes sooner.
+      // Add jitter to resolve split votes sooner. MicroRaft itself adds only 100 ms.
       return nanos + random.nextLong(Math.max(1, nanos * 2 / 3 / MILLI_NANOS)) * MILLI_NANOS;
     }
     return unit == TimeUnit.SECONDS || task instanceof LeaderBackoffResetTask

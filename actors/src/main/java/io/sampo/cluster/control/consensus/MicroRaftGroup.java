@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The MicroRaft implementation of {@code RaftGroup}. If the log store or the state machine fails,
- * the node is discarded as in a crash and rebuilt from the reopened store, with a backoff of 1, 2,
- * 4 and then 5 seconds. This object and its listeners survive the restart. Until then the view
- * reports the cause and requests fail with a retryable error.
+ * the node is discarded as in a crash and rebuilt from the reopened store. The restart backoff is
+ * 1, 2, 4 and then 5 seconds. This object and its listeners survive the restart. While the node is
+ * down, the member status reports the cause and requests fail with a retryable error.
  *
  * <p>At most {@value #MAX_WAITING} requests and as many messages queue for the Raft thread. Beyond
  * that, messages are dropped and requests fail with a retryable error.
@@ -242,7 +242,7 @@ public final class MicroRaftGroup implements RaftGroup {
     ended.complete(null);
   }
 
-  // --- views
+  // --- member status
 
   private void publishStatus(RaftMemberStatus next) {
     published.publish(next);
@@ -299,13 +299,16 @@ public final class MicroRaftGroup implements RaftGroup {
     }
   }
 
-  /** Completes the request with the future's result once the producing Raft task has ended. */
+  /**
+   * Completes the request with the future's result. Completion is deferred until the Raft task that
+   * produced the result has ended.
+   */
   private <T, R> void settle(
       MicroRaftInstance in,
       CompletableFuture<T> future,
       PendingRequest<R> request,
       Function<T, @Nullable R> response) {
-    // An immediate failure is definite: MicroRaft has not appended anything yet.
+    // If the future has already failed, MicroRaft appended nothing, so the request had no effect.
     var atOnce = future.isDone();
     request.begun().set(!atOnce);
     future.whenComplete(
@@ -364,7 +367,8 @@ public final class MicroRaftGroup implements RaftGroup {
                     if (e == null) {
                       requests.complete(request, index);
                     } else {
-                      // A leadership check has no side effects, so any failure is definite.
+                      // A leadership check has no side effects, so its failure never has an unknown
+                      // outcome.
                       requests.fail(request, PendingRaftRequests.failure(e, true));
                     }
                   }

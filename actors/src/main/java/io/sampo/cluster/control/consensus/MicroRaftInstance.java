@@ -228,8 +228,9 @@ final class MicroRaftInstance implements MicroRaftExecutor.TaskRunner {
   }
 
   /**
-   * Returns true if the node must restart with another snapshot interval, because its next
-   * automatic snapshot would follow the last one so closely that it triggers a MicroRaft bug.
+   * Returns true if the node must restart with a different snapshot interval. This is needed when
+   * the next automatic snapshot would be too close to the previous one, which triggers a MicroRaft
+   * bug.
    */
   boolean needsNewSnapshotInterval() {
     return guards.contains(MicroRaftWorkaround.CLOSE_SNAPSHOTS)

@@ -126,8 +126,9 @@ final class MicroRaftStore implements RaftStore {
   }
 
   /**
-   * Returns true if this member is a voter. A snapshot is persisted before the voting flag, so
-   * after a crash between the two the snapshot decides. MicroRaft cannot repair the flag itself.
+   * Returns true if this member is a voter. A crash after persisting a snapshot can leave the
+   * stored voting flag out of date. The snapshot's membership then takes precedence, because
+   * MicroRaft cannot repair the flag itself.
    */
   private boolean votes(
       RaftMemberEndpoint self,

@@ -18,7 +18,10 @@ final class PendingRaftRequests {
   private final AtomicLong submitted = new AtomicLong();
   private volatile boolean closed;
 
-  /** A Raft request, numbered in submission order; {@code begun} means it may take effect. */
+  /**
+   * A pending Raft request, numbered in submission order. {@code begun} is true once MicroRaft has
+   * accepted the request, which may then take effect.
+   */
   record PendingRequest<T>(long number, CompletableFuture<T> response, AtomicBoolean begun)
       implements Comparable<PendingRequest<?>> {
     @Override

@@ -13,7 +13,10 @@ public interface RaftGroup {
   /** Returns the member's latest Raft status without blocking. */
   RaftMemberStatus view();
 
-  /** Adds a listener, run on the Raft thread, for role, term, leader, membership and health. */
+  /**
+   * Registers a listener for changes of role, term, leader, membership or health. The listener runs
+   * on the Raft thread.
+   */
   void listen(Consumer<RaftMemberStatus> listener);
 
   /**

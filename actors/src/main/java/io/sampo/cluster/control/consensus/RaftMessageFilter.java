@@ -89,8 +89,9 @@ final class RaftMessageFilter {
   }
 
   /**
-   * Passes a rejected append to MicroRaft without its ReadIndex acknowledgement, which would bypass
-   * the majority check; the next append requests it again.
+   * Passes a follower's AppendEntries rejection to MicroRaft. The ReadIndex acknowledgement is
+   * removed from the response, because it would bypass the majority check. The next AppendEntries
+   * requests the acknowledgement again.
    */
   private void rejected(AppendEntriesFailureResponse response) {
     long rejectedIndex = stepBack(response);
@@ -191,8 +192,9 @@ final class RaftMessageFilter {
   }
 
   /**
-   * Raises the request's commit index to the previous membership change. A leader appends a
-   * membership change only after the previous one is committed.
+   * If the request contains a membership change, raises its commit index to cover the preceding
+   * membership change. This is safe because a leader appends a change only after the preceding one
+   * is committed.
    */
   private AppendEntriesRequest withMembersCommitted(AppendEntriesRequest request) {
     var changes =
@@ -399,8 +401,9 @@ final class RaftMessageFilter {
   }
 
   /**
-   * Returns the index of the first local entry that cannot be in the leader's log: the snapshot's
-   * last index with a different term, or a membership change that the snapshot lacks.
+   * Returns the index of the first local entry that conflicts with the leader's snapshot. An entry
+   * conflicts if it has the snapshot's last index but a different term, or if it is a membership
+   * change that the snapshot lacks.
    */
   private long firstContradicted(long snapshotIndex, RaftGroupMembersView members) {
     var from =
