@@ -3,8 +3,8 @@ package io.sampo.cluster.control.consensus;
 import java.util.UUID;
 
 /**
- * How a member starts: by bootstrapping a group, joining one or restoring its state. Once the store
- * holds the member, every start resumes from the store.
+ * How a Raft member starts: by bootstrapping a group, joining one or restoring its state. Once the
+ * member's identity is persisted, every later start resumes from the store, whatever the mode.
  */
 public sealed interface RaftStartMode {
   MemberId self();

@@ -1,8 +1,8 @@
 package io.sampo.cluster.control.consensus;
 
 /**
- * The single thread and clock of a Raft group. It is dedicated because it blocks on disk writes;
- * simulations substitute a deterministic one.
+ * The single thread and the clock of a Raft group. The group has its own thread because it blocks
+ * on disk writes. Simulations substitute a deterministic implementation.
  */
 public interface RaftThread {
   /** Queues a task in FIFO order. Thread-safe. Tasks submitted after shutdown are dropped. */

@@ -17,7 +17,10 @@ record RaftTiming(int heartbeats, long heartbeatNanos) {
   private static final long SECOND_NANOS = 1_000_000_000;
   private static final long SECOND_MILLIS = 1_000;
 
-  /** Election attempts per leader timeout; many, because a vote takes only milliseconds. */
+  /**
+   * The number of election attempts per leader timeout. Attempts can be frequent, because a vote
+   * takes only milliseconds.
+   */
   private static final int ELECTIONS_PER_LEADER_TIMEOUT = 8;
 
   private static final long MAX_ELECTION_MILLIS = 300;

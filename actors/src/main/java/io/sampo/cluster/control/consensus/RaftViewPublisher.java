@@ -32,7 +32,10 @@ final class RaftViewPublisher {
     listeners.add(listener);
   }
 
-  /** Publishes a view. Listeners see changes of role, term, leader, membership or health. */
+  /**
+   * Publishes the member's new Raft status. Listeners are notified if the role, term, leader,
+   * membership or health has changed.
+   */
   void publish(RaftMemberStatus next) {
     var before = view;
     view = next;

@@ -10,7 +10,10 @@ import io.microraft.impl.log.RaftLog;
 final class SnapshotInterval {
   private SnapshotInterval() {}
 
-  /** Returns the smallest safe interval of at least {@code wanted} after the given snapshot. */
+  /**
+   * Returns the smallest snapshot interval, not below {@code wanted}, that keeps the next automatic
+   * snapshot far enough from the one at {@code snapshotIndex}.
+   */
   static int after(long snapshotIndex, int wanted) {
     var interval = wanted;
     while (!leavesNoGap(interval, snapshotIndex)) {
@@ -24,7 +27,10 @@ final class SnapshotInterval {
     return next(interval, snapshotIndex) - retainedEntries(interval) >= snapshotIndex;
   }
 
-  /** Returns true if log index {@code another} is far enough from both adjacent snapshots. */
+  /**
+   * Returns true if a snapshot may be taken at log index {@code another}. That index must be far
+   * enough from both the previous snapshot and the next automatic one.
+   */
   static boolean allows(int interval, long snapshotIndex, long another) {
     return another - retainedEntries(interval) >= snapshotIndex && leavesNoGap(interval, another);
   }

@@ -6,12 +6,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Tracks which followers have replicated entries and responded without a long gap for a full leader
- * timeout. A member that has just joined is still warming up and can stall for seconds on a busy
- * machine.
+ * Tracks which followers are stable. A follower is stable once it has replicated entries and has
+ * responded regularly for a full leader timeout. This matters because a member that has just joined
+ * is still warming up and can stall for seconds on a busy machine.
  */
 final class StableFollowerTracker {
-  /** Longest tolerated gap: two heartbeat intervals, for one response in flight and one late. */
+  /**
+   * The longest tolerated gap between a follower's responses. It is two heartbeat intervals, which
+   * allows for one response in flight and one late response.
+   */
   private static final long MAX_GAP_MILLIS = 2_000;
 
   private final int heartbeats;

@@ -133,7 +133,10 @@ public final class CollectionSupervisor {
     timers.startSingleTimer(Timer.POLL, POLL_INTERVAL);
   }
 
-  /** Starts or updates the child for the collection's resharding, if any, and returns its name. */
+  /**
+   * Starts or updates the child actor that runs the collection's resharding. Returns the actor's
+   * name, or empty if no resharding is running.
+   */
   private Optional<String> runResharding(CollectionEntry entry) {
     var resharding = entry.resharding();
     if (resharding == null) {

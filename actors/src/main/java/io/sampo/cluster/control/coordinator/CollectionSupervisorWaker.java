@@ -25,7 +25,10 @@ final class CollectionSupervisorWaker {
   /** Keep-alive messages per idle timeout, so that losing a few does not stop a busy supervisor. */
   private static final int WAKES_PER_TIMEOUT = 5;
 
-  /** Unresponsive supervisors are replaced locally after this long if resharding blocks writes. */
+  /**
+   * How long to wait before replacing an unresponsive supervisor with a local one, while resharding
+   * is blocking writes.
+   */
   private static final Duration BLOCKED_WRITES_DELAY = Duration.ofSeconds(2);
 
   private final ActorContext<?> context;
@@ -38,7 +41,10 @@ final class CollectionSupervisorWaker {
 
   private Map<UUID, Contact> contacts = Map.of();
 
-  /** The last wake-up of a supervisor, and when the first unacknowledged one was sent. */
+  /**
+   * Tracks the wake-up messages sent to one supervisor. It holds the send times of the most recent
+   * message and of the oldest unacknowledged one.
+   */
   private static final class Contact {
     CollectionEntry entry;
     long wokenNanos;
@@ -58,7 +64,10 @@ final class CollectionSupervisorWaker {
     this.fallbackDelay = region.dependencies().idleTimeout().multipliedBy(2);
   }
 
-  /** Pings each supervisor that has work, if due. Call on catalog changes and periodically. */
+  /**
+   * Sends a wake-up message to each supervisor that has work, if its collection has changed or the
+   * wake-up interval has elapsed. Call this after each catalog change and periodically.
+   */
   void follow(CatalogState state) {
     long now = nanoTime.getAsLong();
     var busy = new HashMap<UUID, Contact>();

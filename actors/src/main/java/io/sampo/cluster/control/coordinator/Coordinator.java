@@ -31,10 +31,10 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
 /**
  * The single writer of the catalog: an event-sourced actor whose journal is the Raft log. It
- * decides each command against the latest state, persists the events with the outcome, and then
- * responds. Rejections are persisted too, so a coordinator that has been replaced unknowingly is
- * fenced and cannot respond. It spawns a child per transfer, and wakes the {@link
- * CollectionSupervisor} of every collection that has work.
+ * validates each command against the latest state, persists the events with the outcome, and then
+ * responds. Rejections are persisted too. A stale coordinator therefore cannot respond to any
+ * command, because its writes are fenced. The coordinator also spawns a child actor per shard
+ * transfer, and wakes the {@link CollectionSupervisor} of every collection that has work.
  */
 public final class Coordinator
     extends EventSourcedBehavior<Coordinator.Command, CatalogChange, CatalogState> {
@@ -157,7 +157,10 @@ public final class Coordinator
         .build();
   }
 
-  /** Starts the timers after each recovery; a restart after a persist failure cancels them. */
+  /**
+   * Starts the timers. This runs after every recovery from the journal, because the timers are
+   * cancelled when a persist failure restarts the actor.
+   */
   private void begin(CatalogState state) {
     context.getLog().info("Coordinator started on this peer at catalog index {}", state.index());
     if (transfers.isPresent()) {

@@ -11,10 +11,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Reaches the coordinator directly through the Pekko cluster that hosts it, or else by relaying
- * through a peer that is a member. A restarted peer can thus change metadata as soon as it serves.
- * After a failure the next attempt takes the other route, which is safe because requests are
- * deduplicated by id. Thread-safe.
+ * Sends requests to the coordinator by one of two routes: directly within the Pekko cluster that
+ * hosts the coordinator, or through another peer that is a member of that cluster. Relaying lets a
+ * restarted peer change metadata as soon as it serves requests. After a failure, the next attempt
+ * takes the other route. This is safe because requests are deduplicated by id. Thread-safe.
  */
 public final class CoordinatorRelay implements CoordinatorClient {
   /** Timeout for a request that this peer forwards to the coordinator for another peer. */

@@ -13,9 +13,9 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 
 /**
- * Rejects metadata changes that some peer could not read, apply or hold in memory. A command
- * travels to the coordinator, and the resulting change into the Raft log, from which it cannot be
- * removed.
+ * Rejects metadata changes that some peer could not read, apply or hold in memory. A command is
+ * checked because it must be sent to the coordinator. The resulting change is checked because it
+ * cannot be removed once it is in the Raft log.
  */
 final class MetadataChangeLimits {
   /** Maximum command size, so that it fits in a Pekko remoting frame with its envelope. */
@@ -25,15 +25,18 @@ final class MetadataChangeLimits {
       RaftGroup.MAX_OPERATION_BYTES - LogCodec.ENTRY_OVERHEAD_BYTES;
 
   /**
-   * Maximum uncompressed change size. Repeated updates grow a collection's metadata, and each
-   * change contains all of it.
+   * The maximum uncompressed size of a catalog change. Even a small update can reach this limit,
+   * because its change contains all the metadata that the collection has accumulated.
    */
   private static final int MAX_CHANGE_BYTES = 4 << 20;
 
   /** Limit on the heap that aliases, metadata keys and collection metadata take on every peer. */
   private static final long MAX_USER_METADATA_BYTES = 32L << 20;
 
-  /** Limits error text, because the catalog stores recent errors, which may quote requests. */
+  /**
+   * The maximum length of an error message. The catalog stores recent errors, and their messages
+   * may quote requests.
+   */
   private static final int MAX_ERROR_CHARS = 4096;
 
   private MetadataChangeLimits() {}

@@ -65,8 +65,8 @@ final class MetadataJsonValidator {
   }
 
   /**
-   * Returns true inside a {@code metadata} object. Large numbers elsewhere are shard keys, which
-   * all releases can read.
+   * Returns true if the parser is inside a {@code metadata} object. Only there are large numbers a
+   * compatibility problem. Elsewhere they are shard keys, which all releases can read.
    */
   private static boolean isInMetadata(JsonStreamContext context) {
     for (var at = context; at != null; at = at.getParent()) {

@@ -9,13 +9,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds collection settings that the oldest supported release lacks. Its peers would drop them from
- * their catalogs for good, and so would never enforce them.
+ * Finds collection settings that the oldest supported release does not know. Peers running that
+ * release would permanently drop these settings from their catalogs and never enforce them.
  */
 final class NewerSettings {
   private NewerSettings() {}
 
-  /** Returns the name of such a setting in the command, if it has one. */
+  /**
+   * Returns the name of a setting in the command that the oldest supported release does not know,
+   * if there is one.
+   */
   static Optional<String> in(CatalogCommand command) {
     if (command instanceof CatalogCommand.CreateCollection create) {
       var config = create.config();

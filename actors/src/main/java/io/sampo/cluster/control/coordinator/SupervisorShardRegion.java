@@ -17,10 +17,13 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
  * collection UUIDs. It lives as long as its actor system. Thread-safe.
  */
 public final class SupervisorShardRegion {
-  /** Path of the settings in {@code reference.conf} that Cluster Sharding of supervisors needs. */
+  /** The path in {@code reference.conf} of the Cluster Sharding settings for supervisors. */
   public static final String CONFIG_PATH = "sampo.supervisor-region";
 
-  /** The actors of Cluster Sharding that members address by path; remoting must trust them. */
+  /**
+   * The paths of the Cluster Sharding actors that other members send messages to. Pekko remoting
+   * must be configured to trust these paths.
+   */
   public static final List<String> REMOTE_PATHS =
       List.of(
           "/system/sharding/collectionCoordinator",

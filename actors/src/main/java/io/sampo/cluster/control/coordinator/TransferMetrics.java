@@ -43,7 +43,10 @@ public final class TransferMetrics {
     }
   }
 
-  /** Counts the transfers that the events end. Called once the events are persisted. */
+  /**
+   * Updates the counters for each transfer that ends with one of these events. Called after the
+   * events are persisted.
+   */
   void count(CatalogState before, List<CatalogEvent> events) {
     for (var event : events) {
       if (event instanceof CatalogEvent.TransferFinished(_, var collection, var number)) {

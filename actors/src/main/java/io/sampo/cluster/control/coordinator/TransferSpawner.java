@@ -67,7 +67,10 @@ final class TransferSpawner<T> {
         context.spawn(behavior, "transfer-" + transfer.number() + "-" + ++spawned));
   }
 
-  /** Logs how a transfer ended. The child cannot: clients and replica failures also abort it. */
+  /**
+   * Logs how a transfer ended. The transfer's own actor cannot log this, because a client or a
+   * replica failure can also abort the transfer.
+   */
   private static void logEnd(Child child, CollectionEntry collection) {
     var to = child.transfer().to();
     if (collection.stateAt(to, child.target()).filter(ReplicaState::isActive).isPresent()) {

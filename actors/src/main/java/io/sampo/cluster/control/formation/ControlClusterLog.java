@@ -4,7 +4,10 @@ import io.sampo.cluster.control.consensus.MemberId;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** Commits decisions about the Pekko cluster that hosts the coordinator through Raft. */
+/**
+ * Commits decisions about the control cluster to the Raft log. The control cluster is the Pekko
+ * cluster that hosts the coordinator.
+ */
 public interface ControlClusterLog {
   /** Returns the Pekko cluster's latest known generation. Each bootstrap increments it. */
   long latest();
@@ -15,6 +18,9 @@ public interface ControlClusterLog {
    */
   CompletionStage<Boolean> form(long number, Duration limit);
 
-  /** Commits a no-op about a failed member, to prove a quorum before that member is downed. */
+  /**
+   * Commits a no-op entry that names a failed member. The commit proves that this peer has a quorum
+   * before it downs the member.
+   */
   CompletionStage<Void> lost(MemberId member, Duration limit);
 }

@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides when this peer forms, joins or leaves the control cluster, the Pekko cluster that hosts
- * the coordinator. Each forming is a numbered generation in the Raft log, and only the latest is
- * valid. Peers join it only through the Raft leader, and only the leader starts a new one. Has no
- * side effects.
+ * Decides when this peer forms, joins or leaves the control cluster, which is the Pekko cluster
+ * that hosts the coordinator. Each time the cluster is formed, the Raft log records a new
+ * generation number. Only the latest generation is valid. Peers join only through the Raft leader,
+ * and only the leader starts a new generation. This class has no side effects.
  */
 final class ControlClusterStateMachine {
   private ControlClusterStateMachine() {}

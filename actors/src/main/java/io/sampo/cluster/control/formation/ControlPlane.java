@@ -376,9 +376,9 @@ public final class ControlPlane<T> implements AutoCloseable {
   }
 
   /**
-   * Makes Pekko remove a member that is Down but still counts as reachable, which blocks new joins,
-   * by publishing a quarantine event for it. This is needed if the peer that downed it has failed,
-   * or if the member restarted before it was quarantined.
+   * Forces Pekko to remove a member by publishing a quarantine event for it. A member that is Down
+   * but still counts as reachable would otherwise block new joins. That state arises if the peer
+   * that downed the member has failed, or if the member restarted before it was quarantined.
    */
   private void forget(Incarnation<T> now, Member member) {
     var gone = member.uniqueAddress();
@@ -416,7 +416,10 @@ public final class ControlPlane<T> implements AutoCloseable {
     close();
   }
 
-  /** Stops the current actor system without leaving; the cluster detects that later. */
+  /**
+   * Stops the current actor system without leaving the Pekko cluster gracefully. The other members
+   * detect the shutdown later.
+   */
   @Override
   public void close() {
     closed = true;

@@ -25,7 +25,10 @@ public final class HeartbeatSender implements AutoCloseable {
   /** The heartbeat interval. Several must fit in the failure timeout. */
   private static final Duration PERIOD = Duration.ofMillis(250);
 
-  /** The delay that coalesces several early heartbeat requests into one. */
+  /**
+   * The delay before an extra heartbeat is sent. All requests for an extra heartbeat during this
+   * delay are coalesced.
+   */
   private static final Duration COALESCE_DELAY = Duration.ofMillis(10);
 
   private final Semaphore earlyRequests = new Semaphore(0);

@@ -17,12 +17,14 @@ import java.util.stream.LongStream;
  * clock is changed and while no peer is reachable.
  */
 public final class PeerClockSkewTracker {
-  /** The tolerated clock skew; so large that NTP-synchronized clocks are never corrected. */
+  /**
+   * The tolerated clock skew. It is large enough that NTP-synchronized clocks are never corrected.
+   */
   public static final Duration MAX_SKEW = Duration.ofSeconds(10);
 
   /**
-   * The sampling window. A peer counts as live for one window, and a clock that is set back takes
-   * effect after two.
+   * The length of a clock sampling window. A peer counts as live for one window after its latest
+   * heartbeat. If its clock is set back, the estimate reflects that after two windows.
    */
   private static final Duration WINDOW = Duration.ofSeconds(5);
 
@@ -32,8 +34,8 @@ public final class PeerClockSkewTracker {
   private volatile long medianBaseMillis = UNKNOWN;
 
   /**
-   * Estimates one peer's clock. The largest recent reading comes from the fastest heartbeat and is
-   * the most accurate.
+   * Estimates one peer's wall clock as an offset from the local monotonic clock. The largest recent
+   * offset is used, because it comes from the heartbeat with the least delay.
    */
   private static final class Clock {
     long heardNanos;
@@ -88,7 +90,10 @@ public final class PeerClockSkewTracker {
     return Math.abs(skewMillis) <= MAX_SKEW.toMillis() ? ownMillis : ownMillis + skewMillis;
   }
 
-  /** Returns how far each live peer is ahead of the local clock, if beyond {@link #MAX_SKEW}. */
+  /**
+   * Returns the clock offset of each live peer whose skew exceeds {@link #MAX_SKEW}. A positive
+   * offset means that the peer is ahead of the local clock.
+   */
   public synchronized Map<PeerId, Duration> skews(long ownMillis, long nowNanos) {
     var skews = new HashMap<PeerId, Duration>();
     clocks.forEach(

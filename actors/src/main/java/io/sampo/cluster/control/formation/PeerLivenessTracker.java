@@ -16,7 +16,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * Thread-safe; times are in {@code System.nanoTime} units.
  */
 public final class PeerLivenessTracker {
-  /** A longer gap between heartbeat ticks means that this process was paused, as by GC. */
+  /**
+   * The threshold for detecting a pause of this process, such as a GC pause. A longer gap between
+   * two heartbeat ticks counts as a pause.
+   */
   private static final Duration STALL = Duration.ofMillis(500);
 
   /** After a pause of this process, no peer is declared failed for this long. */
@@ -75,8 +78,8 @@ public final class PeerLivenessTracker {
     }
 
     /**
-     * Records a clock difference. The minimum comes from the fastest message and is closest to the
-     * true offset.
+     * Records one sample of the difference between the local clock and the peer's clock. The
+     * smallest recent sample is the best estimate, because its heartbeat had the least delay.
      */
     void clock(long differenceMillis, long nowNanos) {
       if (nowNanos - windowFromNanos > CLOCK_WINDOW.toNanos()) {
@@ -92,7 +95,10 @@ public final class PeerLivenessTracker {
     }
   }
 
-  /** Creates a detector. A peer is lost after {@code failureTimeout} without a heartbeat. */
+  /**
+   * Creates a detector that declares a peer failed after {@code failureTimeout} without a
+   * heartbeat.
+   */
   public PeerLivenessTracker(Duration failureTimeout) {
     this.failureTimeout = failureTimeout;
   }
@@ -185,8 +191,9 @@ public final class PeerLivenessTracker {
   }
 
   /**
-   * Returns true if a known member has timed out, or has reported for too long that it has no
-   * leader or a stuck Raft thread. A full disk or a one-way partition causes the latter.
+   * Returns true if a known member counts as failed. Either its heartbeats have timed out, or they
+   * have reported a missing leader or a stuck Raft thread for too long. A full disk or a one-way
+   * partition can cause such reports.
    */
   public synchronized boolean isLost(MemberId member, long nowNanos) {
     var known = recordHeartbeat.get(member.value());
@@ -229,8 +236,9 @@ public final class PeerLivenessTracker {
   }
 
   /**
-   * Converts an instant from a peer's clock to the local clock, using the peer's most recently
-   * heard incarnation. An unknown peer has no offset.
+   * Converts an instant from a peer's clock to the local clock. If the peer has had several member
+   * ids, the one with the latest heartbeat supplies the offset. For an unknown peer, the instant is
+   * returned unchanged.
    */
   public synchronized Instant onOwnClock(Instant moment, PeerId peer) {
     return recordHeartbeat.entrySet().stream()

@@ -21,9 +21,10 @@ final class RemotingShutdown {
   private RemotingShutdown() {}
 
   /**
-   * Terminates the system and completes when it has stopped. With TLS 1.2 or 1.3, about one in
-   * twenty terminations of Pekko 1.7 hangs on a connection opened at that moment and holds its
-   * port. The streams are then killed.
+   * Terminates the actor system and completes when it has stopped. If termination exceeds the grace
+   * period, the system's streams are killed. This works around a Pekko 1.7 problem with TLS 1.2 and
+   * 1.3: about one termination in twenty hangs on a newly opened connection and keeps the port
+   * bound.
    */
   static CompletionStage<Done> end(ActorSystem<?> system) {
     system.terminate();

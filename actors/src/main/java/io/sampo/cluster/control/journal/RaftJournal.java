@@ -19,9 +19,10 @@ import scala.jdk.javaapi.FutureConverters;
 
 /**
  * The coordinator's Pekko Persistence journal, backed by the Raft log. An append succeeds only if
- * the coordinator still owns the journal and is at its head. Nothing is replayed, because {@link
- * RaftSnapshotStore} supplies the state as of the acquisition. Conflicts and loss of quorum fail
- * the write rather than reject it, so that the coordinator restarts and reloads.
+ * the coordinator is still the journal's writer and has seen the latest sequence number. No events
+ * are replayed, because {@link RaftSnapshotStore} supplies the full state when the coordinator
+ * becomes the writer. A conflict or a loss of quorum is reported to Pekko as a write failure, not a
+ * rejection, so that the coordinator restarts and reloads its state.
  */
 public final class RaftJournal extends AsyncWriteJournal {
   private final RaftJournalExtension access = RaftJournalExtension.of(context().system());

@@ -19,12 +19,16 @@ import org.jspecify.annotations.Nullable;
  * coordinator's fencing epoch.
  */
 public final class RaftJournalExtension implements Extension {
-  /** Timeout of a journal write: above a Raft election's time, below Pekko's circuit breaker. */
+  /**
+   * The timeout of a journal write. It is longer than a Raft election and shorter than the timeout
+   * of Pekko's circuit breaker.
+   */
   private static final Duration LIMIT = Duration.ofSeconds(6);
 
   /**
-   * After this many fencing rejections, the coordinator takes the journal over by force. Attempts
-   * are about a second apart, and a replaced coordinator stops within three.
+   * The number of fencing rejections after which the coordinator takes over the journal by force.
+   * Attempts are about a second apart. A coordinator that has really been replaced stops within
+   * three seconds, so it does not reach this limit.
    */
   private static final int MAX_FENCED_ATTEMPTS = 8;
 
@@ -65,8 +69,9 @@ public final class RaftJournalExtension implements Extension {
   }
 
   /**
-   * Clears the fencing epoch, so that the next acquisition takes the journal from any owner. Called
-   * for a newly elected coordinator, but not for one that restarts after a failure.
+   * Clears the remembered fencing epoch. The coordinator's next attempt to become the journal's
+   * writer then succeeds regardless of the current writer. Called for a newly elected coordinator,
+   * but not for one that restarts after a failure.
    */
   public void forget() {
     held = null;
@@ -97,8 +102,9 @@ public final class RaftJournalExtension implements Extension {
   }
 
   /**
-   * Counts a fencing rejection, and at the limit lets this coordinator take the journal by force:
-   * had it really been replaced, it would have been stopped by then.
+   * Counts a fencing rejection. Once the limit is reached, this coordinator may take over the
+   * journal by force. This is safe because a replaced coordinator is stopped before it reaches the
+   * limit.
    */
   private synchronized void rejected() {
     if (++rejections >= MAX_FENCED_ATTEMPTS) {

@@ -40,8 +40,9 @@ public final class RaftProposalClient {
   }
 
   /**
-   * Proposes an operation and retries after an unknown outcome. Retries are safe: appends are
-   * deduplicated, a second acquisition replaces the first, and announcements are idempotent.
+   * Proposes an operation, and retries if the outcome is unknown. Retries are safe. Journal appends
+   * are deduplicated, a repeated claim of journal ownership replaces the first claim, and peer
+   * registrations are idempotent.
    */
   public CompletionStage<Logged> submit(RaftLogOperation operation, Duration limit) {
     var result = new CompletableFuture<Logged>();

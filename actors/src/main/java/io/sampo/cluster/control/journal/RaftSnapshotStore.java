@@ -9,8 +9,9 @@ import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * The coordinator's Pekko snapshot store, backed by the replicated state. Loading first acquires
- * the journal, which fences other writers, and then returns the latest state.
+ * The coordinator's Pekko snapshot store, backed by the replicated state. Loading a snapshot makes
+ * the coordinator the journal's only writer and fences all others. It then returns the latest
+ * state.
  */
 public final class RaftSnapshotStore extends SnapshotStore {
   private final RaftJournalExtension access = RaftJournalExtension.of(context().system());

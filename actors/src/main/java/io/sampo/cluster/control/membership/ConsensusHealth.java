@@ -5,9 +5,9 @@ import io.sampo.cluster.control.consensus.RaftMemberStatus;
 import io.sampo.cluster.control.consensus.RaftMemberStatus.Condition;
 
 /**
- * Tracks whether this node is applying the Raft log. After a failure, Raft restarts and reports
- * that it works until it reaches the same entry again, so it counts as healthy only once it has
- * caught up. Thread-safe.
+ * Tracks whether this node is applying the Raft log. After a failure, the node counts as healthy
+ * only once it has caught up. Raft's own status is not enough: after a restart, it reports no
+ * problem until it reaches the failing entry again. Thread-safe.
  */
 public final class ConsensusHealth {
   private final RaftGroup group;

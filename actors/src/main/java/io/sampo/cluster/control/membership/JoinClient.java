@@ -30,12 +30,15 @@ public final class JoinClient {
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   /**
-   * The wait for a reply before the next request. It is short because a request to a peer that is
-   * still starting is lost, and retries are idempotent.
+   * How long to wait for a reply before sending another join request. The wait is short because a
+   * request to a peer that is still starting is lost. Retries are idempotent.
    */
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
-  /** A request stays open during its retries, because a busy leader replies late to all of them. */
+  /**
+   * The timeout of one join request. Earlier requests stay open while retries are sent, because a
+   * busy leader may answer every request late.
+   */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
   /** How long a starting peer waits for others to say whether it was removed from the cluster. */
@@ -72,7 +75,8 @@ public final class JoinClient {
   }
 
   /**
-   * Sends a join request to each address in {@code at} until one decides, or the timeout expires.
+   * Sends a join request to each address in {@code at} until a peer accepts or rejects the request,
+   * or the timeout expires.
    *
    * @param member this peer's previous Raft member id, or null if it has no log
    * @param token an idempotency key
@@ -132,7 +136,8 @@ public final class JoinClient {
 
   /**
    * Asks the peers at these addresses whether the member was removed while it was down. Returns
-   * false as soon as one with a leader knows the member, and if none responds.
+   * false as soon as a peer that has a Raft leader still lists the member. Also returns false if no
+   * peer responds.
    */
   public boolean wasRemoved(MemberId member, Collection<PeerAddress> at) {
     var body = MembershipMessages.write(new StatusRequest(member.value(), 0));

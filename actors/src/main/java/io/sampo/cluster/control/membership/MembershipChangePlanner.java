@@ -22,9 +22,9 @@ public final class MembershipChangePlanner {
   private static final int MAX_LEARNERS = 2;
 
   /**
-   * Returns the next change, or empty if none is needed or a learner is still catching up. Only
-   * stable learners are promoted, because a second voter that stalls makes the leader lose its
-   * quorum.
+   * Returns the next membership change, or empty if none is needed or a learner is still catching
+   * up. Only learners that have been responding regularly are promoted. In a group of two voters,
+   * the leader would lose its quorum if the new voter stalled.
    */
   public static Optional<MembershipChange> next(RaftMemberStatus view, PeerRegistry peers) {
     var wanted = new TreeSet<MemberId>();
