@@ -40,7 +40,10 @@ public final class MembershipService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipService.class);
   private static final Duration PERIOD = Duration.ofMillis(200);
 
-  /** The reconciliation interval while peers join, each first as a learner, then as a voter. */
+  /**
+   * The interval between membership reconciliations while peers are joining. Each peer needs two
+   * steps: it is added as a learner and then promoted to voter.
+   */
   private static final Duration BUSY_PERIOD = Duration.ofMillis(50);
 
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(4);
@@ -49,7 +52,10 @@ public final class MembershipService implements AutoCloseable {
   private final Dependencies dependencies;
   private final Executor joins;
 
-  /** Retries share the result of a pending request, so that they do not delay other joiners. */
+  /**
+   * The join requests in progress. A retry shares the result of the pending request, so that it
+   * does not delay other joining peers.
+   */
   private final Map<JoinRequest, CompletableFuture<JoinReply>> pendingJoins =
       new ConcurrentHashMap<>();
 
@@ -171,7 +177,7 @@ public final class MembershipService implements AutoCloseable {
     var peer = new PeerId(request.peer());
     var peers = dependencies.metadata().state().peers();
     if (peers.uriOf(dependencies.group().view().self()).isEmpty()) {
-      // The joiner looks up the leader's address in the peer registry, which still lacks it.
+      // The joining peer needs this leader's address, which is not in the peer registry yet.
       throw new IllegalStateException("this peer is only just entering the book of peers itself");
     }
     var holder = peers.at(request.uri()).filter(other -> !other.equals(peer));
@@ -205,7 +211,7 @@ public final class MembershipService implements AutoCloseable {
     }
     if (peers.of(peer).isEmpty()
         && Balancer.draining(dependencies.metadata().catalog().state()).contains(peer)) {
-      // Clear the drain flag left from the peer's removal, or it would be drained again.
+      // Clear the drain flag left from the peer's removal, so the peer is not drained again.
       await(dependencies.gateway().execute(Balancer.endOfDrain(peer), STEP_TIMEOUT), STEP_TIMEOUT);
     }
     await(
@@ -228,8 +234,9 @@ public final class MembershipService implements AutoCloseable {
   }
 
   /**
-   * Returns the joiner's member id: its existing one, the one from an earlier attempt, or a new
-   * incarnation. Returns null if it was removed.
+   * Returns the Raft member id for a joining peer. This is the peer's existing id, the id assigned
+   * in an earlier attempt of the same request, or a new id. Returns null if the member named in the
+   * request has been removed.
    */
   private static @Nullable MemberId memberFor(
       JoinRequest request, PeerId peer, PeerRegistry peers) {

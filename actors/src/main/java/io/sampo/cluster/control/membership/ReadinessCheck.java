@@ -113,9 +113,10 @@ public final class ReadinessCheck {
   }
 
   /**
-   * Yields false if the peer is ahead of this one, or if only one of the two can connect to the
-   * other, as when DNS still has the previous address of a restarted peer. A peer that is down does
-   * not block readiness.
+   * Checks that this peer has caught up with another peer. Completes with false if this peer has
+   * not applied the other's commit index, or if connections work in only one direction. One-way
+   * connectivity occurs, for example, when DNS still has the old address of a restarted peer. A
+   * peer that is down does not block readiness.
    */
   private CompletionStage<Boolean> isInSyncWith(PeerRegistry.Peer peer) {
     var id = peer.memberId().peer();
@@ -153,7 +154,11 @@ public final class ReadinessCheck {
         .orElse(true);
   }
 
-  /** Returns true if the replica is corrupt, searchable or, if it serves no reads, caught up. */
+  /**
+   * Returns true if readiness need not wait for this replica. A replica that serves reads must be
+   * searchable. Any other replica must be open and caught up. A corrupt replica is never waited
+   * for.
+   */
   private static boolean isSettled(ReplicaHandle replica, ReplicaState state) {
     return replica.damage().isPresent()
         || (state.servesReads()

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that this peer was removed from the cluster: from its own log or, if it was offline then,
- * by asking other peers when it has no leader. The peer then stops consensus instead of starting
- * elections forever.
+ * Detects that this peer was removed from the cluster. The peer normally sees the removal in its
+ * own Raft log. It may have been offline at the time, so it also asks other peers when it has no
+ * leader. A removed peer stops consensus instead of starting elections forever.
  */
 public final class SelfRemovalDetector {
   private static final Logger LOG = LoggerFactory.getLogger(SelfRemovalDetector.class);

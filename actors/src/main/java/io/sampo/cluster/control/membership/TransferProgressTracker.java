@@ -68,7 +68,10 @@ public final class TransferProgressTracker {
     startNanos.keySet().retainAll(going);
   }
 
-  /** Returns a collection's transfer progress by number; empty for an unknown collection. */
+  /**
+   * Returns the progress of a collection's transfers, keyed by transfer id. The map is empty for an
+   * unknown collection.
+   */
   public CompletionStage<Map<Long, TransferProgress>> of(String nameOrAlias) {
     var entry = catalog.state().resolve(nameOrAlias);
     var asked = new HashMap<Long, CompletableFuture<TransferProgress>>();

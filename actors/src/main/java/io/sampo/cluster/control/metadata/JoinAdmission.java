@@ -13,7 +13,10 @@ import io.sampo.cluster.control.consensus.MemberId;
  * @param peers the peer registry at admission, which the peer needs to receive the log
  */
 public record JoinAdmission(long member, PeerRegistry peers) {
-  /** Returns {@code applied} if it includes this peer's join, else a state with only the peers. */
+  /**
+   * Returns the cluster state that the rest of the node may see. This is {@code applied} once it
+   * includes this peer's join. Until then, it is a state that holds only the peer registry.
+   */
   ClusterState visible(ClusterState applied) {
     var self = new MemberId(member);
     boolean admitted = applied.peers().nextIncarnation(self.peer()) > self.incarnation();

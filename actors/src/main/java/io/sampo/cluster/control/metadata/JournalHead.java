@@ -6,10 +6,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The position and ownership of the coordinator's journal.
  *
- * @param epoch the fencing token, incremented by each acquisition; only the latest may append
- * @param holder the latest acquirer, or null before the first
+ * @param epoch the fencing token, incremented whenever a coordinator takes ownership of the
+ *     journal; appends must carry the current value
+ * @param holder the id of the current owner, or null if there has been none
  * @param sequence the sequence number of the last change
- * @param writer the latest appender, or null before the first
+ * @param writer the id of the writer of the last append, or null if there has been none
  * @param previous the sequence number before the last append
  */
 public record JournalHead(

@@ -36,7 +36,7 @@ public final class MetadataStateMachine implements RaftStateMachine {
   @Override
   public Object apply(long index, byte[] operation) {
     if (index <= applied) {
-      // a replayed entry: already applied, and no caller waits for its result
+      // Skip a replayed entry. It is already applied, and no caller waits for its result.
       return new RaftLogResult.Done();
     }
     var step = ClusterStateTransitions.apply(state, LogCodec.readOperation(operation));

@@ -37,7 +37,10 @@ public final class MetadataStore {
 
   private final KeyValueStore store;
 
-  /** The cached JSON of recent command results, since each log entry adds only one. */
+  /**
+   * Caches the JSON of recent command results. Each log entry adds only one result, so the others
+   * need not be serialized again.
+   */
   private IdentityHashMap<RecentCommandOutcomes.Known, RawValue> savedOutcomes =
       new IdentityHashMap<>();
 

@@ -12,9 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Sends Raft messages over the peer network. It prefers the address of a member's latest heartbeat
- * to the peer registry, because a lagging peer's registry may lack the leader or have an old
- * address for it.
+ * Sends Raft messages over the peer network. A message goes to the address from which the member's
+ * latest heartbeat came. The peer registry is only a fallback, because on a lagging peer the
+ * leader's address may be missing or outdated.
  *
  * <p>The network does not report lost messages, so a message counts as failed if its target's
  * heartbeats have stopped.

@@ -53,7 +53,10 @@ public record PeerRegistry(SortedMap<Long, Peer> known, SortedMap<Long, Integer>
         .findFirst();
   }
 
-  /** Returns how often the peer has joined before, which numbers its next Raft member id. */
+  /**
+   * Returns the incarnation number for the peer's next Raft member id. It equals the number of
+   * times that the peer has joined before.
+   */
   public int nextIncarnation(PeerId peer) {
     return lives.containsKey(peer.value()) ? lives.get(peer.value()) + 1 : 0;
   }
@@ -84,7 +87,10 @@ public record PeerRegistry(SortedMap<Long, Peer> known, SortedMap<Long, Integer>
     return new PeerRegistry(changed, lives);
   }
 
-  /** Returns a registry of only this peer, at its previous address, to force a new cluster. */
+  /**
+   * Returns a registry that contains only this member's peer, with its address unchanged. Used to
+   * force a new single-peer cluster.
+   */
   public PeerRegistry only(MemberId member) {
     var alone = new PeerRegistry(new TreeMap<>(), lives);
     return of(member.peer())

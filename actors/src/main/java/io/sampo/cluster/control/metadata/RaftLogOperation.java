@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** An operation in the metadata Raft log. */
 public sealed interface RaftLogOperation {
   /**
-   * Acquires the coordinator's journal and fences all earlier owners.
+   * Makes the caller the only writer of the coordinator's journal, and fences all earlier writers.
    *
    * @param held the epoch that the caller must still hold, or null to acquire unconditionally
    * @param by the caller's unique id, so that a retry after a lost response does not fence the

@@ -11,6 +11,9 @@ public sealed interface RaftLogResult {
   /** The append was rejected: a coordinator with a newer epoch now writes the catalog. */
   record Fenced(long epoch) implements RaftLogResult {}
 
-  /** The operation was rejected for an outdated sequence, generation or incarnation number. */
+  /**
+   * The operation was rejected because it was based on outdated state. Its journal sequence number,
+   * Pekko cluster generation or Raft member id is no longer current.
+   */
   record Conflict(long current) implements RaftLogResult {}
 }

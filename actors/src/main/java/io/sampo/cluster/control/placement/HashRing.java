@@ -9,9 +9,9 @@ import java.util.Arrays;
 import java.util.Collection;
 
 /**
- * Consistent hashing of points to shards: a hundred virtual nodes per shard. Adding a shard moves
- * points only to it, removing one only from it. The same on all peers and in all versions.
- * Immutable.
+ * Maps points to shards by consistent hashing, with 100 virtual nodes per shard. When a shard is
+ * added, points move only to that shard. When a shard is removed, only its points move. The mapping
+ * is the same on all peers and in all versions. Immutable.
  */
 public final class HashRing {
   private static final int VIRTUAL_NODES = 100;

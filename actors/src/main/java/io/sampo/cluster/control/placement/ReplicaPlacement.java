@@ -13,8 +13,9 @@ public final class ReplicaPlacement {
   private ReplicaPlacement() {}
 
   /**
-   * Returns the candidate peers: the live ones, or all if too few are alive for the replication
-   * factor. Replicas on offline peers start when those return.
+   * Returns the peers that may host new replicas. These are the live peers, or all peers if too few
+   * are alive for the replication factor. A replica on an offline peer starts when the peer
+   * returns.
    *
    * @param known all peers, alive or not
    */

@@ -25,7 +25,10 @@ public record AuditQuery(Instant from, Instant to, Map<String, String> filters, 
         && entry.fields().entrySet().containsAll(filters.entrySet());
   }
 
-  /** Returns as many of the first entries as a result may hold, and consumes no more. */
+  /**
+   * Collects entries from the start of the stream until the result's count limit or size limit is
+   * reached. The rest of the stream is not consumed.
+   */
   public List<AuditEntry> take(Stream<AuditEntry> entries) {
     var characters = new AtomicLong();
     return entries

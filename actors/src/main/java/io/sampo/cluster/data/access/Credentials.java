@@ -43,7 +43,7 @@ public record Credentials(Kind kind, @Nullable String subject) {
     } catch (JWTDecodeException _) {
       return new Credentials(Kind.API_KEY, null);
     } catch (RuntimeException _) {
-      // A token whose claims the library cannot represent, such as `null` or a huge `exp`.
+      // The JWT library cannot represent this token's claims, such as `null` or a huge `exp`.
       return new Credentials(Kind.TOKEN, null);
     }
   }

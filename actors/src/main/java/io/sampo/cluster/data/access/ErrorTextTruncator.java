@@ -2,7 +2,7 @@ package io.sampo.cluster.data.access;
 
 import java.nio.charset.StandardCharsets;
 
-/** Truncates text that may quote a request before it is put into an error or a log. */
+/** Truncates text for error messages and logs. Such text can be long if it quotes a request. */
 public final class ErrorTextTruncator {
   private static final String GAP = " [...] ";
   private static final int MAX_UTF8_BYTES_PER_CHAR = 3;

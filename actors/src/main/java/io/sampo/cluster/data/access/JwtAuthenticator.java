@@ -16,7 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Verifies HS256 JWTs signed with a full-access API key; they may restrict access. Thread-safe. */
+/**
+ * Verifies HS256 JWTs signed with a full-access API key. A token's claims may restrict the client's
+ * access. Thread-safe.
+ */
 final class JwtAuthenticator {
   private static final int LEEWAY_SECONDS = 30;
   private static final long UNLIMITED_LEEWAY_SECONDS = 1L << 40;

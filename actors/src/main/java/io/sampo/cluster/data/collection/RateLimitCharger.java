@@ -55,7 +55,8 @@ record RateLimitCharger(PointsApi points, RateLimits rates) {
   }
 
   /**
-   * Looks up a query's input vector, and returns its rate limit tokens minus the one already paid.
+   * Returns the additional rate limit cost of a query input that refers to a stored vector. It
+   * fetches the vector, computes its cost in tokens, and subtracts the one token already charged.
    */
   private CompletionStage<Long> extra(
       CollectionEntry entry, StoredVector vector, QueryRequest query, ReadOptions options) {

@@ -50,10 +50,13 @@ public final class ShardRestoreWriter {
   /** The most points in one read or write. */
   private static final int PAGE = 256;
 
-  /** Points are written as soon as they take this much heap. */
+  /** The heap size in bytes at which a batch of buffered points is written. */
   private static final long PAGE_BYTES = 2 << 20;
 
-  /** Writes in flight, so that WAL appends overlap with replicas applying earlier pages. */
+  /**
+   * The maximum number of write batches in flight. With several, one batch is appended to the WAL
+   * while replicas apply earlier ones.
+   */
   private static final int MAX_PAGES_IN_FLIGHT = 4;
 
   private static final Duration PAGE_TIMEOUT = Duration.ofMinutes(1);
@@ -150,7 +153,7 @@ public final class ShardRestoreWriter {
       }
     }
 
-    /** Waits until all points are applied, and returns their number. */
+    /** Waits until all points are applied, and returns how many were written. */
     public long finish() {
       send();
       writing.forEach(CompletableFuture::join);
@@ -195,7 +198,10 @@ public final class ShardRestoreWriter {
         .map(PointRecord::id);
   }
 
-  /** Scrolls through a shard, and deletes the ids of each page that {@code keep} omits. */
+  /**
+   * Deletes unwanted points from a shard, one page at a time. {@code keep} receives the ids of each
+   * page and returns those to retain.
+   */
   private void removeOthers(
       CollectionEntry entry, ShardId shard, Function<List<PointId>, Stream<PointId>> keep) {
     var router = routes.router(entry.replica(shard));

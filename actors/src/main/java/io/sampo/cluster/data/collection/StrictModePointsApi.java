@@ -213,7 +213,7 @@ final class StrictModePointsApi implements PointsApi {
       Optional<StrictMode> strict,
       List<UpdateRequest> requests,
       Supplier<CompletionStage<T>> change) {
-    // Deletes bypass quotas, because they are how a client gets back under one.
+    // Deletes bypass quotas, so that a client that is over a quota can free space.
     if (requests.stream().allMatch(UpdateRequest.Delete.class::isInstance)) {
       return change.get();
     }

@@ -16,7 +16,10 @@ public final class RequestLimits {
   public static final int DEFAULT_MATRIX_LIMIT = 3;
   public static final int MIN_MATRIX_SAMPLE = 2;
 
-  /** The smallest polygon ring is a triangle that repeats its first point. */
+  /**
+   * The minimum number of points in a polygon ring: a triangle, plus its first point repeated to
+   * close the ring.
+   */
   public static final int MIN_RING_POINTS = 4;
 
   public static final ValidationRule<Double> FRACTION = ValidationRule.within(0.0, 1.0);
@@ -63,7 +66,10 @@ public final class RequestLimits {
 
   private RequestLimits() {}
 
-  /** Returns an error if a multivector's rows (one or more) are empty, unequal or too large. */
+  /**
+   * Validates a multivector that has at least one row. Returns an error if a row is empty, the rows
+   * differ in length, or the total size is too large.
+   */
   public static Optional<String> multivectorError(int rows, IntUnaryOperator rowLength) {
     int dimension = rowLength.applyAsInt(0);
     int other = dimension;

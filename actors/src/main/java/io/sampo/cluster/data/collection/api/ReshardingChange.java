@@ -30,8 +30,8 @@ public sealed interface ReshardingChange {
   record Await(Step step, @Nullable ShardId shard) implements ReshardingChange {}
 
   /**
-   * A request to migrate points between two shards. It is only validated, because resharding
-   * migrates points automatically.
+   * A request to migrate points between two shards. The server validates the request but takes no
+   * action, because resharding migrates points automatically.
    */
   record MigratePoints(ShardId shard, ShardId to) implements ReshardingChange {}
 

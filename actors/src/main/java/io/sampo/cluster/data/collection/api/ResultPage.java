@@ -35,7 +35,10 @@ public record ResultPage<T>(T content, @Nullable Supplier<CompletionStage<Result
         content, more == null ? rest : () -> more.get().thenApply(page -> page.followedBy(rest)));
   }
 
-  /** Returns a copy that loads each later page by passing its loader to {@code around}. */
+  /**
+   * Returns a copy of this result in which {@code around} wraps the loading of every later page.
+   * The function receives the supplier that loads the page.
+   */
   public ResultPage<T> intercept(
       Function<Supplier<CompletionStage<ResultPage<T>>>, CompletionStage<ResultPage<T>>> around) {
     var more = next;
@@ -47,7 +50,7 @@ public record ResultPage<T>(T content, @Nullable Supplier<CompletionStage<Result
 
   /** Passes the content of this page and all later ones to {@code consumer}, in order. */
   public CompletionStage<Void> forEach(Consumer<T> consumer) {
-    // A loop, because a long run of pages that are ready at once would overflow the stack.
+    // Iterate instead of recursing: many already loaded pages in a row would overflow the stack.
     for (var page = this; ; ) {
       consumer.accept(page.content);
       if (page.next == null) {

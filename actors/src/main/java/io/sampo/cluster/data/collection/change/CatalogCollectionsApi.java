@@ -206,8 +206,8 @@ public final class CatalogCollectionsApi implements CollectionsApi {
   }
 
   /**
-   * Waits until all replicas of a new collection are Active and all live peers know it. A timeout
-   * is not an error, because the collection exists anyway.
+   * Waits until all replicas of a new collection are Active in the catalog of every live peer. A
+   * timeout is not an error, because the collection exists anyway.
    */
   private CompletionStage<Void> usable(String collection, UUID uuid, Duration limit) {
     var group = ShardReadinessWaiter.Group.all(uuid);
