@@ -74,7 +74,7 @@ public final class CollectionInfoFileWriter {
     this.executor = executor;
   }
 
-  /** Schedules a write of the changed files. Calls are coalesced until it starts. */
+  /** Schedules a write of the changed files. Calls made before that write starts are coalesced. */
   public void refresh() {
     if (waiting.compareAndSet(false, true)) {
       try {
@@ -99,8 +99,8 @@ public final class CollectionInfoFileWriter {
   }
 
   /**
-   * Removes a shard's folder, and the collection's folder with its last shard. The lock excludes
-   * concurrent file writes.
+   * Removes a shard's folder, and also the collection's folder if no other shard remains in it. The
+   * lock excludes concurrent file writes.
    */
   synchronized void remove(Path shard) {
     disk.delete(shard);

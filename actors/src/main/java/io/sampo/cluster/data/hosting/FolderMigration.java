@@ -64,8 +64,9 @@ public final class FolderMigration {
   }
 
   /**
-   * Returns true if another collection owns the folder. On a case-insensitive file system {@code
-   * Books} also finds the folder of {@code books}, so the spelling in the listing decides.
+   * Returns true if another collection owns the folder. Compares the name in the directory listing,
+   * because on a case-insensitive file system the path {@code Books} also resolves to {@code
+   * books}.
    */
   private boolean belongsToAnother(Path folder, CollectionEntry entry) {
     return FileNames.children(folders.collections()).stream()

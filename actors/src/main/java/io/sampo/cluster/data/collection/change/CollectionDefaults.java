@@ -108,8 +108,8 @@ public record CollectionDefaults(
   }
 
   /**
-   * Applies the default {@code memory} only if the request sets neither it nor {@code on_disk},
-   * which it would override.
+   * Returns the {@code memory} option to use. The default applies only if the request sets neither
+   * {@code memory} nor {@code on_disk}, because it would override the request's {@code on_disk}.
    */
   private static @Nullable Memory memory(
       @Nullable Memory given, @Nullable Boolean onDisk, @Nullable Memory otherwise) {

@@ -29,8 +29,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Collects collection info from one replica per shard. Replicas that serve reads are tried first,
- * and within each group the local replica is preferred.
+ * Collects collection info from one replica per shard. Replicas that serve reads are tried before
+ * the others. Among otherwise equal replicas, the local one is preferred.
  */
 public record CollectionInfoCollector(
     PeerId self,

@@ -177,8 +177,8 @@ public record ReshardingRequestHandler(
   }
 
   /**
-   * Deletes the points of a local shard that belong to other shards. A running resharding does this
-   * at its end, so the call then waits for it.
+   * Deletes the points of a local shard that belong to other shards. If a resharding is running,
+   * waits for it instead, because resharding ends with the same cleanup.
    *
    * @param wait true to respond only after the cleanup has finished
    */

@@ -129,8 +129,8 @@ final class ShardChangePlanner {
   }
 
   /**
-   * Returns the requested method, or snapshot if none is given or a WAL delta lacks a target
-   * replica.
+   * Returns the transfer method to use. Falls back to a snapshot transfer if no method was
+   * requested, or if a WAL delta was requested but the target has no replica yet.
    */
   private static TransferMethod method(@Nullable TransferMethod asked, boolean exists) {
     if (asked == TransferMethod.WAL_DELTA && exists) {

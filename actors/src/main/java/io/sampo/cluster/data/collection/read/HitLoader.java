@@ -35,7 +35,7 @@ final class HitLoader {
    */
   private static final int FIRST_WINDOW = 1024;
 
-  /** The factor by which a hit request shrinks if the byte limit let no hit into the page. */
+  /** Divisor for the number of hits to request, applied when the byte limit left a page empty. */
   private static final int BACKOFF = 8;
 
   private final List<RankedHits> rankings;

@@ -25,8 +25,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * The shards that one query reads; local ones are point-in-time views from its start. Use identity
- * comparison: instances are never equal and are expensive to hash.
+ * The shards that one query reads. Local shards are read as they were when the query started.
+ * Compare instances by identity: two instances are never equal, and hashing one is expensive.
  */
 record QueriedShards(CollectionRoutes collection, ScatterGather all, Deadline deadline) {
 

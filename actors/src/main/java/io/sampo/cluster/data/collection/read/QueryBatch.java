@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * the pages of those hits have been consumed. Never blocks.
  */
 final class QueryBatch {
-  /** A batch's queries run concurrently only while they can return at most this many hits. */
+  /** Limit on the total number of hits that a batch's concurrently running queries can return. */
   private static final long MAX_WAVE_HITS = 50_000;
 
   /** No more queries of a batch start while this many hits wait for their payloads and vectors. */
@@ -42,7 +42,10 @@ final class QueryBatch {
   private final PagedRead read;
   private final Executor reads;
 
-  /** The sources of hits, shared by queries so that their payloads and vectors load together. */
+  /**
+   * One hit source per set of shards and payload and vector selector. Queries share a source so
+   * that the payloads and vectors of their hits are loaded together.
+   */
   private final IdentityHashMap<QueriedShards, Map<PayloadAndVectorSelector, RankedHits.Source>>
       sources = new IdentityHashMap<>();
 

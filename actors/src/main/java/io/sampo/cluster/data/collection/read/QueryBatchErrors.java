@@ -51,7 +51,10 @@ final class QueryBatchErrors {
             });
   }
 
-  /** Returns the error if the query itself caused the failure, unlike a timeout or a lost shard. */
+  /**
+   * Converts a failure caused by the query itself, such as bad input, to a per-query error. Returns
+   * empty for other failures, such as a timeout or an unavailable shard.
+   */
   private static Optional<QueryError> ofQuery(Throwable failure) {
     if (!(failure instanceof RejectedException rejected)) {
       return Optional.empty();
@@ -68,7 +71,10 @@ final class QueryBatchErrors {
         : Optional.empty();
   }
 
-  /** Pairs a page of hit lists, which starts at the query {@code first}, with their errors. */
+  /**
+   * Pairs each query's hits in a page with that query's error, if any. {@code first} is the batch
+   * index of the page's first query.
+   */
   GroupOrBatchPage<QueryResult> results(int first, GroupOrBatchPage<List<ScoredPoint>> page) {
     var results = new ArrayList<QueryResult>(page.items().size());
     for (var hits : page.items()) {

@@ -162,7 +162,10 @@ public final class QueryExecutor {
             });
   }
 
-  /** Builds a filter that excludes the query's input points from the same collection. */
+  /**
+   * Builds a filter that excludes the query's input points from the results. Input points looked up
+   * in another collection are not excluded.
+   */
   private static Filter without(
       InputVectorResolver inputs, Map<QueryPointIdSubstitution.LookupTarget, Set<PointId>> points) {
     var own =

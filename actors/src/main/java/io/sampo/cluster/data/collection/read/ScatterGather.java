@@ -19,7 +19,10 @@ public record ScatterGather(List<Source> sources) {
   /** Estimated heap for the request, task and futures of one shard's read. */
   private static final long PENDING_READ_BYTES = 512;
 
-  /** Points spread unevenly, so a shard may load this multiple of its share of a page's bytes. */
+  /**
+   * The factor by which a shard may exceed its proportional share of a page's byte limit. It allows
+   * for points being spread unevenly over the shards.
+   */
   private static final int SHARE_SLACK = 4;
 
   /** A shard and the view through which it is read. */

@@ -182,8 +182,9 @@ public final class CollectionRoutes {
   }
 
   /**
-   * Returns false if the read names no shard key and this custom shard has no Active replica, so
-   * that a key being created does not block such reads.
+   * Returns true if a read must query this shard. With custom sharding, a read without a shard key
+   * skips shards that have no Active replica. A key that is still being created therefore does not
+   * block the read.
    */
   private boolean isAsked(@Nullable ShardKeySelector selector, ShardId shard) {
     return selector != null || !entry.isKeyed() || entry.hasActive(shard);

@@ -81,9 +81,9 @@ final class ReadConsistencyResolver {
   }
 
   /**
-   * Strips the content of points that any replica left unloaded because of the byte limit. Replicas
-   * reach that limit at different points, which is no disagreement; the content is compared when it
-   * is loaded.
+   * Removes a point's payload and vectors from all responses if any replica omitted them because of
+   * the byte limit. Replicas may omit them for different points, and this must not count as a
+   * mismatch. They are compared later, when they are loaded.
    */
   private static <T> List<List<T>> stripUnloaded(
       List<List<T>> responses,

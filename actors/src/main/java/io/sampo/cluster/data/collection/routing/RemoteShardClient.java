@@ -20,8 +20,9 @@ public interface RemoteShardClient {
   CompletionStage<ReplicaSummary> stats(PeerId peer, ReplicaId replica);
 
   /**
-   * Fetches up to which operation a replica's writes are visible to reads. The default uses its
-   * statistics, which only show whether any point is hidden until it is indexed.
+   * Fetches a replica's read watermark: the operation up to which its writes are visible to reads.
+   * The default implementation uses the replica's statistics, which only show whether any points
+   * are hidden while they wait to be indexed.
    */
   default CompletionStage<ReadWatermark> visibility(PeerId peer, ReplicaId replica) {
     return stats(peer, replica)

@@ -69,7 +69,10 @@ public final class ShardRouter {
     return view(ReadOptions.DEFAULT);
   }
 
-  /** Returns a view for reading the shard with that consistency. Fails if replicas are too few. */
+  /**
+   * Returns a reader of the shard with the requested read consistency. Fails if too few replicas
+   * are available.
+   */
   public ShardView view(ReadOptions options) {
     if (dependencies.peers().isRemoved()) {
       throw new RejectedException(REMOVED);
@@ -208,7 +211,10 @@ public final class ShardRouter {
         .toList();
   }
 
-  /** Fetches up to which operation the writes on a peer's replica are visible to reads. */
+  /**
+   * Fetches the read watermark of a peer's replica: the operation up to which its writes are
+   * visible to reads.
+   */
   public CompletionStage<ReadWatermark> visibility(PeerId peer) {
     if (!peer.equals(dependencies.sets().self())) {
       return dependencies.others().visibility(peer, id);

@@ -8,8 +8,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A view of a local replica that serves reads according to the catalog but is not ready yet. Reads
- * wait for a new replica to learn its state; otherwise they fail until the replica serves.
+ * Reads a local replica that the catalog lists as serving but that is not ready yet. A read of a
+ * newly created replica waits until the replica learns its state. Other reads fail until the
+ * replica is serving.
  */
 record StartingReplicaView(ReplicaHandle replica) implements ShardView {
   @Override

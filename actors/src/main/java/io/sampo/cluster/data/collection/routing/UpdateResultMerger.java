@@ -10,7 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Merges an update's per-shard results. One that reached no shard counts as acknowledged. */
+/**
+ * Merges the per-shard results of an update. An update that was sent to no shard counts as
+ * acknowledged.
+ */
 public final class UpdateResultMerger {
   private UpdateResultMerger() {}
 

@@ -33,8 +33,9 @@ final class WritePath {
   private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(60);
 
   /**
-   * A forwarded write must start within this time if another peer could take over. It is longer
-   * than typical pauses, but short because the client waits it out when a peer is down.
+   * The time within which a forwarded write must start if another peer could lead it instead. It is
+   * longer than typical process pauses. It is kept short because the client waits this long when a
+   * peer is down.
    */
   private static final Duration FORWARD_START_TIMEOUT = Duration.ofMillis(300);
 

@@ -83,8 +83,8 @@ public record ShardUpdateDispatcher(RoutingTable routes, Scheduler scheduler) {
   }
 
   /**
-   * Retries a shard's part of an update that resharding blocked. It is split again only if the hash
-   * ring has changed, because a filter would be resent to every shard.
+   * Retries one shard's part of an update after resharding blocked it. The part is split again only
+   * if the hash ring has changed, because splitting resends an update by filter to every shard.
    */
   private CompletionStage<UpdateResult> later(
       CollectionRoutes before,

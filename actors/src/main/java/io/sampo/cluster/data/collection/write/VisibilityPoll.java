@@ -14,9 +14,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Polls the replicas of a shard until everything that they had applied at the start is visible to
- * clients. Points deferred later do not extend the wait, so it also ends under continuous writes.
- * An unresponsive replica is polled for as long as it serves reads.
+ * Polls the replicas of a shard until all writes that they had applied when polling began are
+ * visible to clients. Later writes do not extend the wait, so it ends even under continuous writes.
+ * An unresponsive replica is polled for as long as it is listed as serving reads.
  */
 final class VisibilityPoll {
   private static final Duration MIN_BACKOFF = Duration.ofMillis(5);
