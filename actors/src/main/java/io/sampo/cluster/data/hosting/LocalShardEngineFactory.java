@@ -42,7 +42,7 @@ public final class LocalShardEngineFactory implements EngineFactory {
     ShardSnapshotInstaller.adopt(folder, frozen, replicaState);
   }
 
-  /** Removes the shard's folder, and the collection's folder with its last shard. */
+  /** Removes the shard's folder, and also the collection's folder if no other shard remains. */
   @Override
   public void remove(Path folder) {
     copies.remove(folder);

@@ -47,7 +47,7 @@ public final class PayloadIndexReconciler {
     this.executor = executor;
   }
 
-  /** Schedules a reconciliation. Calls are coalesced until it starts. */
+  /** Schedules a reconciliation. Calls made before that reconciliation starts are coalesced. */
   public void schedule() {
     if (waiting.compareAndSet(false, true)) {
       CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, executor)

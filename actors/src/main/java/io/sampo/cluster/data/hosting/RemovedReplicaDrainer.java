@@ -48,7 +48,10 @@ public final class RemovedReplicaDrainer {
 
   private static final int COUNTER_BITS = 16;
 
-  /** Attempts (about a minute) to sync a removed replica to a peer before deleting it anyway. */
+  /**
+   * Maximum attempts to sync a removed replica to a peer, about a minute in total. After that, the
+   * replica is deleted anyway.
+   */
   private static final int MAX_ATTEMPTS = 1200;
 
   private final ReplicaRegistry replicas;
@@ -195,7 +198,10 @@ public final class RemovedReplicaDrainer {
             });
   }
 
-  /** Syncs a removed replica to a peer, by WAL or else by points; yields true if complete. */
+  /**
+   * Copies a removed replica's writes to a peer. Uses the WAL if possible, and otherwise merges the
+   * points. Completes with true if the sync has finished.
+   */
   private CompletionStage<Boolean> handOver(Leaving leaves, PeerId to) {
     var id = leaves.replica().id();
     return client
@@ -209,8 +215,9 @@ public final class RemovedReplicaDrainer {
   }
 
   /**
-   * Asks peer {@code at} to delete any points of other shards that it got from the removed replica.
-   * Yields false if the caller must retry, as it must during resharding.
+   * Asks peer {@code at} to delete points that belong to other shards, which it may have received
+   * from the removed replica. Completes with false if the caller must retry, for example because a
+   * resharding is running.
    */
   private CompletionStage<Boolean> clean(ReplicaId id, PeerId at) {
     var entry = entry(id).orElse(null);

@@ -65,8 +65,9 @@ public record ReplicaAssignmentPublisher(
   }
 
   /**
-   * Returns the replica's configuration. Optimizers are off while a transfer fills it, because
-   * early indexes would be rebuilt before any search.
+   * Returns the replica's configuration. Optimizers are disabled while a transfer fills the
+   * replica, because indexes built during the transfer would be rebuilt before any search used
+   * them.
    */
   private CollectionConfig config(CollectionEntry entry, ShardId shard) {
     var config = entry.config().withOptimizers(optimizers);

@@ -13,7 +13,10 @@ import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.function.BinaryOperator;
 
-/** Opens temporary shard copies, such as extracted snapshots, for one read without optimizer. */
+/**
+ * Opens temporary shard copies, such as extracted snapshots. A copy is read only once, so no
+ * optimizer runs on it.
+ */
 public record TemporaryEngineFactory(Executor reads, InstantSource clock, MemoryBudget memory)
     implements EngineFactory {
   @Override

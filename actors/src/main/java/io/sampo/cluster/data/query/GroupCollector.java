@@ -61,7 +61,10 @@ public final class GroupCollector {
   private boolean isFilling;
   private boolean isExhausted;
 
-  /** Collects {@code wanted} groups of {@code size} hits; {@code overPrefetch} if prefetching. */
+  /**
+   * Creates a collector for {@code wanted} groups of {@code size} hits each. {@code overPrefetch}
+   * is true if the query has a prefetch.
+   */
   public GroupCollector(
       JsonPath groupBy, int wanted, int size, boolean overPrefetch, Reservation memory) {
     this.groupBy = groupBy;

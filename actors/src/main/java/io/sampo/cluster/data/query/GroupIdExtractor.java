@@ -16,7 +16,10 @@ final class GroupIdExtractor {
     path = new PathReader(groupBy);
   }
 
-  /** Returns the group ids in a payload, or none if any value at the path has another type. */
+  /**
+   * Returns the group ids in a payload. Returns an empty set if any value at the path is neither a
+   * string nor an integer.
+   */
   Set<PointGroup.Id> of(Payload payload) {
     var ids = new LinkedHashSet<PointGroup.Id>();
     var outcome = path.visit(payload.cbor(), 0, (bytes, at) -> !addAll(bytes, at, ids));

@@ -99,8 +99,8 @@ public final class QueryPlan {
   }
 
   /**
-   * Returns the limit plus the offset, which is skipped last. As in Qdrant, MMR selects no extra
-   * hits for the offset.
+   * Returns how many hits to fetch: the limit plus the offset, because the offset is applied after
+   * ranking. For an MMR query, returns only the limit, as in Qdrant.
    */
   private static int wanted(QueryRequest request) {
     if (request.query() instanceof Query.Nearest(_, var mmr) && mmr != null) {

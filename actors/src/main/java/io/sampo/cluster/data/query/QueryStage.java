@@ -113,7 +113,7 @@ public sealed interface QueryStage {
     }
   }
 
-  /** Runs a stage, and adds to each of its hits the results in the stage's prefetches. */
+  /** Runs a stage and annotates each hit with how that point scored in each prefetch. */
   record WithPrefetchScores(QueryStage stage) implements QueryStage {
     @Override
     public int limit() {
@@ -125,7 +125,10 @@ public sealed interface QueryStage {
       return stage.inner();
     }
 
-    /** Returns the hits with their results in {@code lists}, the hits of the inner stages. */
+    /**
+     * Returns the hits, each annotated with how that point scored in each prefetch. {@code lists}
+     * holds one hit list per prefetch.
+     */
     public List<ScoredPoint> annotate(
         List<ScoredPoint> hits, List<List<ScoredPoint>> lists, Deadline deadline) {
       deadline

@@ -69,8 +69,8 @@ public final class ShardResultMerger {
   }
 
   /**
-   * Sums the shards' facet counts and returns the most frequent values. Several shards must each
-   * report all their values.
+   * Sums the shards' facet counts and returns the most frequent values. If there is more than one
+   * shard, each must report all its values, not only the most frequent ones.
    */
   public static List<FacetHit> facets(List<List<FacetHit>> shards, int limit) {
     if (shards.size() == 1) {

@@ -8,12 +8,16 @@ import io.sampo.storage.model.VectorValue;
 import java.util.Collection;
 import java.util.function.LongUnaryOperator;
 
-/** Points, vector bytes and payload bytes: a collection's size, or the most a request adds. */
+/**
+ * A point count with vector and payload sizes in bytes. Describes either a collection's size or an
+ * upper bound on what a request adds.
+ */
 public record DataSize(long points, long vectorBytes, long payloadBytes) {
   public static final DataSize NONE = new DataSize(0, 0, 0);
 
   /**
-   * Size estimate for a payload update by filter, whose point count is unknown; above any limit.
+   * The size assumed for a payload update by filter, which affects an unknown number of points. The
+   * value exceeds any size limit.
    */
   private static final long ANY_NUMBER = 1L << 50;
 

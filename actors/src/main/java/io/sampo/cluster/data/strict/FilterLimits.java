@@ -32,7 +32,10 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
     return new FilterLimits(limits, byField);
   }
 
-  /** Rejects a filter that is too large, or unindexed while {@code unindexedAllowed} is false. */
+  /**
+   * Rejects a filter that is too large. If {@code unindexedAllowed} is false, also rejects a filter
+   * on a field that lacks a suitable payload index.
+   */
   void check(@Nullable Filter filter, @Nullable Boolean unindexedAllowed) {
     if (filter == null) {
       return;
@@ -93,7 +96,7 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
       return false;
     }
     return switch (field.match()) {
-      // Any other clause of the condition could match other tenants' points.
+      // The match must be the only clause. Another clause could match other tenants' points.
       case Match.Keyword _, Match.Int _, Match.Bool _, Match.AnyKeyword _, Match.AnyInt _ ->
           field.equals(
               new Condition.Field(

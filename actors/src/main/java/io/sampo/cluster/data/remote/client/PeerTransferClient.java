@@ -124,7 +124,10 @@ public final class PeerTransferClient implements TransferPort {
     return CompletableFuture.allOf(all);
   }
 
-  /** Marks an unreachable replica Dead, since it could lead writes that the target misses. */
+  /**
+   * Marks an unreachable replica Dead. Otherwise it could accept writes as leader without
+   * replicating them to the transfer's target.
+   */
   private CompletionStage<Void> markDead(Transfer transfer, PeerId peer) {
     return gateway
         .get()

@@ -13,7 +13,10 @@ import java.util.concurrent.CompletionStage;
 
 /** A view of a remote shard. Unlike a local view, it is not a snapshot: reads see current data. */
 record RemoteShardView(Sender sender) implements ShardView {
-  /** The lowest timeout sent with a remote read; the peer then reports the expiry itself. */
+  /**
+   * The minimum timeout sent with a remote read. A read whose deadline has passed is still sent,
+   * and the remote peer reports the timeout.
+   */
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
 
   /** Sends a read request to the shard's peer. */

@@ -11,7 +11,10 @@ public final class MessageHeapEstimator {
   /** The approximate minimum encoded size of a hit or a facet value. */
   private static final long MIN_ENCODED_ITEM_BYTES = 16;
 
-  /** Peak heap while encoding, in message sizes: two for a doubling buffer, one to send. */
+  /**
+   * Peak heap while encoding, as a multiple of the message size. The growing buffer takes up to
+   * twice that size, and the copy that is sent takes it once more.
+   */
   private static final int ENCODING_COPIES = 3;
 
   private static final int REQUEST_BYTES_PER_ENCODED_BYTE = 8;

@@ -33,7 +33,7 @@ public final class WriteCodec {
   /** The first byte of an upsert message that includes the version of its routing hash ring. */
   private static final byte RING_REQUEST = 5;
 
-  /** The first byte of a message with points that resharding migrates; its number follows. */
+  /** The first byte of a message with points migrated by resharding. The resharding id follows. */
   private static final byte MOVED = 6;
 
   private static final byte NONE = 0;

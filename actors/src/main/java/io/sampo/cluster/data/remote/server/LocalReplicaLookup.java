@@ -29,8 +29,9 @@ record LocalReplicaLookup(ReplicaRegistry registry, Scheduler scheduler, Executo
   }
 
   /**
-   * Completes when the replica is open, or after a timeout; the next operation on it then fails. A
-   * transfer to a restarted peer may begin before that peer has loaded its data.
+   * Waits for the replica to open, because a transfer to a restarted peer may begin before that
+   * peer has loaded its data. On timeout it completes normally, and the next operation on the
+   * replica fails.
    */
   CompletionStage<Void> opened(ReplicaId id) {
     return opened(id, OPEN_TIMEOUT.dividedBy(POLL));

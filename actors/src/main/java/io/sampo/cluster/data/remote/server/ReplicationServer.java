@@ -99,8 +99,8 @@ public final class ReplicationServer {
       return CompletableFuture.completedFuture(submit(replica.get(), batch));
     }
     if (pollsLeft == 0) {
-      // Reject the operations individually. The leader tolerates that from a transfer's target,
-      // which gets them from the transfer's source.
+      // The replica did not open in time, so reject each operation. The leader tolerates this if
+      // the replica is a transfer's target, which gets the operations from the transfer's source.
       CompletionStage<Long> rejected =
           CompletableFuture.failedFuture(
               new RejectedException(
