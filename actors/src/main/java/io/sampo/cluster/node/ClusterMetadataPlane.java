@@ -246,7 +246,7 @@ final class ClusterMetadataPlane implements MetadataPlane {
   public void observePeers(Consumer<PeerObservation> observer) {
     liveness.onBeat(
         () -> {
-          // After a start or a pause, all other peers seem to be down.
+          // Skip this right after startup or a process pause, when all other peers seem down.
           if (!liveness.hasJustWoken(settings.nanoTime().getAsLong())) {
             observer.accept(
                 new PeerObservation(

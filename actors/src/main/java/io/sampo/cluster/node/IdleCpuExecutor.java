@@ -7,7 +7,8 @@ import java.util.function.LongSupplier;
 
 /**
  * An executor that gives HNSW builds extra threads while the node serves no searches or updates. A
- * build resubmits for each batch of vectors, so it yields them within a second. Thread-safe.
+ * build submits new tasks for each batch of vectors, so it frees the extra threads within a second
+ * of the node becoming busy. Thread-safe.
  */
 final class IdleCpuExecutor implements Executor {
   /** The node counts as idle after this long without foreground work. */

@@ -226,8 +226,9 @@ final class MetadataBootstrap {
   }
 
   /**
-   * Joins the cluster, unless this peer is already a member and {@code --reinit} is not set;
-   * returns empty then. The disk is changed only after the cluster has accepted the peer.
+   * Joins the cluster and returns the Raft start mode. Returns empty without joining if this peer
+   * is already a member and {@code --reinit} is not set. The disk is changed only after the cluster
+   * has accepted the peer.
    */
   private Optional<RaftStartMode> joinIfNeeded(
       DistributedModeSettings setup, PeerAddress bootstrap, PeerNetwork network) {

@@ -46,15 +46,17 @@ record NodeExecutors(
   }
 
   /**
-   * Sizes the pools for that many processors. A shard submits one apply task and one flush at a
-   * time, so larger pools serve more shards at once and never reorder the work of one.
+   * Starts the thread pools, sized for the given number of processors. A shard submits only one
+   * apply task and one flush at a time. Larger pools therefore serve more shards at once without
+   * reordering any shard's tasks.
    */
   static NodeExecutors start(
       int processors, int readThreads, int backgroundThreads, int buildThreads) {
     // At least two, so that one shard proceeds while another waits for a page from the disk.
     int shardThreads = Math.max(2, processors);
     var flushes = pool("flushes", Math.clamp(processors / 2, 1, MAX_FLUSH_THREADS));
-    // A thread inherits the priority of the thread that starts it, which could be an optimizer.
+    // Start the flush threads now. A thread inherits its creator's priority, so one started on
+    // demand by an optimizer thread would run at low priority.
     flushes.prestartAllCoreThreads();
     return new NodeExecutors(
         pool("reads", readThreads),

@@ -5,8 +5,9 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * Pauses segment merges for up to 5 seconds while resharding moves points. Together they would
- * starve searches of CPU, and early points would be indexed twice. Thread-safe.
+ * Pauses segment merges for up to 5 seconds while resharding moves points. Running both at once
+ * would starve searches of CPU, and the points that arrive first would be indexed twice.
+ * Thread-safe.
  */
 final class ReshardingMergeThrottle {
   /** Resharding counts as idle, and merges resume, after this long without a batch of points. */
@@ -19,7 +20,10 @@ final class ReshardingMergeThrottle {
   private volatile long heldUntilNanos;
   private long quietNanos;
 
-  /** The remaining pause time. It drains while points move and refills as fast otherwise. */
+  /**
+   * How much longer merges may stay paused. This budget decreases while points are being moved, and
+   * refills at the same rate while they are not.
+   */
   private long budgetNanos = MAX_PAUSE.toNanos();
 
   ReshardingMergeThrottle(LongSupplier nanoTime) {

@@ -24,7 +24,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** Gives the JIT warm-up a local replica to search, and reads that leave no trace. Thread-safe. */
+/**
+ * Gives the JIT warm-up a local replica to search. Warm-up reads do not count toward rate limits or
+ * hardware usage. Thread-safe.
+ */
 public final class WarmupAccess {
   /** The smallest index that is worth a warm-up; smaller ones are fast even without it. */
   private static final int MIN_INDEXED_VECTORS = 2_000;
@@ -137,7 +140,10 @@ public final class WarmupAccess {
             PointsApi.class.getClassLoader(), new Class<?>[] {PointsApi.class}, restricting);
   }
 
-  /** Tells the other peers whether to read this peer's replicas last. */
+  /**
+   * Tells the other peers whether this peer is still warming up. While it is, they prefer other
+   * replicas for reads.
+   */
   public void announceCold(boolean cold) {
     context.plane().announceCold(cold);
   }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * point that is looked up by id costs one more.
  */
 public final class QueryCost {
-  /** Each this many dimensions of a sparse vector cost one rate limit token, as in Qdrant. */
+  /** The number of sparse vector dimensions that cost one rate limit token, as in Qdrant. */
   private static final int SPARSE_DIMENSIONS_PER_TOKEN = 64;
 
   private final Set<PointId> lookedUp = new HashSet<>();

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces a file transfer with {@code stream_records} if its target runs a release that cannot
- * read this one's files. The source does this, because the coordinator may run that release too.
+ * Replaces a file transfer with {@code stream_records} if the target peer runs an older release
+ * that cannot read this peer's files. The source peer makes this check, because the coordinator may
+ * also run the older release.
  *
  * @param protocols returns the protocol version of a peer
  * @param commit commits a catalog command

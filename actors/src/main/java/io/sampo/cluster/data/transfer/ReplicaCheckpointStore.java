@@ -105,7 +105,10 @@ public final class ReplicaCheckpointStore {
     return DISK.read(files.manifest());
   }
 
-  /** Returns a mapped chunk of a transfer's file, or an empty buffer after release. Blocks. */
+  /**
+   * Returns a memory-mapped chunk of a transfer's file, or an empty buffer if the transfer's files
+   * have been released. Blocks on disk IO.
+   */
   public ByteBuffer read(long transfer, Chunk chunk) {
     var kept = frozen.get(transfer);
     if (kept == null) {

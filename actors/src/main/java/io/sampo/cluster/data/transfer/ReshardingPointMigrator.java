@@ -164,7 +164,8 @@ public final class ReshardingPointMigrator {
               .map(MigratedPointStamps::forgotten)
               .toList();
       if (marks.isEmpty()) {
-        // Ignore the time limit until a point is deleted: the next call starts from the first id.
+        // Nothing to delete in this page, so continue regardless of the time limit. The next call
+        // restarts from the first id, so stopping before a deletion would make no progress.
         return forget(last);
       }
       return client

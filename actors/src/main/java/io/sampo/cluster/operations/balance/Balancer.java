@@ -222,7 +222,10 @@ public final class Balancer {
     return commands;
   }
 
-  /** Returns the command that stores target replica counts for a lost peer's shards, if unset. */
+  /**
+   * Returns the command that stores target replica counts for a peer's shards, so that its replicas
+   * are rebuilt elsewhere. Returns empty if the counts are already stored.
+   */
   private static Optional<CatalogCommand> replacement(ClusterObservation now, PeerId peer) {
     var held = now.heldBy(peer);
     return held.keySet().stream()
@@ -277,7 +280,10 @@ public final class Balancer {
         shard.collection(), shard.shard(), from, to, sync, TransferMethod.SNAPSHOT);
   }
 
-  /** Submits a command and never fails, because the next round plans a failed step again. */
+  /**
+   * Submits a command. The returned stage completes normally even if the command fails, because the
+   * next balancing round plans the step again.
+   */
   private CompletionStage<Void> propose(CatalogCommand command, String action) {
     return dependencies
         .propose()

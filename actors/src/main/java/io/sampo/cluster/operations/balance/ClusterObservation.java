@@ -72,7 +72,8 @@ record ClusterObservation(
     var id = entry.replica(shard);
     var replicas = new TreeMap<PeerId, ReplicaHealth>(ReplicaSet.BY_ID);
     states(entry, shard).forEach((peer, state) -> replicas.put(peer, held(peer, state)));
-    // Resharding cannot finish until lost replicas are replaced, so it must not block that.
+    // Skip a shard during resharding, unless it has a lost replica. Resharding cannot finish until
+    // that replica is replaced.
     boolean busy = entry.resharding() != null && !replicas.containsValue(ReplicaHealth.LOST);
     for (var transfer : entry.transfers()) {
       busy |= transfer.shard() == shard.value() || transfer.target() == shard.value();

@@ -12,7 +12,10 @@ final class PeerUptimeTracker {
   /** How long a peer must be reachable before it gets replicas, in case its startup fails. */
   private static final Duration MIN_UPTIME = Duration.ofSeconds(2);
 
-  /** Placement pause after a membership change, since a removed peer may be about to rejoin. */
+  /**
+   * How long replica placement pauses after a membership change. The pause gives a removed peer
+   * time to rejoin.
+   */
   private static final Duration REJOIN_GRACE = Duration.ofSeconds(5);
 
   private final ConditionDurationTracker<PeerId> uptimes;
@@ -51,7 +54,10 @@ final class PeerUptimeTracker {
     silent.follow(away);
   }
 
-  /** Returns the peers that may receive replicas; empty while a joining peer is expected. */
+  /**
+   * Returns the peers that have been reachable long enough to receive replicas. Returns an empty
+   * set shortly after a membership change, unless that change added a peer and all members qualify.
+   */
   Set<PeerId> steady() {
     var steady = uptimes.lasting(MIN_UPTIME);
     boolean isComplete = hasNewcomer && steady.equals(known);
@@ -61,7 +67,8 @@ final class PeerUptimeTracker {
   /** Returns the peers whose replicas must be rebuilt elsewhere. */
   Set<PeerId> lost(Duration grace) {
     var lost = new HashSet<>(silent.lasting(grace));
-    // A command in flight may assign a replica to a peer that has just left.
+    // Include removed peers without waiting for the grace period. A command in flight may have
+    // assigned a replica to a peer that has just left.
     silent.lasting(Duration.ZERO).stream()
         .filter(peer -> everKnown.contains(peer) && !known.contains(peer))
         .forEach(lost::add);

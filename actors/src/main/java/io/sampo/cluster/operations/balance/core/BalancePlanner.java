@@ -186,7 +186,10 @@ public final class BalancePlanner {
         .anyMatch(other -> !other.equals(without) && other.getValue() == ReplicaHealth.COMPLETE);
   }
 
-  /** Returns false while a peer is unreachable but not lost, as it may return with its data. */
+  /**
+   * Returns false if a replica's peer is unreachable but the replica is not yet considered
+   * permanently lost. Such a peer may still return with its data.
+   */
   private boolean hasNoTemporaryOutage() {
     return simulated.shards().stream()
         .flatMap(shard -> shard.replicas.entrySet().stream())

@@ -17,7 +17,10 @@ import java.util.function.ToDoubleFunction;
 
 /** A mutable copy of the layout on which the planner simulates steps as instant successes. */
 final class SimulatedLayout {
-  /** Lower bound for the mean shard size that normalizes sizes, so tiny shards weigh little. */
+  /**
+   * Lower bound for the typical shard size. Sizes are divided by the typical size, so this bound
+   * keeps tiny shards from having much weight in balancing.
+   */
   private static final long SMALL_BYTES = 64L << 20;
 
   /** Lower bound for typical traffic in searched bytes per second: about 1% of one core. */

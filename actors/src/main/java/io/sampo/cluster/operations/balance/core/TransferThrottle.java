@@ -25,7 +25,10 @@ public record TransferThrottle(List<Link> transfers, int maxTransfers) {
     transfers = List.copyOf(transfers);
   }
 
-  /** Returns the steps that can start now: one per shard at most, as later ones depend on it. */
+  /**
+   * Returns the steps that can start now. Selects at most one step per shard, because a shard's
+   * later steps depend on its earlier ones.
+   */
   public List<BalanceStep> next(List<BalanceStep> plan) {
     var round = new Round();
     return plan.stream().filter(round::mayBegin).toList();

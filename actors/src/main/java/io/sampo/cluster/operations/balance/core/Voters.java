@@ -8,8 +8,8 @@ import java.util.Set;
 /** The voters of the Raft group, and the peers that are up. */
 public record Voters(Set<PeerId> all, Set<PeerId> alive) {
   /**
-   * Returns true if the voters that stay have a live majority. If none stays, a learner is promoted
-   * before the last one leaves.
+   * Returns true if a majority of the voters not in {@code leaving} is alive. Also returns true if
+   * all voters are leaving, because a learner is then promoted before the final voter leaves.
    */
   public boolean haveQuorumWithout(Set<PeerId> leaving) {
     var staying = all.stream().filter(peer -> !leaving.contains(peer)).toList();
