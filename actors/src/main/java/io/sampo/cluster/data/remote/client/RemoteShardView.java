@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 /** A view of a remote shard. Unlike a local view, it is not a snapshot: reads see current data. */
 record RemoteShardView(Sender sender) implements ShardView {
   /**
-   * The minimum timeout sent with a remote read. A read whose deadline has passed is still sent,
+   * The minimum timeout sent with a remote read. If less time remains, this value is sent instead,
    * and the remote peer reports the timeout.
    */
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
