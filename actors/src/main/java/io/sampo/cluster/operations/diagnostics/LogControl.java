@@ -19,7 +19,10 @@ public interface LogControl {
 
   Settings settings();
 
-  /** Returns the log file. Only the configuration sets it, so a client cannot write elsewhere. */
+  /**
+   * Returns the path of the log file. The path cannot change at run time, so that a client cannot
+   * make the server write to another file.
+   */
   Path file();
 
   /** Applies a change atomically. If it throws, nothing has changed. */

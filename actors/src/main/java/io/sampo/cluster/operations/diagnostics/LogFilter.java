@@ -13,7 +13,10 @@ import java.util.stream.Stream;
  * @param byPrefix levels by prefix of the logger's name; the longest match wins
  */
 public record LogFilter(Level level, SortedMap<String, Level> byPrefix) {
-  /** Maximum length of a log filter, whose prefixes are compared for every log event. */
+  /**
+   * Maximum length of a log filter. It is limited because every log event is matched against the
+   * filter's prefixes.
+   */
   private static final int MAX_LENGTH = 1024;
 
   /** The levels, from the most verbose. */
@@ -57,7 +60,7 @@ public record LogFilter(Level level, SortedMap<String, Level> byPrefix) {
   }
 
   public Level levelOf(String logger) {
-    // Among the prefixes of one name, longer ones sort last.
+    // Longer prefixes of a name sort later, so reverse order finds the longest match first.
     for (var prefix : byPrefix.reversed().entrySet()) {
       if (logger.startsWith(prefix.getKey())) {
         return prefix.getValue();

@@ -17,9 +17,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Collects the {@link NodeHealth}. A peer that hangs delays it by about a second and never fails
- * it. Concurrent callers share one collection, so scrapes cannot multiply the requests to other
- * peers. Thread-safe.
+ * Collects the {@link NodeHealth} report. An unresponsive peer delays the report by about a second
+ * but never fails it. Concurrent callers share one result, so that parallel metrics scrapes send no
+ * extra requests to other peers. Thread-safe.
  */
 public final class NodeHealthProbe {
   private final Dependencies dependencies;

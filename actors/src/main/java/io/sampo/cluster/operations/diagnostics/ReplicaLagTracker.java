@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how many operations the replicas on other peers are behind the local ones, with one
- * request per peer. It works only when called, so an unmonitored cluster pays nothing.
+ * request per peer. It does no background work, so an unmonitored cluster has no overhead.
  *
  * <p>A replica's position is the number of operations in its version vector. Local positions are
  * read first, so that later writes do not count as lag. A replica that does not respond keeps its

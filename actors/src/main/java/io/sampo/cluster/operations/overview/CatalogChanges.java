@@ -156,7 +156,8 @@ final class CatalogChanges {
       long peer,
       @Nullable ReplicaState before,
       @Nullable ReplicaState after) {
-    // Every new replica becomes Active, which would crowd out the other events.
+    // Skip Initializing to Active. Every new replica makes this transition, so these events would
+    // crowd out the others.
     if (before == after || (before == ReplicaState.INITIALIZING && after == ReplicaState.ACTIVE)) {
       return;
     }

@@ -75,7 +75,10 @@ record CollectionSummarizer(
         some -> total.map(all -> new WorkProgress.Amount(WorkProgress.Unit.POINTS, some, all)));
   }
 
-  /** Sums the largest value of each shard's replicas; empty if a shard has none. */
+  /**
+   * Takes the maximum value among each shard's replicas, and sums these over the shards. Returns
+   * empty if any shard has no value.
+   */
   private Optional<Long> sum(
       List<Integer> shards, Function<PeerReport.Replica, Optional<Long>> value) {
     var values =

@@ -21,7 +21,7 @@ final class LocalReplicaReporter {
   private final ReplicaRegistry replicas;
   private final LongSupplier nanoTime;
 
-  /** The running reshardings by number. */
+  /** The start time and initial shard statistics of each running resharding, by its id. */
   private volatile Map<Long, Baseline> baselines = Map.of();
 
   private record Baseline(long nanos, Map<Integer, ShardSummary> shards) {}

@@ -12,6 +12,6 @@ public interface OverviewApi {
   /** Returns the latest events that this peer has observed, newest first. */
   List<ClusterEvent> events();
 
-  /** Returns the recent responses of all peers by interval, oldest first. */
+  /** Returns the recent request statistics of all peers by time interval, oldest first. */
   CompletionStage<ClusterResult<RequestInterval>> history();
 }

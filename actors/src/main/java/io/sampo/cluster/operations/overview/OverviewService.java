@@ -30,7 +30,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Collects each report with one request per peer, which concurrent callers share. */
+/**
+ * Builds the cluster overview and the request history. Each report takes one request per peer, and
+ * concurrent callers share the result.
+ */
 public final class OverviewService implements OverviewApi {
   private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
   private static final PeerQueries.Type<ReportRequest, PeerReport> REPORT =

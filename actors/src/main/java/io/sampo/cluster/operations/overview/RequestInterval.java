@@ -11,7 +11,10 @@ import java.util.stream.Stream;
 
 /** The responses of all peers in one interval of the {@link RequestHistory}. */
 public record RequestInterval(Instant start, Map<RequestHistory.Category, ResponseCounts> counts) {
-  /** Adds up samples into the intervals before {@code end}, including the empty ones. */
+  /**
+   * Sums the samples per time interval. Returns every interval of the history before index {@code
+   * end}, including those without samples.
+   */
   static List<RequestInterval> sum(Stream<RequestHistory.Sample> samples, long end) {
     var sums =
         samples.collect(

@@ -103,7 +103,7 @@ public final class RecoveryScheduler {
     }
   }
 
-  /** Returns the number of shards whose recovery backoff state is held in memory. */
+  /** Returns how many shards currently have recovery backoff state. */
   synchronized int remembered() {
     return shards.size();
   }

@@ -8,10 +8,10 @@ import java.util.Map;
 
 /**
  * Adjusts the version stamps of points that resharding moves. Shards merge points by
- * last-write-wins, and a point may later return to its old shard. The source therefore writes a
- * tombstone just after the point's stamp, and the target receives stamps shifted forward by an
- * amount that grows with each resharding. Migrated writes thus beat all such tombstones and
- * preserve their relative order.
+ * last-write-wins, and a point may later return to its old shard. The source shard deletes the
+ * point with a tombstone that is only slightly newer than the point. The target shard receives the
+ * stamps plus an offset, which grows with each resharding. Migrated writes are therefore newer than
+ * all such tombstones, and keep their relative order.
  */
 public final class MigratedPointStamps {
 

@@ -37,7 +37,10 @@ public final class ReshardingDriver {
   private ReshardingHashRings rings;
   private int failures;
 
-  /** This stage's last logged failure, to suppress repeats. The last stage may retry for hours. */
+  /**
+   * The most recently logged failure of the current stage. It is kept to suppress repeated log
+   * messages, because the final stage may retry for hours.
+   */
   private @Nullable String loggedFailure;
 
   /** Starts work on the current stage of the collection's resharding. */
@@ -74,7 +77,8 @@ public final class ReshardingDriver {
       failures = 0;
     }
     if (failures > 0 && stage == ReshardingStage.MIGRATING_POINTS) {
-      // an immediate retry would block writes almost continuously
+      // Back off first. Each handover to the new shards blocks writes, so immediate retries would
+      // block them almost continuously.
       workAfter(StageFailureAction.pause(failures));
     } else {
       work();

@@ -54,12 +54,12 @@ public final class ReshardingHashRings {
     return before.contains(shard) || after.contains(shard);
   }
 
-  /** Returns the shards of the current read ring. */
+  /** Returns the shards of the hash ring that currently routes reads. */
   public List<ShardId> readers() {
     return change.stage().readsUseNewRing() ? after : before;
   }
 
-  /** Returns the shards of the current write ring. */
+  /** Returns the shards of the hash ring that currently routes writes. */
   public List<ShardId> writers() {
     return writesUseNewRing() ? after : before;
   }
@@ -69,8 +69,8 @@ public final class ReshardingHashRings {
   }
 
   /**
-   * Returns true if shards of the read ring store points that they do not own, which reads must
-   * filter out: sources after the switch, or targets before it.
+   * Returns true if reads must filter out points that a shard stores but does not own. This applies
+   * to target shards before reads switch to the new hash ring, and to source shards afterwards.
    */
   public boolean hidesPoints() {
     return change.up() == change.stage().readsUseNewRing();

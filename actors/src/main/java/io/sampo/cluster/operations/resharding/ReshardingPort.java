@@ -26,7 +26,10 @@ public interface ReshardingPort {
   /** Makes the peer's replica fetch its missing operations from another replica. */
   CompletionStage<Void> pull(PeerId peer, ReplicaId replica, PeerId from);
 
-  /** Makes a peer's replica send its next points to their new shards; repeat until done. */
+  /**
+   * Makes a peer's replica send the next batch of points to their new shards. Call it repeatedly
+   * until the result reports completion.
+   */
   CompletionStage<StepResult> migratePoints(PeerId peer, ReplicaId source, long resharding);
 
   /** Completes when the replica has indexed its current points, or if waiting is impossible. */

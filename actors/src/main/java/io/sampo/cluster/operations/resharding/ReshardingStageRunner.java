@@ -29,7 +29,10 @@ import org.slf4j.LoggerFactory;
 final class ReshardingStageRunner {
   private static final Logger LOG = LoggerFactory.getLogger(ReshardingStageRunner.class);
 
-  /** Limits the final, write-blocking migration step, so it ends before blocked writes fail. */
+  /**
+   * Timeout of the final migration step, which blocks writes. It is short enough that the step ends
+   * before the blocked writes fail.
+   */
   private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(4);
 
   private final CollectionEntry entry;
@@ -132,7 +135,7 @@ final class ReshardingStageRunner {
         .thenCompose(_ -> each(others(shard), peer -> port.pull(peer, id, source)));
   }
 
-  /** Returns the peers with an in-sync replica, except the one that migrates its points. */
+  /** Returns the peers with an in-sync replica of the shard, except the migration source. */
   private List<PeerId> others(ShardId shard) {
     return holders(shard, ReplicaState::isUpdateTruth).stream()
         .filter(peer -> !peer.equals(source(shard)))
@@ -140,9 +143,10 @@ final class ReshardingStageRunner {
   }
 
   /**
-   * Migrates the last writes, once all live peers block new ones. Each source replica fetches the
-   * operations that only other replicas of its shard have, and sends their points to the new
-   * shards. All shards do so concurrently, because little is left and clients are waiting.
+   * Migrates the remaining writes, once all live peers block new writes. Each source replica first
+   * fetches its missing operations from the other replicas of its shard. It then sends the affected
+   * points to their new shards. All shards run concurrently, because little data is left and
+   * clients are waiting.
    */
   private CompletionStage<Void> handOver() {
     var given =
@@ -200,9 +204,10 @@ final class ReshardingStageRunner {
   }
 
   /**
-   * Finishes after the ring switch. A partitioned replica may hold writes that must still be
-   * forwarded to their new shard, so this waits for all replicas. Each attempt forwards what has
-   * arrived, since reads miss it until then.
+   * Completes the resharding after the switch to the new hash ring. This needs all source replicas,
+   * because a partitioned replica may hold writes that belong in a new shard. Each attempt first
+   * forwards the writes that are already available, because reads cannot see a write until it is
+   * forwarded.
    */
   private CompletionStage<Void> finish() {
     return awaitStageOnAllPeers()

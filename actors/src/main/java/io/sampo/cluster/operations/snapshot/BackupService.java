@@ -59,10 +59,13 @@ final class BackupService implements BackupsApi {
   private static final RestoreOptions SNAPSHOT_PRIORITY =
       new RestoreOptions(RestoreOptions.Priority.SNAPSHOT, null, null);
 
-  /** A restore leaves 1/20 of the disk free for live data. */
+  /** Divisor of the disk size: a restore leaves 1/20 of the disk free for live data. */
   private static final int RESERVED_SHARE = 20;
 
-  /** Attempts to hard-link shard files for a backup; with backoff, about six seconds in all. */
+  /**
+   * Maximum number of attempts to hard-link the shard files for a backup. With backoff, they take
+   * about six seconds in total.
+   */
   private static final int MAX_HOLD_ATTEMPTS = 7;
 
   private static final Duration HOLD_BACKOFF = Duration.ofMillis(50);

@@ -41,8 +41,9 @@ public record LostShardRecreator(
   private static final Duration POLL = Duration.ofMillis(20);
 
   /**
-   * Recreates the shard if it is lost. Waits for Dead replicas on live peers to recover first,
-   * because they replicate their old writes on recovery and the snapshot must overwrite those.
+   * Recreates the shard if it has no usable replica, and then waits for its Dead replicas on live
+   * peers to recover. Those replicas resend their old writes during recovery, so the snapshot must
+   * be restored afterwards to overwrite them.
    */
   void revive(CollectionEntry entry, ShardId shard) {
     if (!isLost(entry, shard)) {

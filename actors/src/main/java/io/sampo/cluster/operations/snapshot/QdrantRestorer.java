@@ -100,7 +100,10 @@ record QdrantRestorer(
         collection.shards().stream().map(QdrantShard::id).toList());
   }
 
-  /** A shard snapshot knows neither its id nor its collection, so only its vectors must match. */
+  /**
+   * Describes a shard snapshot as a shard of the target collection. Only the vector configurations
+   * must match, because a shard snapshot records neither its shard id nor its collection.
+   */
   private Content asShardOf(SnapshotScope.OfShard target, Content shard) {
     var entry = SnapshotCatalogLookup.entry(restorer.catalog().state(), target.collection());
     if (!VectorFormat.of(entry.config().params())

@@ -15,8 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The shards of a Qdrant snapshot that share a hash ring. Sampo's ring equals Qdrant's for the same
- * shard ids, but a restored shard key may get other ids, so every point is routed. Methods block.
+ * The shards of a Qdrant snapshot that share a hash ring. Sampo and Qdrant build the same ring from
+ * the same shard ids, but a restore may assign new ids to the shards of a shard key. The target
+ * shard is therefore computed for every point. Methods block.
  */
 final class QdrantShardGroup {
   private final List<ShardId> ids;
@@ -65,7 +66,8 @@ final class QdrantShardGroup {
       for (var shard : present.entrySet()) {
         sources.put(shard.getKey(), shard.getValue().open());
       }
-      // Deleting first costs nothing for a new collection.
+      // Delete the points that the snapshot lacks. This runs before the upserts, when a new
+      // collection is still empty and has nothing to scan.
       for (var shard : covered(targets)) {
         if (!target.keeps().test(shard)) {
           writer.retain(entry, shard, id -> sources.values().stream().anyMatch(in -> has(in, id)));
@@ -90,7 +92,7 @@ final class QdrantShardGroup {
     for (var source : sources.values()) {
       var cursor = source.from(null);
       for (var point = cursor.next(); point != null; point = cursor.next()) {
-        // Resharding leaves outdated copies behind until the shard is cleaned up.
+        // Prefer the owning shard's copy. Resharding leaves stale copies in others until cleanup.
         var owner = sources.getOrDefault(ring.owner(point.id()), source);
         if (owner.equals(source) || !owner.contains(point.id())) {
           upserts.add(point);

@@ -68,7 +68,8 @@ final class S3ClientFactory {
       client.endpointOverride(endpoint);
       return;
     }
-    // The SDK finds no host in a name with an underscore, but accepts one in a request.
+    // The SDK cannot parse an endpoint whose host name has an underscore. Configure a placeholder
+    // endpoint, and set the real host on each request.
     int port = SnapshotUrls.port(endpoint);
     var placeholder = "://localhost" + (port < 0 ? "" : ":" + port) + endpoint.getRawPath();
     var host = new HostOverride(SnapshotUrls.host(endpoint));

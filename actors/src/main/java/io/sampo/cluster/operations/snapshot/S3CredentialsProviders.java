@@ -61,7 +61,7 @@ final class S3CredentialsProviders {
         .build();
   }
 
-  /** Makes a provider's failures name the role. */
+  /** Wraps a credentials provider so that its error messages include the role. */
   private static AwsCredentialsProvider named(String role, AwsCredentialsProvider provider) {
     return () -> {
       try {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeout the connect and read timeout
  */
 record SnapshotDownload(Duration timeout) {
-  /** A download leaves 1/20 of the disk free for live data. */
+  /** Divisor of the disk size: a download leaves 1/20 of the disk free for live data. */
   private static final int RESERVED_SHARE = 20;
 
   private static final Pattern HEADER_VALUE = Pattern.compile("[^\\x00-\\x08\\x0A-\\x1F\\x7F]*");

@@ -58,7 +58,10 @@ record SnapshotHeader(
     }
   }
 
-  /** Returns a shard's archive path; {@code collection} is a position in the header. */
+  /**
+   * Returns a shard's path in the archive. {@code collection} is an index into the header's list of
+   * collections.
+   */
   static String folder(int collection, int shard) {
     return "collections/" + collection + "/" + shard;
   }

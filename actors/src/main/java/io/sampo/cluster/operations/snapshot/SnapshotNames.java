@@ -16,7 +16,7 @@ import java.util.UUID;
 record SnapshotNames(PeerId self, boolean shared) {
   static final String SUFFIX = ".snapshot";
 
-  /** Longer collection names are replaced by their hash in folder and file names. */
+  /** Maximum length of a collection name within a file name. A longer name is hashed. */
   private static final int MAX_NAME_BYTES = 200;
 
   /** The 255-byte file name limit, minus the suffix of the temporary checksum file. */
