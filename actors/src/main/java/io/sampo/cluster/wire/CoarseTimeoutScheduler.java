@@ -10,7 +10,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Coarse timers for request timeouts, nearly all of which are cancelled. Deadlines are rounded up
- * to a tick, so the timer thread wakes once for many of them, and never in an idle peer.
+ * to a 25 ms tick, so one wakeup of the timer thread handles many of them. The thread does not wake
+ * while the peer is idle.
  */
 public final class CoarseTimeoutScheduler {
   static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
@@ -22,7 +23,7 @@ public final class CoarseTimeoutScheduler {
   private static ScheduledThreadPoolExecutor thread() {
     var daemon = Thread.ofPlatform().daemon().name("sampo-timers").factory();
     var thread = new ScheduledThreadPoolExecutor(1, daemon);
-    // otherwise each response stays reachable until its timeout
+    // Remove cancelled timers at once. Otherwise each retains its response until the deadline.
     thread.setRemoveOnCancelPolicy(true);
     return thread;
   }

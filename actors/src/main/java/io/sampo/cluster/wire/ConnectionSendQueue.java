@@ -29,8 +29,8 @@ final class ConnectionSendQueue {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionSendQueue.class);
 
   /**
-   * The bytes after which a sending thread hands draining over to the event loop. Without this
-   * limit, other senders could keep it busy indefinitely.
+   * Maximum bytes that a sending thread writes before the event loop takes over the queue. Without
+   * this limit, frames from other senders could keep the sending thread busy indefinitely.
    */
   static final long MAX_DRAIN_BYTES = 1 << 20;
 
@@ -64,7 +64,10 @@ final class ConnectionSendQueue {
   private final AtomicLong pendingBytes = new AtomicLong();
   private final Queue<Frame> queue = new ConcurrentLinkedQueue<>();
 
-  /** Set while a thread drains the queue. It also publishes that thread's state to the next one. */
+  /**
+   * True while a thread drains the queue. Updating this flag also makes that thread's writes
+   * visible to the next draining thread.
+   */
   private final AtomicBoolean draining = new AtomicBoolean();
 
   /** The unwritten part of a frame when the socket was full. Owned by the draining thread. */

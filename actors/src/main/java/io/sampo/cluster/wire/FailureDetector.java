@@ -28,7 +28,7 @@ final class FailureDetector {
   /** The silence after which a peer counts as paused or partitioned: three missed heartbeats. */
   private static final Duration SILENCE = Duration.ofMillis(700);
 
-  /** A check that runs this late shows that this process itself was paused. */
+  /** If a liveness check runs late by this much, this process is assumed to have paused. */
   private static final Duration PAUSE_THRESHOLD = Duration.ofMillis(200);
 
   /** The time after a pause of this process during which no peer counts as silent. */

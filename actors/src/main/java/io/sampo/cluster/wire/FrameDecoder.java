@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes frames from a byte stream, on the event loop. It copies each body to its final buffer and
- * retains no Netty buffers. A body's buffer is at most twice the bytes received on the connection
- * so far, whatever length is announced. An invalid or oversized frame closes the connection.
+ * retains no Netty buffers. The length in a frame header is not trusted for allocation: a buffer is
+ * at most twice as large as the data received on the connection so far. An invalid or oversized
+ * frame closes the connection.
  */
 final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);

@@ -22,7 +22,10 @@ public final class FreePortAllocator {
 
   private static final int COUNT = FIRST_EPHEMERAL - FIRST;
 
-  /** {@link #COUNT} divided by the golden ratio, so that nearby process ids start far apart. */
+  /**
+   * Multiplier that maps a process id to its first port. It is {@link #COUNT} divided by the golden
+   * ratio, so that processes with similar ids start at distant ports.
+   */
   private static final int SPREAD = 14_071;
 
   /** The counter that selects the next port, so that none is reused before all have been used. */

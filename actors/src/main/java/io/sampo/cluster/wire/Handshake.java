@@ -11,11 +11,12 @@ import java.util.Optional;
 /// | frame | from | body |
 /// |---|---|---|
 /// | greeting | initiator | its address |
-/// | echo | acceptor | whether it enforces, and its nonce; empty without a key |
+/// | echo | acceptor | whether it requires the API key, and its nonce; empty without a key |
 /// | proof | initiator | its nonce, and its proof over both nonces |
 /// | proof | acceptor | its proof over both nonces; empty if the initiator's was wrong |
 ///
-/// Peers of efaf6ca ignore the body of an echo and send none, so they never get a proof.
+/// Peers that run release efaf6ca cannot authenticate. They ignore the body of an echo frame and
+/// send only empty echo frames, so no proof is sent to them.
 final class Handshake {
   private static final byte[] NOTHING = new byte[0];
   private static final String HINT =
@@ -41,7 +42,10 @@ final class Handshake {
     this.ownNonce = auth.keys().isEmpty() ? NOTHING : PeerApiKeys.nonce();
   }
 
-  /** Returns whether the other end may send messages. Turns false if enforcement begins later. */
+  /**
+   * Returns true if messages from the other end are accepted. For an unauthenticated connection,
+   * this becomes false once this peer starts to require the API key.
+   */
   boolean trustsOther() {
     return stage == Stage.AUTHENTICATED || !auth.isEnforced();
   }

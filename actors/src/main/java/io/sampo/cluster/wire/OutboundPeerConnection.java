@@ -20,7 +20,10 @@ final class OutboundPeerConnection {
   /** The backoff after a refused connection. */
   private static final Duration RECONNECT_BACKOFF = Duration.ofMillis(100);
 
-  /** A connection that closes sooner counts as refused, for example by TLS or by a proxy. */
+  /**
+   * Minimum lifetime of a successful connection. One that closes sooner is treated as refused, for
+   * example by TLS or by a proxy.
+   */
   private static final Duration MIN_CONNECTION_LIFETIME = Duration.ofSeconds(1);
 
   /**

@@ -26,7 +26,10 @@ public record PeerApiKeys(List<String> keys) {
   public static final int NONCE_BYTES = 32;
   public static final int PROOF_BYTES = MAX_KEYS * MAC_BYTES;
 
-  /** The handshake role signed into an HMAC to prevent reflection. Names are wire format. */
+  /**
+   * The sender's role in a handshake. The HMAC includes the role to prevent reflection attacks, so
+   * the constant names are part of the wire format.
+   */
   public enum Purpose {
     CONNECT,
     ACCEPT,
@@ -52,7 +55,8 @@ public record PeerApiKeys(List<String> keys) {
   }
 
   /**
-   * Returns two HMACs of the challenge, one per API key; a single key is used twice. Needs a key.
+   * Returns two HMACs of the challenge, one per API key. If only one key is configured, it is used
+   * for both. At least one key must be configured.
    */
   public byte[] prove(Purpose purpose, byte[] challenge) {
     var proof = ByteBuffer.allocate(PROOF_BYTES);
@@ -77,7 +81,10 @@ public record PeerApiKeys(List<String> keys) {
     return valid;
   }
 
-  /** Computes an HMAC. A zero byte in the prefix keeps it from doubling as a JWT signature. */
+  /**
+   * Computes the HMAC of a challenge. The signed data contains a zero byte, so the result can never
+   * be a valid JWT signature.
+   */
   private static byte[] mac(String key, Purpose purpose, byte[] challenge) {
     try {
       var mac = Mac.getInstance(ALGORITHM);

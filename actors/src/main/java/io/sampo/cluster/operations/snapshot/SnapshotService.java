@@ -344,7 +344,10 @@ public final class SnapshotService implements SnapshotsApi {
     }
   }
 
-  /** Sampo's snapshots are read as they arrive. Qdrant's need random access, so they are saved. */
+  /**
+   * Restores a snapshot from a download stream. A Sampo snapshot is extracted as it arrives. A
+   * Qdrant snapshot needs random access, so it is first saved to a temporary file.
+   */
   private void restoreDownload(InputStream content, SnapshotScope scope, RestoreOptions recovery) {
     var file = temporary();
     try (var in = new PushbackInputStream(content, QdrantData.PROBE_BYTES)) {

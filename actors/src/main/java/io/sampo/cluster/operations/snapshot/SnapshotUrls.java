@@ -121,7 +121,7 @@ public final class SnapshotUrls {
     var text = url.toString();
     int query = text.replace('#', '?').indexOf('?');
     var shown = query < 0 ? text : text.substring(0, query);
-    // An unescaped slash in a password ends the authority early, so the last @ counts.
+    // Cut at the last @ in the URL, because a password may contain an unescaped slash.
     int user = shown.lastIndexOf('@');
     int scheme = shown.indexOf("://");
     return user < 0

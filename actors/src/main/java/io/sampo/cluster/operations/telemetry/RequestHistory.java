@@ -12,8 +12,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts this node's responses of the last 15 minutes by latency. Intervals are numbered from the
- * Unix epoch, so that those of different peers can be added. Thread-safe and lock-free.
+ * Keeps latency histograms of this node's responses for the past 15 minutes, in fixed time
+ * intervals. Intervals are indexed from the Unix epoch, so that the histograms of different peers
+ * can be merged. Thread-safe and lock-free.
  */
 public final class RequestHistory {
   public static final int INTERVAL_SECONDS = 5;
@@ -61,7 +62,7 @@ public final class RequestHistory {
     }
   }
 
-  /** Returns the number of the interval that has not finished yet. */
+  /** Returns the index of the current time interval, counted from the Unix epoch. */
   public long currentInterval() {
     return clock.millis() / (INTERVAL_SECONDS * 1000L);
   }

@@ -21,7 +21,10 @@ public final class RequestSummarizer {
   private static final int MAX_TEXT_BYTES = 128;
   private static final int MAX_CHARACTERS = 4096;
 
-  /** The approximate length of a number, or of the punctuation around another value. */
+  /**
+   * Estimated characters that a number, or the punctuation around any other value, adds to a
+   * summary.
+   */
   private static final int VALUE_CHARACTERS = 8;
 
   /** Fields that are never logged: payloads, and inference options, which may hold an API key. */

@@ -6,8 +6,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A latency histogram with logarithmic buckets, whose quantiles are accurate to 9%. Peers exchange
- * it, so the scale is wire format.
+ * A latency histogram with logarithmic buckets. Its quantiles are accurate to 9%. Peers exchange
+ * these histograms, so the bucket boundaries are part of the wire format.
  *
  * @param buckets the number of responses by bucket, errors included
  */
@@ -34,7 +34,7 @@ public record ResponseCounts(int errors, SortedMap<Integer, Integer> buckets) {
     return new ResponseCounts(errors + other.errors, sum);
   }
 
-  /** Returns the latency that this share of the responses did not exceed; empty without any. */
+  /** Returns the latency at quantile {@code share}, or empty if there are no responses. */
   public Optional<Double> quantileMillis(double share) {
     double left = share * total();
     for (var bucket : buckets.entrySet()) {

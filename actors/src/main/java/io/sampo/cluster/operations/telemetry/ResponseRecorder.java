@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Records the latency and status of the responses of one API, REST or gRPC. Thread-safe. */
 public final class ResponseRecorder {
-  /** Limits tracked collections: clients supply the names, and each costs a few kilobytes. */
+  /**
+   * Maximum number of collections with their own statistics. Clients can send arbitrary collection
+   * names, and each tracked name costs a few kilobytes.
+   */
   private static final int MAX_COLLECTIONS = 10_000;
 
   private final InstantSource clock;

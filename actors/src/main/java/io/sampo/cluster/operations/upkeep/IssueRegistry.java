@@ -39,7 +39,10 @@ public final class IssueRegistry {
   private final InstantSource clock;
   private final Duration slow;
 
-  /** The collection count when issues were last cleared; "too many" is reported only above it. */
+  /**
+   * The number of collections when the issues were last cleared. The too-many-collections issue is
+   * reported again only when the count exceeds this value.
+   */
   private volatile int accepted;
 
   private volatile Supplier<Map<PeerId, Duration>> clockSkews = Map::of;
@@ -129,7 +132,10 @@ public final class IssueRegistry {
     return all;
   }
 
-  /** Reads issues directly from the local replicas, so they last as long as their cause. */
+  /**
+   * Returns the collection's unopenable shards and failed indexes on this peer. These issues are
+   * read from the replicas on each call, so they disappear only when their cause is fixed.
+   */
   private List<Issue> ofReplicas(CollectionEntry entry) {
     var now = clock.instant();
     var found = new ArrayList<Issue>();

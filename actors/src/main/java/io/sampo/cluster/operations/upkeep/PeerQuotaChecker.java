@@ -54,7 +54,10 @@ public final class PeerQuotaChecker {
     return ask.get();
   }
 
-  /** Fails if a poll at most a second old found a peer of the collection over quota. */
+  /**
+   * Fails if any peer that hosts the collection is over quota. The peers' usage is cached for up to
+   * one second.
+   */
   public CompletionStage<Void> admit(CollectionEntry collection) {
     var config = own.config();
     if (!config.enabled()) {

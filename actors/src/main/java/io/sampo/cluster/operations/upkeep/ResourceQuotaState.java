@@ -57,7 +57,9 @@ record ResourceQuotaState(Resource resource, boolean held) {
     return rejected(used, state, "the global quota config");
   }
 
-  /** Returns an error if a collection's own memory limit (no release margin) is exceeded. */
+  /**
+   * Returns an error if a collection's own memory limit is exceeded. This limit has no hysteresis.
+   */
   static Optional<Rejection> ofCollection(OptionalInt memory, @Nullable Long limit) {
     return limit == null || memory.isEmpty() || memory.getAsInt() < limit
         ? Optional.empty()
