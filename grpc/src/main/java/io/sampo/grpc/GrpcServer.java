@@ -131,8 +131,9 @@ public final class GrpcServer {
 
   /**
    * Enables HTTP/2 and disables Pekko's idle and request timeouts, since calls have their own. A
-   * request that fits one frame is delivered as a strict entity, which saves a stream per call.
-   * Pekko may wait for only one byte of it, because a streaming client may not send more.
+   * request that fits in one frame is delivered as a strict (fully buffered) entity, which avoids
+   * creating a stream per call. Pekko is set to wait for only the first byte of a body, because a
+   * streaming client might send nothing more.
    */
   private static ServerSettings http2(ServerSettings settings) {
     return settings

@@ -21,7 +21,7 @@ public record BundledContent(String folder) implements StaticContent {
     if (resource == null) {
       return Optional.empty();
     }
-    // Unlike a timestamp, a checksum is the same on all peers behind a load balancer.
+    // Version the file by its checksum. A timestamp could differ between load-balanced peers.
     try (var in = new CheckedInputStream(resource.openStream(), new CRC32C())) {
       long size = in.transferTo(OutputStream.nullOutputStream());
       return Optional.of(new Asset(size, in.getChecksum().getValue(), resource::openStream));

@@ -12,7 +12,10 @@ import java.util.function.Consumer;
 
 /** Summarizes a JSON body for the slow request log, by the rules of {@link RequestSummarizer}. */
 final class JsonRequestSummary {
-  /** How much of a request body is parsed for its summary: several vectors and a filter. */
+  /**
+   * Maximum bytes of a request body to parse for its summary. This is enough for several vectors
+   * and a filter.
+   */
   private static final int MAX_PARSED_BYTES = 256 << 10;
 
   private static final JsonFactory JSON = new JsonFactory();
@@ -51,7 +54,10 @@ final class JsonRequestSummary {
     }
   }
 
-  /** Passes a container to its parent before filling it, so that it survives a parse error. */
+  /**
+   * Summarizes the current JSON value and passes the result to {@code parent}. An object or array
+   * is passed before it is filled, so that a parse error leaves a partial summary.
+   */
   private void value(String field, int depth, Consumer<JsonNode> parent) throws IOException {
     var token = in.currentToken();
     if (!summary.admits(field, depth)) {

@@ -16,13 +16,16 @@ import org.slf4j.LoggerFactory;
  * Decides whether this peer's two cluster ports require the API key. Thread-safe.
  *
  * <p>Peers of release efaf6ca cannot authenticate, so enforcement starts only when all other
- * members have authenticated, or one that already enforces has. It then lasts until the process
- * ends.
+ * members have authenticated, or when an authenticated member already requires the key. Enforcement
+ * then lasts until the process ends.
  */
 public final class PeerAuth {
   private static final Logger LOG = LoggerFactory.getLogger(PeerAuth.class);
 
-  /** Each warning is logged once per period; a rejected peer reconnects ten times a second. */
+  /**
+   * Minimum interval between identical warnings. It is needed because a rejected peer reconnects
+   * ten times a second.
+   */
   private static final Duration WARNING_PERIOD = Duration.ofSeconds(30);
 
   private static final int MAX_WARNINGS_PER_PERIOD = 32;
@@ -106,7 +109,10 @@ public final class PeerAuth {
     review();
   }
 
-  /** Records an outgoing connection's handshake result. Incoming ones can claim any address. */
+  /**
+   * Records the handshake result of an outgoing connection. Incoming connections are not recorded,
+   * because their sender can claim any address.
+   */
   synchronized void connected(PeerAddress to, Outcome outcome) {
     outcomes.put(to, outcome);
     review();

@@ -88,8 +88,8 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /**
-   * Returns a peer's {@link PeerProtocolVersions} version; the oldest supported one until it
-   * connects.
+   * Returns a peer's {@link PeerProtocolVersions} version. If the peer has not connected yet,
+   * returns the oldest supported version.
    */
   public int protocolOf(PeerAddress peer) {
     return peer.equals(self)

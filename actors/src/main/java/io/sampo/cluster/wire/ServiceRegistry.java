@@ -53,8 +53,9 @@ final class ServiceRegistry {
   }
 
   /**
-   * Fails a request for a service that is not registered yet, since most callers retry. Requests
-   * for replicas wait instead, because an error would make the caller treat the replica as failed.
+   * Handles a request for a service that is not registered yet. Most requests fail at once, since
+   * most callers retry. Requests to replicas wait for the service instead, because an error would
+   * make the caller treat the replica as failed.
    */
   private Responses respondUnregistered(PeerRpcService asked, PeerAddress from, byte[] body) {
     if (!asked.isWatched()) {

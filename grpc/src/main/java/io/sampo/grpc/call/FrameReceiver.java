@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the single frame of a unary request. It reserves memory for the whole frame as soon as
- * the header gives its length, so concurrent uploads queue instead of each holding a part of what
- * they need.
+ * the header gives the length. When memory is short, concurrent uploads therefore wait in turn
+ * rather than block each other with partial reservations.
  *
  * <p>After an error it discards the rest of the request. An earlier response would reset the
  * stream, and the client might see only the reset. Not thread-safe.

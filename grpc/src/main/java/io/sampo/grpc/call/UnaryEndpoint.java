@@ -81,7 +81,7 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
     long startedNanos = context.clock().getAsLong();
     var memory = context.memory().open(MemoryBudget.Use.REQUEST);
     var receiver = new FrameReceiver(maxMessageBytes, memory);
-    // A cancelled call holds its permit until its work is done.
+    // A cancelled call counts against the concurrency limit until its work is done.
     boolean admitted = context.calls().tryAcquire();
     if (!admitted) {
       receiver.reject(
@@ -194,9 +194,9 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
   }
 
   /**
-   * Tries the fast path, and then the generated parser. If the fast path lacks only memory, it
-   * waits for that: the parser may need more than the whole budget, which would be a permanent
-   * error.
+   * Decodes a message with the fast path, or else with the generated parser. If the fast path fails
+   * only for lack of memory, this method waits for memory and retries. Falling back could fail the
+   * request permanently, because the generated parser may need more than the whole budget.
    */
   private CompletionStage<Q> decode(ByteBuffer message, long encodedBytes, Reservation memory) {
     var fastBytes = new AtomicLong();

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 public final class CollectionRequestMapper {
   private CollectionRequestMapper() {}
 
-  // javac drops annotations inside the parameter types of a compact constructor
+  // NullAway reports false errors here, because javac drops the annotations inside the parameter
+  // types of a compact constructor.
   @SuppressWarnings("NullAway")
   public static NewCollection create(Collections.CreateCollection create) {
     return new NewCollection(

@@ -34,7 +34,10 @@ public final class ResponseHeapEstimator {
   private static final long LIST_BYTES = 200;
   private static final long STRUCT_BYTES = 320;
 
-  /** Size up to which a response sends dense vectors twice, in the new and the deprecated field. */
+  /**
+   * Maximum extra heap reserved for duplicate dense vectors. Small responses carry each vector in
+   * both the current and the deprecated field.
+   */
   private static final long MAX_DOUBLED_BYTES = 4 << 20;
 
   private ResponseHeapEstimator() {}

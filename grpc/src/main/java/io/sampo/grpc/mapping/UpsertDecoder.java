@@ -65,7 +65,10 @@ public final class UpsertDecoder {
 
   private static final int MAX_OTHER_BYTES = 1024;
 
-  /** Size limit of a point on the fast path, which bounds its unaccounted scratch memory. */
+  /**
+   * Maximum encoded size of a point on the fast path. It bounds the scratch buffers, which are not
+   * charged to the memory budget.
+   */
   private static final int MAX_POINT_BYTES = 64 << 10;
 
   private static final int MAX_DEPTH = 8;
@@ -199,7 +202,10 @@ public final class UpsertDecoder {
     return values;
   }
 
-  /** Transcodes a payload field to CBOR. Its siblings' key hashes start at {@code firstKey}. */
+  /**
+   * Transcodes one field of a payload object to CBOR. {@code firstKey} is the index of the object's
+   * first entry in the array of key hashes, which is used to detect duplicate keys.
+   */
   private void member(CborWriter out, int firstKey, int depth) throws IOException {
     int outer = enter();
     require(in.readTag() == MAP_KEY && keyCount < MAX_OPEN_KEYS);

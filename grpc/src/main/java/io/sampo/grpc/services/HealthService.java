@@ -70,9 +70,8 @@ public final class HealthService {
 
   /** Sends the status at once, and again whenever it changes. */
   private Source<HealthCheckResponse, NotUsed> watch(Source<HealthCheckRequest, NotUsed> requests) {
-    // Waits for the end of the request. Cancelling it earlier makes Pekko reset the stream, and
-    // fail
-    // the whole connection if a status is already queued.
+    // Wait for the end of the request stream. Cancelling the stream earlier makes Pekko reset it,
+    // and also fails the whole connection if a status message is already queued.
     return requests
         .grouped(2)
         .take(1)

@@ -117,7 +117,8 @@ public final class SnapshotsService {
   }
 
   /**
-   * Returns the work's result. With {@code wait=false}, returns none at once and logs a failure.
+   * Returns the result of {@code work}. If the request sets wait=false, returns empty at once. The
+   * work then continues in the background, and any failure is logged.
    */
   private static <T> CompletionStage<Optional<T>> awaited(
       Call<? extends Message> call, CompletionStage<T> work) {
