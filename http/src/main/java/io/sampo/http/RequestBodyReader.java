@@ -12,7 +12,10 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Sink;
 
-/** Reads request bodies into arrays, or drops them, within the size limit and the memory budget. */
+/**
+ * Reads request bodies into byte arrays, enforcing the size limit and the memory budget. Also
+ * discards bodies that are not needed.
+ */
 final class RequestBodyReader {
   /** Largest unneeded body that is drained. For a larger one, the connection is closed instead. */
   private static final long MAX_DISCARDED_BYTES = 256L << 20;
@@ -32,8 +35,9 @@ final class RequestBodyReader {
   }
 
   /**
-   * Waits until there is memory to read the body. A body of known length reserves twice that, which
-   * usually covers parsing too. Fails if the body is too large or the budget has no room.
+   * Reserves memory for the body, and completes when the memory is available. If the length is
+   * known, twice the length is reserved, which usually covers parsing too. Fails if the body is too
+   * large or the memory budget is exhausted.
    */
   CompletableFuture<Void> admit(HttpRequest request, Reservation memory) {
     long length = request.entity().getContentLengthOption().orElse(0);
@@ -73,7 +77,8 @@ final class RequestBodyReader {
         .runFold(
             new BodyBuffer(announced, maxBytes, memory),
             (buffer, chunk) -> {
-              // a client's later chunks are usually as large as its first
+              // Shrink the chunk buffer's reservation to the size of the first chunk. A client's
+              // later chunks usually have the same size.
               if (buffer.isUntouched()) {
                 memory.shrink(Math.max(0, chunkAllowance(request) - chunk.length()));
               }
@@ -84,9 +89,9 @@ final class RequestBodyReader {
   }
 
   /**
-   * Drains an unneeded request body, so that a client that is still sending sees the response.
-   * Skips this for a huge body, or a chunked one that {@code memory} has no room for; the
-   * connection is then closed.
+   * Drains an unneeded request body, so that a client that is still sending sees the response. The
+   * connection is closed instead if the body is very large, or if it is chunked and no memory can
+   * be reserved for a chunk.
    */
   CompletionStage<?> discard(HttpRequest request, Reservation memory) {
     var entity = request.entity();

@@ -306,7 +306,7 @@ final class RequestHandler {
                     system.executionContext()));
   }
 
-  /** Calls the endpoint, and offers the request to the slow request log when it ends. */
+  /** Calls the endpoint, and reports the duration of the call to the slow request log. */
   private CompletionStage<RestResponse> profiled(AuthenticatedRequest call, byte[] body) {
     var clock = settings.nanoClock();
     long start = clock.getAsLong();
@@ -323,7 +323,10 @@ final class RequestHandler {
                         JsonRequestSummary::of));
   }
 
-  /** Runs {@code work} once memory is reserved ({@code admitted}), or drops the body and fails. */
+  /**
+   * Runs {@code work} when the memory reservation {@code admitted} completes. If the reservation
+   * fails, discards the request body and returns the failure.
+   */
   private CompletionStage<RestResponse> once(
       CompletableFuture<Void> admitted,
       AuthenticatedRequest call,

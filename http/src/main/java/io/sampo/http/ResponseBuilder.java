@@ -104,7 +104,7 @@ record ResponseBuilder(LongSupplier nanoClock, @Nullable UsageAccount usage) {
     return encoding.isEmpty() ? response : encoded(response, encoding.get());
   }
 
-  /** Adapts a chunked response for HTTP/1.0 clients: it ends by closing the connection. */
+  /** Converts a chunked response to a close-delimited one if the client uses HTTP/1.0. */
   static HttpResponse framedFor(HttpRequest request, HttpResponse response) {
     var entity = response.entity();
     return entity.isChunked() && request.protocol().equals(HttpProtocols.HTTP_1_0)

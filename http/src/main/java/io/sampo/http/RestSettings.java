@@ -41,7 +41,10 @@ public record RestSettings(
   /** Default limit on concurrent requests, so that waiting ones cannot fill the heap. */
   public static final int DEFAULT_MAX_REQUESTS = 1024;
 
-  /** Default idle connection timeout, longer than common clients keep connections pooled. */
+  /**
+   * Default idle connection timeout. It exceeds the time for which common clients keep an idle
+   * connection in their pool.
+   */
   public static final Duration DEFAULT_KEEP_ALIVE = Duration.ofMinutes(2);
 
   public RestSettings {

@@ -19,8 +19,9 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.stream.javadsl.StreamConverters;
 
 /**
- * Responses that carry a snapshot. A stored snapshot also serves one byte range, so that clients
- * can resume a download (RFC 9110, section 14). Any other {@code Range} gets the whole file.
+ * Builds the responses to snapshot downloads. Clients can request a single byte range of a stored
+ * snapshot to resume a download (RFC 9110, section 14). For any other Range header, the whole file
+ * is sent.
  */
 final class SnapshotDownloadResponder {
   /** Bytes of a file that are read and sent at a time. */

@@ -17,6 +17,8 @@ public interface StaticContent {
   /** Looks up a file by a relative path, none of whose segments starts with a dot. May block. */
   Optional<Asset> find(String path) throws IOException;
 
-  /** Returns true for Sampo's own dashboard, and false for an application of the operator's. */
+  /**
+   * Returns true for Sampo's built-in dashboard, and false for files that the operator supplies.
+   */
   boolean isBundled();
 }

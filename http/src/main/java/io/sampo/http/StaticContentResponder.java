@@ -36,7 +36,10 @@ final class StaticContentResponder {
   private static final String ROOT = "dashboard";
   private static final int CHUNK_BYTES = 32 << 10;
 
-  /** Limits concurrent downloads, which need no key and each hold a file and a compressor. */
+  /**
+   * Maximum number of concurrent downloads. Downloads need no API key, and each one holds an open
+   * file and a compressor.
+   */
   private static final int MAX_DOWNLOADS = 128;
 
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
@@ -52,7 +55,10 @@ final class StaticContentResponder {
           RawHeader.create("x-frame-options", "DENY"),
           RawHeader.create("referrer-policy", "no-referrer"));
 
-  /** Security headers of the bundled dashboard. They could break a user's own application. */
+  /**
+   * Security headers that are sent only with the bundled dashboard. They could break a web
+   * application that the operator supplies.
+   */
   private static final List<HttpHeader> STRICT_HEADERS =
       List.of(
           RawHeader.create(
@@ -87,7 +93,8 @@ final class StaticContentResponder {
 
   private HttpResponse lookUp(HttpRequest request, List<String> segments) {
     boolean endsInSlash = request.getUri().getPathString().endsWith("/");
-    // Our relative links need the slash, whereas Qdrant's web UI finds the API only without it.
+    // Redirect to add a trailing slash, which the bundled dashboard's relative links need. Other
+    // content is not redirected: Qdrant's web UI finds the API only without the slash.
     if (segments.isEmpty() && !endsInSlash && content.isBundled()) {
       return status(StatusCodes.FOUND).addHeader(RawHeader.create("location", ROOT + "/"));
     }
@@ -111,7 +118,7 @@ final class StaticContentResponder {
 
   private HttpResponse send(HttpRequest request, StaticContent.Asset asset, ContentType type) {
     var tag = "\"%x-%x\"".formatted(asset.sizeBytes(), asset.version());
-    // The tag is weak, because it also stands for the compressed file.
+    // The ETag is weak, because the compressed and uncompressed responses share it.
     var response = HttpResponse.create().addHeader(RawHeader.create("etag", "W/" + tag));
     var cached = header(request, "if-none-match");
     if (cached.contains(tag) || cached.equals("*")) {

@@ -31,7 +31,10 @@ final class DecimalParser {
 
   private static final long MIDPOINT = 1L << 28;
 
-  /** Error bound in double ulps: closer than this to a float midpoint, the JDK parser decides. */
+  /**
+   * Error bound of the fast path, in ulps of a double. If the result is this close to the midpoint
+   * between two floats, the JDK's parser is used instead.
+   */
   private static final long MARGIN = 8;
 
   private DecimalParser() {}

@@ -3,8 +3,9 @@ package io.sampo.http.json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a body is not valid JSON or has the wrong structure. Readers add the JSON path as it
- * propagates. It has no stack trace, because one is thrown for each variant that does not match.
+ * Thrown when a body is not valid JSON or has the wrong structure. Readers add the JSON path as the
+ * exception propagates. The stack trace is omitted, because parsing a union throws this exception
+ * for each variant that does not match.
  */
 public final class JsonFormatException extends RuntimeException {
   private static final long serialVersionUID = 1L;

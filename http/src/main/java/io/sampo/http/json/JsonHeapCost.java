@@ -21,7 +21,10 @@ public final class JsonHeapCost {
   /** Estimated heap bytes per byte of a string with escapes or non-ASCII characters. */
   static final int UTF8_BYTE = 6;
 
-  /** Estimated heap bytes per vector component: parsed, normalized and in the WAL record. */
+  /**
+   * Estimated heap bytes per vector component. Covers three copies: the parsed vector, the
+   * normalized vector and the WAL record.
+   */
   static final int FLOAT = 3 * Float.BYTES;
 
   /** Estimated heap bytes per byte of a payload's JSON. */
@@ -30,7 +33,7 @@ public final class JsonHeapCost {
   /** Estimated heap overhead in bytes per uploaded point, or per entry of a columnar batch. */
   public static final int POINT = 160;
 
-  /** Estimated heap bytes per character of a tokenized text, if every short word is distinct. */
+  /** Estimated heap bytes per character of tokenized text, assuming short, distinct words. */
   private static final int TOKENIZED_CHAR = 16;
 
   private static final List<String> TOKENIZED_MEMBERS = List.of("text", "text_any", "phrase");

@@ -29,7 +29,7 @@ public final class JsonReader {
     NULL
   }
 
-  /** Vector length from which growing its array is charged to the memory budget. */
+  /** Vector length at or above which growth of the float array is charged to the memory budget. */
   private static final int LONG_VECTOR = 1 << 14;
 
   private final JsonCursor text;
@@ -270,7 +270,8 @@ public final class JsonReader {
   }
 
   /**
-   * Parses the next value as a tree and converts it; releases 3/4 of the tree's reserved memory.
+   * Parses the next value as a tree and converts it. Then releases three quarters of the memory
+   * reserved for the tree; the rest covers the converted value.
    */
   public <T> T convert(Function<Json, T> conversion) {
     long before = memory.chargedBytes();

@@ -7,9 +7,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A path in a request body, as validation errors name it; this is not always the JSON path. Readers
- * record violations here and continue, because a format error takes precedence over a validation
- * error. All paths below one root share the recorded violations.
+ * A location in a request body, as it appears in validation errors. It can differ from the JSON
+ * path. Readers record violations here and continue parsing, because a later format error takes
+ * precedence. All paths derived from one root share the recorded violations.
  */
 public final class ValidationPath {
   private final Found found;
@@ -58,7 +58,10 @@ public final class ValidationPath {
     return value;
   }
 
-  /** Records a non-validation error, returned only if the body is otherwise valid. First wins. */
+  /**
+   * Records an error other than a validation error. The client receives it only if the body is
+   * otherwise valid. Only the first such error is kept.
+   */
   public void reject(Rejection rejection) {
     if (found.rejection == null) {
       found.rejection = rejection;

@@ -26,7 +26,10 @@ public final class DiagnosticsReader {
 
   private DiagnosticsReader() {}
 
-  /** Reads a change that keeps the omitted settings. As in Qdrant, {@code log_file} is ignored. */
+  /**
+   * Reads a partial update of the log settings. Omitted settings keep their values. As in Qdrant,
+   * "log_file" is ignored.
+   */
   public static UnaryOperator<LogControl.Settings> loggerChange(Json json) {
     var fields = JsonObjectAccessor.of(json, "LoggerConfig");
     var console = outputChange(fields);
@@ -84,7 +87,10 @@ public final class DiagnosticsReader {
         Objects.requireNonNullElse(limit, DEFAULT_AUDIT_LIMIT).intValue());
   }
 
-  /** Rejects unknown fields, because an empty result would suggest that nothing happened. */
+  /**
+   * Reads the filters of an audit log query. Unknown fields are rejected: they would match no
+   * entry, which would wrongly suggest that no such requests were made.
+   */
   private static Map<String, String> filters(Json json) {
     JsonObjectAccessor.of(json, "AuditLogFilters").only(AuditEntry.FIELDS.toArray(String[]::new));
     var filters = JsonValueConverters.map(json, JsonValueConverters::text);

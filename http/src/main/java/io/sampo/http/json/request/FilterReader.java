@@ -56,7 +56,10 @@ public final class FilterReader {
     return new Filter.MinShould(conditions, minCount);
   }
 
-  /** Reads a condition. Its type is the first one whose identifying field is present. */
+  /**
+   * Reads a condition. The condition types are tried in order, and the first type whose identifying
+   * field (such as "key" or "is_empty") is present is used.
+   */
   static Condition condition(Json json, ValidationPath at) {
     var fields = JsonObjectAccessor.of(json, "Condition");
     if (fields.has("key")) {

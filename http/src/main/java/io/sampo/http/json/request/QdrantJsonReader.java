@@ -41,7 +41,10 @@ public final class QdrantJsonReader implements QdrantJson {
     return read(filter, FilterReader::filter);
   }
 
-  /** A create request has the same members, except that it has those of {@code params} inline. */
+  /**
+   * Reads a stored collection configuration with the parser for create requests. The two formats
+   * have the same fields, except that a create request has the fields of "params" at the top level.
+   */
   private static CollectionConfig collection(Json json, ValidationPath at) {
     var members = new LinkedHashMap<>(JsonValueConverters.object(json));
     members.putAll(

@@ -38,7 +38,10 @@ final class VectorValidation {
     return new VectorValue.Multi(flat, dimension);
   }
 
-  /** Reports to {@code at} if indices repeat or their count differs from {@code values}. */
+  /**
+   * Validates a sparse vector: its indices must be unique, and their count must equal the value
+   * count {@code values}. Validation errors go to {@code at}.
+   */
   static void sparse(int[] indices, int values, ValidationPath at) {
     if (indices.length != values) {
       at.member("values").reportCustom("must be the same length as indices");

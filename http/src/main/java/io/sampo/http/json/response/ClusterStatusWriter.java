@@ -282,7 +282,10 @@ public final class ClusterStatusWriter {
     }
   }
 
-  /** Writes a replica's history as one generation, or none before the first operation. */
+  /**
+   * Writes a replica's history: its version and a "generations" array. The array is empty before
+   * the replica's first operation, and has one entry afterwards.
+   */
   static void history(ReplicaHistory history, JsonObjectWriter members) throws IOException {
     members.object(
         "history",

@@ -32,7 +32,10 @@ public final class CollectionConfigWriter {
     return body.toBytes();
   }
 
-  /** Writes a configuration for telemetry, where clients require the rescoring strategy. */
+  /**
+   * Writes a collection's configuration for telemetry. The rescoring strategy is written even if it
+   * is unset, because clients require the field.
+   */
   static void telemetry(CollectionConfig config, JsonGenerator out) throws IOException {
     write(config, Objects.requireNonNullElse(config.rescoring(), RescoringStrategy.AUTO), out);
   }

@@ -106,7 +106,7 @@ final class CollectionTelemetryWriter {
     out.writeEndArray();
   }
 
-  /** Maps a stage to one of the three that Qdrant's clients accept. */
+  /** Maps a resharding stage to one of the three stages that Qdrant's clients accept. */
   private static ReshardingStage stage(ReshardingStage stage) {
     return stage.readsUseNewRing() ? stage : ReshardingStage.MIGRATING_POINTS;
   }

@@ -202,7 +202,10 @@ public final class PagedResultWriter {
     out.writeEndObject();
   }
 
-  /** Writes a paged list of groups or batch results, each of whose hits may span several pages. */
+  /**
+   * Writes a paged list of groups or batch results. The hits of one group or result may span
+   * several pages.
+   */
   private static final class Nested<T> implements Part<GroupOrBatchPage<T>> {
     private final JsonValueWriter beforeHits;
     private final Function<T, List<ScoredPoint>> hits;

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Writes a client's permissions with the letters of a JWT's {@code access} claim. */
+/**
+ * Writes a client's permissions as JSON. Access levels use the same codes as a JWT's "access"
+ * claim, such as "r" for read and "m" for manage.
+ */
 public final class RightsWriter {
   private RightsWriter() {}
 

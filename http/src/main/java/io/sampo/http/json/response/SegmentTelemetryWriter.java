@@ -144,7 +144,10 @@ final class SegmentTelemetryWriter {
             });
   }
 
-  /** Derives the unique UUID that clients expect from a segment's collection, shard and number. */
+  /**
+   * Derives a unique UUID for a segment from its collection, shard id and segment id. Clients
+   * expect segments to be identified by UUIDs.
+   */
   static UUID id(String collection, int shard, int segment) {
     var name = collection + '/' + shard + '/' + segment;
     return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));

@@ -44,7 +44,10 @@ public final class SnapshotInfoWriter {
     out.writeEndArray();
   }
 
-  /** Writes a backup with its total size and the bytes that it added to earlier backups. */
+  /**
+   * Writes a backup's description, including its total size and the size of the files that no
+   * earlier backup contained.
+   */
   public static void backup(Backup backup, JsonGenerator out) throws IOException {
     out.writeStartObject();
     out.writeStringField("name", backup.name());
