@@ -277,7 +277,7 @@ public final class AotTrainingRun {
         info -> info.contains("green") && !info.contains("\"indexed_vectors_count\":0"));
   }
 
-  /** Searches by the graph, by a scan of quantized vectors, exactly, and with a filter. */
+  /** Runs four kinds of search: HNSW, a scan of quantized vectors, exact, and filtered. */
   private void searchIndex(Server server) throws Exception {
     for (var option :
         List.of(

@@ -40,7 +40,7 @@ final class AuditFileSearch {
 
   private AuditFileSearch() {}
 
-  /** Returns the matching entries that were written last, in reverse order. */
+  /** Returns the most recently written entries that match the query, newest first. */
   static List<AuditEntry> search(Path folder, AuditQuery query, Deadline deadline) {
     try (var files = Files.list(folder)) {
       var newestFirst =

@@ -35,7 +35,8 @@ record ClusterArguments(
     record Joining(PeerUri bootstrap, Optional<PeerUri> uri) implements StartMode {}
 
     /**
-     * The peer restarts as a member, and rejoins only if it was removed and has a bootstrap peer.
+     * The peer restarts with its stored consensus state. If it was removed from the cluster and a
+     * bootstrap peer is configured, it joins again.
      *
      * @param uri if empty, the stored address
      */

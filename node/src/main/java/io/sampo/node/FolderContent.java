@@ -12,7 +12,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves the files of {@code service.static_content_dir}, except by links that lead out of it. */
+/**
+ * Serves the files in the directory set by service.static_content_dir. Symbolic links that point
+ * outside the directory are not served.
+ */
 record FolderContent(Path folder) implements StaticContent {
   private static final Logger LOG = LoggerFactory.getLogger(FolderContent.class);
 

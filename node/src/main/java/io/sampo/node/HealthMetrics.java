@@ -5,7 +5,7 @@ import io.sampo.cluster.operations.diagnostics.NodeHealth;
 import java.util.Optional;
 import kamon.metric.MetricBuilding;
 
-/** Gauges for a node's readiness and for its view of the other peers. */
+/** Gauges for a node's readiness and for the state of the other peers as this node sees it. */
 final class HealthMetrics {
   private HealthMetrics() {}
 

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lowers the priority of the JIT compiler threads, which can take half of a small machine whenever
- * the workload changes.
+ * Lowers the priority of the JIT compiler threads. On a small machine, they can use half of the CPU
+ * time whenever the workload changes.
  */
 final class JitThreadPriority {
   private static final Logger LOG = LoggerFactory.getLogger(JitThreadPriority.class);
@@ -18,7 +18,10 @@ final class JitThreadPriority {
 
   private JitThreadPriority() {}
 
-  /** Lowers the priority of existing compiler threads. Only large machines start more later. */
+  /**
+   * Lowers the priority of the compiler threads that are running now. The JVM starts additional
+   * ones later only on large machines.
+   */
   static void lowerPriority() {
     try (var threads = Files.newDirectoryStream(THREADS)) {
       for (var thread : threads) {

@@ -156,7 +156,10 @@ final class JsonAuditLog implements AuditLog {
     return ErrorTextTruncator.abbreviate(field, MAX_FIELD_BYTES);
   }
 
-  /** Returns the client's address. In {@code X-Forwarded-For} it is first, before any proxies. */
+  /**
+   * Returns the client's address. If X-Forwarded-For is used, the client is the header's first
+   * entry; the remaining entries are proxies.
+   */
   private String client(Optional<InetAddress> from, Function<String, Optional<String>> headers) {
     return (settings.trustsForwarded() ? headers.apply(FORWARDED) : Optional.<String>empty())
         .map(all -> all.split(",", 2)[0].strip())

@@ -52,7 +52,8 @@ final class KamonRegistry {
       NodeHealth health,
       List<CollectionTelemetry> collections,
       Anonymization anonymity) {
-    // A registry per scrape, because the labels depend on the request and on the current replicas.
+    // Create a new registry for each scrape, because the labels depend on the request and on the
+    // current replicas.
     var samples = new Instruments(KamonConfig.registry());
     process.record(samples);
     HealthMetrics.record(samples, health);

@@ -111,8 +111,8 @@ final class LogbackControl implements LogControl {
   }
 
   /**
-   * Opens the log file's appender. A {@link FileAppender} would not start while the previous one
-   * has the file open.
+   * Opens the log file with a stream appender. A {@link FileAppender} is not used, because it
+   * refuses to start while the previous appender has the same file open.
    */
   private OutputStreamAppender<ILoggingEvent> openFile(Output output) {
     var appender = new OutputStreamAppender<ILoggingEvent>();

@@ -48,7 +48,10 @@ public final class Logging extends ContextAwareBase implements Configurator {
     context.getLogger("org.apache.pekko.stream.Materializer").setLevel(Level.ERROR);
   }
 
-  /** Returns the control for changing the logging that was configured with these settings. */
+  /**
+   * Returns a handle for changing the log settings at run time. {@code settings} are the settings
+   * with which logging was started.
+   */
   static LogbackControl control(LogSettings settings) {
     return new LogbackControl((LoggerContext) LoggerFactory.getILoggerFactory(), settings);
   }

@@ -77,7 +77,8 @@ public final class Main {
               ? pod.get().start(cluster, snapshots)
               : Node.start(loaded.settings(), cluster, snapshots);
       shutdown.stops(node);
-      // The image's entrypoint enters recovery mode only after a crash without the marker.
+      // Write the ready marker file once the shards are loaded. The container's entrypoint starts
+      // recovery mode only if the process crashes before this file exists.
       node.whenLoaded(initFile::write);
     } catch (StartFailure e) {
       log.debug("Start failed", e);
@@ -90,8 +91,9 @@ public final class Main {
   }
 
   /**
-   * Caches DNS answers for one second, unless JVM options say otherwise. The defaults of 30 s, and
-   * 10 s for unknown names, would cut off a peer that restarts at a new address for that long.
+   * Caches DNS answers for one second, unless JVM options override this. The JVM's defaults are 30
+   * s, and 10 s for failed lookups. A peer that restarts at a new address would be unreachable
+   * until the cached answer expires.
    */
   private static void shortenDnsCache() {
     for (var ttl : List.of("ttl", "negative.ttl")) {

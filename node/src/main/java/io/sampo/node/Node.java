@@ -54,8 +54,9 @@ final class Node {
   private static final Duration LAST_REQUESTS = Duration.ofMillis(200);
 
   /**
-   * Shutdown delay before a Kubernetes pod closes idle connections. A Service does not retry a
-   * request that races with the close, so clients that send one in this time are told to reconnect.
+   * Shutdown delay before a Kubernetes pod closes idle connections. During the delay, responses
+   * tell clients to reconnect. This is needed because a Kubernetes Service does not retry a request
+   * whose connection is being closed.
    */
   private static final Duration LAST_REQUESTS_IN_POD = Duration.ofSeconds(3);
 
@@ -88,14 +89,14 @@ final class Node {
   }
 
   /**
-   * Starts a node. Health checks succeed as soon as the metadata is loaded. A standalone node
-   * returns when all shards serve.
+   * Starts a node. Health checks succeed as soon as the metadata is loaded. On a standalone node,
+   * this method returns when all shards can serve requests.
    */
   static Node start(
       NodeSettings settings, ClusterArguments arguments, StartupSnapshotRestore snapshots)
       throws StartFailure {
     var storageLock = StorageLock.take(settings.storage().storagePath());
-    // In parallel, because reading the metadata takes about as long as starting the actor system.
+    // Start the actor system while the metadata is being read. Both take about the same time.
     var system =
         CompletableFuture.supplyAsync(
             () -> dataPlane(settings), task -> new Thread(task, "sampo-start").start());
@@ -248,7 +249,10 @@ final class Node {
     }
   }
 
-  /** Logs the result of opening shards. A peer survives a failure, as others may have the shard. */
+  /**
+   * Logs the result of opening a cluster peer's shards. A failure does not stop the peer, because
+   * other peers may have replicas of the failed shard.
+   */
   private static void loadedAsPeer(LocalNode opened, @Nullable Throwable failure) {
     if (failure == null) {
       logLoaded(opened);
@@ -343,7 +347,10 @@ final class Node {
     return Optional.ofNullable(warmup);
   }
 
-  /** Runs the callback once every shard has opened or failed to; a peer starts before that. */
+  /**
+   * Runs the callback once every shard has opened or failed to open. In a cluster, this can happen
+   * after startup has returned.
+   */
   void whenLoaded(Runnable reaction) {
     Objects.requireNonNull(local).loaded().whenComplete((_, _) -> reaction.run());
   }
@@ -361,7 +368,10 @@ final class Node {
             });
   }
 
-  /** Marks this peer as a pod, which {@link #stop} drains first if it will not return. */
+  /**
+   * Marks this peer as running in a Kubernetes pod. {@link #stop} then drains the peer first if the
+   * pod is being removed by a scale-down.
+   */
   void runsInPod(ScaleDownDrain drain) {
     scaleDown = drain;
   }
@@ -410,7 +420,8 @@ final class Node {
   private void close(List<ServerBinding> closing) {
     servers.removeAll(closing);
     endAll(closing, ServerBinding::unbind);
-    // End keep-alive only after the unbind, because a client that reconnects during it is dropped.
+    // Disable keep-alive only after the ports are unbound. Otherwise, clients would reconnect
+    // during the unbind, and those new connections would be dropped.
     serving = false;
     awaitLastRequests(scaleDown == null ? LAST_REQUESTS : LAST_REQUESTS_IN_POD);
     endAll(closing, server -> server.terminate(SHUTDOWN_GRACE));
@@ -421,7 +432,10 @@ final class Node {
     servers.stream().map(how).toList().forEach(end -> await(end, "a server"));
   }
 
-  /** Waits briefly for requests still being sent, which closing idle connections would drop. */
+  /**
+   * Sleeps for {@code delay}, so that requests in transit can arrive before idle connections are
+   * closed.
+   */
   private static void awaitLastRequests(Duration delay) {
     try {
       TimeUnit.NANOSECONDS.sleep(delay.toNanos());

@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * Checks that all of this node's ports are free before it joins a cluster. A peer that joined and
- * then exited over a port would leave the cluster with an unreachable voter.
+ * then exited because of a port conflict would leave the cluster with an unreachable voter.
  */
 final class PortAvailabilityCheck {
   private PortAvailabilityCheck() {}

@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Recognises a storage folder that Qdrant wrote. Sampo has its own format but uses some of the same
- * file names, so starting on it would overwrite Qdrant's files. Only reads.
+ * file names, so starting on such a folder would overwrite Qdrant's files. The check writes
+ * nothing.
  */
 final class QdrantStorageDetector {
   private static final Logger LOG = LoggerFactory.getLogger(QdrantStorageDetector.class);

@@ -15,8 +15,8 @@ import kamon.tag.TagSet;
 /** Gauges for the state and lag of replicas, the availability of shards, and shard transfers. */
 record ReplicaMetrics(MetricBuilding kamon, Anonymization anonymity) {
   /**
-   * Placeholder for the backslash of label escapes, replaced after formatting because Kamon would
-   * double a real one. Collection names cannot contain it.
+   * Placeholder for the backslash in escaped label values. Kamon would double a real backslash, so
+   * the placeholder is replaced after formatting. Collection names cannot contain this character.
    */
   static final char ESCAPE = '\0';
 

@@ -31,7 +31,10 @@ final class ReverseLineReader {
         .onClose(reader::close);
   }
 
-  /** Returns the complete lines of the previous block, or none at the start of the file. */
+  /**
+   * Reads the preceding block of the file, and returns its complete lines in reverse order. Returns
+   * an empty list once the start of the file has been reached.
+   */
   private List<String> previousLines() {
     int length = (int) Math.min(BLOCK_BYTES, unreadBytes);
     long offset = unreadBytes - length;

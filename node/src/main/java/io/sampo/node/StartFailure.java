@@ -38,7 +38,10 @@ final class StartFailure extends Exception {
     return new StartFailure(reason, null, ExitCode.SNAPSHOT);
   }
 
-  /** Returns the reason on one line. Consensus failures have Qdrant's prefix, for log searches. */
+  /**
+   * Returns the reason on one line. Consensus failures have the same prefix as in Qdrant, so that
+   * existing log searches find them.
+   */
   String reason() {
     return switch (exitCode) {
       case CONSENSUS -> "Can't initialize consensus: " + getMessage();

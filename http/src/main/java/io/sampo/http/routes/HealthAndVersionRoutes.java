@@ -24,7 +24,10 @@ public final class HealthAndVersionRoutes {
 
   private HealthAndVersionRoutes() {}
 
-  /** Returns the routes. The node is not ready until {@code serving} says all servers listen. */
+  /**
+   * Returns the routes. The readiness check fails until {@code serving} reports that all of the
+   * node's servers are listening.
+   */
   public static List<Route> of(Identity identity, BooleanSupplier serving, ClusterApi cluster) {
     var routes = new ArrayList<>(health(serving, cluster));
     routes.add(Route.withoutBody(RequiredAccess.OPEN, "GET", "/", _ -> identity(identity)));

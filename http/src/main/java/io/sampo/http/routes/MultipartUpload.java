@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 /** A multipart upload that is streamed to disk. It can be read only once. */
 @FunctionalInterface
 public interface MultipartUpload {
-  /** The upload of a request without a multipart form. */
+  /** Placeholder for requests that have no multipart form. */
   MultipartUpload NONE =
       (_, _) -> {
         throw new IllegalStateException("this endpoint takes no form");

@@ -13,7 +13,10 @@ final class OpenApiDocument {
 
   private OpenApiDocument() {}
 
-  /** Parses the description without caching it: it is rarely requested and takes a megabyte. */
+  /**
+   * Parses the OpenAPI document. The result is not cached, because it is rarely requested and takes
+   * about a megabyte of memory.
+   */
   static JsonNode read() throws IOException {
     try (var in = OpenApiDocument.class.getResourceAsStream("openapi.json")) {
       return JSON.readTree(Objects.requireNonNull(in));

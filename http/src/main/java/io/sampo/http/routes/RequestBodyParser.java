@@ -9,7 +9,10 @@ import io.sampo.http.json.JsonReader;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.RejectedException;
 
-/** Parses request bodies. Format errors take precedence, then validation errors, then others. */
+/**
+ * Parses request bodies. If a body has several errors, format errors take precedence over
+ * validation errors, and validation errors over all other errors.
+ */
 final class RequestBodyParser {
   private RequestBodyParser() {}
 

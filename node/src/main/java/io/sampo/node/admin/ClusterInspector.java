@@ -15,7 +15,10 @@ import java.util.function.Predicate;
 
 /** Collects a {@link ClusterReport} from one node. A read-only API key is enough. */
 public final class ClusterInspector {
-  /** A peer that takes longer to respond to the connected one counts as down. */
+  /**
+   * Timeout of the queried node's requests to other peers. A peer that does not respond in time is
+   * reported as down.
+   */
   private static final int PEER_TIMEOUT_SECONDS = 3;
 
   private final RestClient client;

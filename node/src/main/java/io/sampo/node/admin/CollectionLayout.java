@@ -23,7 +23,10 @@ public record CollectionLayout(
     transfers = List.copyOf(transfers);
   }
 
-  /** A replica with the state that the cluster has committed, whether or not its peer is up. */
+  /**
+   * A replica and its state in the cluster metadata. The state does not show whether the replica's
+   * peer is up.
+   */
   public record Replica(int shardId, JsonNode shardKey, long peerId, String state) {
     private static final Set<String> READABLE =
         Set.of("Active", "ActiveRead", "ReshardingScaleDown");

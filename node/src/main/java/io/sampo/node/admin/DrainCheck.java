@@ -18,7 +18,10 @@ public record DrainCheck(ClusterReport cluster, ClusterReport.Peer peer) {
     return HealthRules.hasQuorum(cluster.peers()) && HealthRules.hasQuorum(remaining());
   }
 
-  /** Returns the collections that cannot move, because this peer is down and has the only copy. */
+  /**
+   * Returns the collections that cannot be moved off this peer, because the peer is down and no
+   * other peer has a readable replica of one of its shards.
+   */
   public List<String> stranded() {
     return peer.up()
         ? List.of()
@@ -26,7 +29,10 @@ public record DrainCheck(ClusterReport cluster, ClusterReport.Peer peer) {
             shard -> shard.stream().filter(Replica::servesReads).allMatch(this::isOnPeer));
   }
 
-  /** Returns the collections that have more replicas per shard than peers remain. */
+  /**
+   * Returns the collections that would lose a replica, because too few peers would remain to hold
+   * all replicas of a shard.
+   */
   public List<String> losingReplicas() {
     int peers = remaining().size();
     return collectionsWith(shard -> shard.size() > peers);

@@ -22,7 +22,8 @@ final class HealthRules {
 
   static List<Problem> ofCluster(Membership cluster, List<ClusterReport.Peer> peers) {
     var problems = new ArrayList<Problem>();
-    // The last leader is still reported for a while after it has gone down or lost its quorum.
+    // Check the quorum and the leader's liveness too. A node keeps reporting a leader for a while
+    // after that leader has gone down or lost its quorum.
     boolean hasLeader =
         hasQuorum(peers)
             && peers.stream().anyMatch(peer -> peer.up() && peer.id() == cluster.leader());
@@ -99,7 +100,8 @@ final class HealthRules {
             .filter(replica -> replica.servesReads() || replica.state().equals("Listener"))
             .count();
     long kept = shard.stream().filter(replica -> !layout.isMoveTarget(replica)).count();
-    // A shard key has a replication factor of its own, which the API does not report.
+    // The API does not report a shard key's replication factor. For shards with a key, compare with
+    // the number of existing replicas instead.
     return complete < (shard.getFirst().shardKey().isMissingNode() ? wanted : kept);
   }
 

@@ -6,12 +6,14 @@ import java.util.Map;
 
 /**
  * Moves all replicas off a peer and removes it from the cluster. The cluster does the work, so it
- * continues if this client stops. The client may be connected to any peer, including that one.
+ * continues if this client stops. The client may be connected to any peer, including the peer being
+ * drained.
  */
 public final class PeerDrain {
   /**
-   * A drain counts as cancelled once the server has not listed it for this many polls in a row.
-   * Behind a load balancer the responding peer may lag, and a peer learns of its own removal late.
+   * Number of consecutive polls in which a drain must be missing before it counts as cancelled. One
+   * poll is not enough: a load balancer may select a lagging peer, and a peer learns of its own
+   * removal late.
    */
   private static final int MAX_UNLISTED_POLLS = 5;
 
@@ -44,8 +46,9 @@ public final class PeerDrain {
   }
 
   /**
-   * Starts the drain and waits until the connected peer has seen the removal. It polls with reads,
-   * because repeating the start would undo another operator's cancellation.
+   * Starts the drain and waits until the node that the client is connected to reports the removal.
+   * Polling uses read requests, because repeating the start request would restart a drain that
+   * another operator has cancelled.
    */
   public void run(long peer) throws AdminException, InterruptedException {
     start(peer);
@@ -54,7 +57,8 @@ public final class PeerDrain {
     while (true) {
       var cluster = poller.retry(() -> Membership.read(client));
       boolean member = cluster.peers().containsKey(peer);
-      // A removed peer may still list itself, and consensus also stops at shutdown.
+      // A removed peer may still list itself as a member, so check whether its consensus has
+      // stopped. Consensus also stops at shutdown, so start() confirms the removal.
       if (peer == cluster.self() ? cluster.stopped() && start(peer) : !member) {
         return;
       }

@@ -14,7 +14,10 @@ public final class Poller {
   /** How long transient failures are retried: enough for a leader election or a peer restart. */
   private static final Duration MAX_OUTAGE = Duration.ofSeconds(60);
 
-  /** Rate limits are per minute, and other clients compete for them. */
+  /**
+   * How long rate-limited requests are retried. This is long, because rate limits apply per minute
+   * and are shared with other clients.
+   */
   private static final Duration MAX_THROTTLING = Duration.ofMinutes(10);
 
   /** One or more requests that are safe to repeat. */

@@ -59,7 +59,11 @@ public final class Resharder {
     awaitIdle(Progress.indeterminate("Rolling back the resharding"));
   }
 
-  /** Starts adding or removing a shard, unless an earlier attempt did so despite its error. */
+  /**
+   * Starts adding or removing a shard. Does nothing and returns false if a resharding is running or
+   * the shard count has changed. An earlier request may have taken effect even though it reported
+   * an error.
+   */
   private boolean startUnlessStarted(JsonNode key, int from, int to)
       throws AdminException, InterruptedException {
     var layout = CollectionLayout.read(client, collection);

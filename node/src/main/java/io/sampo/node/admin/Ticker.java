@@ -2,7 +2,7 @@ package io.sampo.node.admin;
 
 import java.time.Duration;
 
-/** A monotonic clock that can be slept on. */
+/** A monotonic clock with a sleep method. */
 public interface Ticker {
   /** The clock of the process. */
   Ticker SYSTEM =

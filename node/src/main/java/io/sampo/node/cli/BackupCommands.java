@@ -41,7 +41,7 @@ final class BackupCommands {
 
     @Override
     CommandExit run(Session session) throws CommandFailure, AdminException, InterruptedException {
-      // A short request first, so that a server that hangs fails within the request timeout.
+      // Send a quick request first, so that a hung server is detected within the request timeout.
       Membership.read(session.client());
       var backup =
           operation.await(

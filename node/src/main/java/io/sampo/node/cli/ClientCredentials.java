@@ -16,7 +16,10 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** The key and certificates of one connection. Each option wins over its environment variable. */
+/**
+ * The API key and TLS certificates for one server. Each command-line option overrides the
+ * corresponding environment variable.
+ */
 record ClientCredentials(
     OptionNames names,
     @Nullable String apiKey,

@@ -9,7 +9,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that say how to reach a server. Each wins over its environment variable. */
+/**
+ * The command-line options for connecting to a server. Each option overrides the corresponding
+ * environment variable.
+ */
 final class ConnectionOptions {
   private static final String DEFAULT_URL = "http://localhost:6333";
   private static final int MAX_PORT = 65_535;
@@ -90,7 +93,9 @@ final class ConnectionOptions {
     }
   }
 
-  /** Returns the error for an invalid URL, without quoting it, as it may contain a password. */
+  /**
+   * Returns the error for an invalid URL. The message omits the URL, which may contain a password.
+   */
   private static CommandFailure invalidUrl(String origin) {
     return CommandFailure.usage(
         origin + " is not a valid server address",

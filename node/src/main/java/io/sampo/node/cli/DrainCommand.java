@@ -109,8 +109,9 @@ final class DrainCommand extends ClientCommand {
   }
 
   /**
-   * Returns true if the argument names this peer: by id if it is a number, otherwise by its URI or
-   * the leading labels of its host, such as a pod name.
+   * Returns true if the command's argument identifies the peer. A number is compared with the peer
+   * id. Other text is compared with the peer's URI and with the leading labels of its host name,
+   * such as a pod name.
    */
   private boolean isNamed(ClusterReport.Peer peer) {
     if (name.matches("\\d+")) {
