@@ -22,14 +22,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code sampo import}. */
+/** The "sampo import" command, which copies collections from a server or from files. */
 @Command(
     name = "import",
     description = "Copy collections from a server, snapshot or Qdrant folder.")
 final class ImportCommand extends ClientCommand {
   private static final String IF_UNFINISHED = "Run the command again to resume.";
 
-  /** The limit on concurrent batches, which must fit into the default heap. */
+  /** Maximum number of concurrent batches, chosen so that they fit into the default heap. */
   private static final int MAX_PARALLEL = 16;
 
   @Parameters(

@@ -7,7 +7,7 @@ import io.sampo.node.importer.ImportReport;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Renders the outcome of an import for people. */
+/** Renders the outcome of an import as human-readable text. */
 final class ImportView {
   private ImportView() {}
 

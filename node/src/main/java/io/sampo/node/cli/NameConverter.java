@@ -3,7 +3,9 @@ package io.sampo.node.cli;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Rejects an empty name, which would address another resource when it is put into a path. */
+/**
+ * Rejects an empty name argument. In a URL path, an empty name would address the wrong resource.
+ */
 final class NameConverter implements ITypeConverter<String> {
   @Override
   public String convert(String name) {

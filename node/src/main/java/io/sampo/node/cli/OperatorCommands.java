@@ -107,7 +107,8 @@ public final class OperatorCommands {
                 .formatted(
                     command.qualifiedName(), String.join(", ", command.subcommands().keySet()));
     if (error instanceof UnmatchedArgumentException e && !e.getUnmatched().isEmpty()) {
-      // picocli's message quotes all that follows, which may include an API key.
+      // Report only the first unmatched argument, without its value. picocli's own message quotes
+      // the remaining arguments too, and they may include an API key.
       var argument = e.getUnmatched().getFirst().split("=", 2)[0];
       return CommandFailure.usage("Unexpected argument '" + argument + "'", hint);
     }

@@ -1,6 +1,9 @@
 package io.sampo.node.cli;
 
-/** The names of the options and variables that describe one connection. */
+/**
+ * The names of the command-line options and environment variables that configure a connection,
+ * either to the main server or to the source of an import.
+ */
 enum OptionNames {
   SERVER("--url", "--", "SAMPO_"),
   SOURCE("SOURCE", "--source-", "SAMPO_SOURCE_");
@@ -15,7 +18,10 @@ enum OptionNames {
     this.variablePrefix = variablePrefix;
   }
 
-  /** Replaces the names of {@link #SERVER} in a text with those of this connection. */
+  /**
+   * Replaces the option and environment variable names of {@link #SERVER} in the text with this
+   * connection's names. For example, "--api-key" may become "--source-api-key".
+   */
   String in(String text) {
     return text.replace("--url", url)
         .replaceAll("--(?=api-key|ca-cert|client-)", optionPrefix)

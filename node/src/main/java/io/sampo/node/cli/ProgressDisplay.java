@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows progress on standard error: a bar that is redrawn on a terminal, and one line per change
- * elsewhere. Thread-safe.
+ * Shows progress on standard error. On a terminal, it redraws a progress bar. Otherwise, it prints
+ * one line per change. Thread-safe.
  */
 final class ProgressDisplay implements AutoCloseable {
   private static final String ERASE_TO_END = "\033[K";

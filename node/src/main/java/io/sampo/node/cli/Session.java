@@ -14,7 +14,9 @@ record Session(
     Map<String, String> environment,
     Ticker ticker,
     boolean json) {
-  /** Prints the command's result: the value with {@code --json}, and the lines otherwise. */
+  /**
+   * Prints the command's result: {@code value} as JSON if --json is set, otherwise {@code lines}.
+   */
   void result(Object value, List<String> lines) {
     if (json) {
       terminal.printJson(value);

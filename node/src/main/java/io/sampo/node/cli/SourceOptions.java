@@ -5,7 +5,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The key and certificates for the source of an import. Those of the target never go there. */
+/**
+ * The API key and certificate options for the source of an import. The target's credentials are
+ * never sent to the source.
+ */
 final class SourceOptions {
   @Option(
       names = "--source-api-key",

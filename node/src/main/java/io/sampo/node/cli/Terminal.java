@@ -21,7 +21,10 @@ import java.nio.charset.StandardCharsets;
  */
 record Terminal(
     BufferedReader in, PrintWriter out, PrintWriter err, boolean interactive, int columns) {
-  /** Returns the streams of the process. The launcher detects terminals, which the JDK cannot. */
+  /**
+   * Returns the standard streams of the process. The launcher script detects which of them are
+   * terminals, because the JDK cannot.
+   */
   static Terminal system() {
     return new Terminal(
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)),

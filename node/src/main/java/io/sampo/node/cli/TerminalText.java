@@ -67,12 +67,12 @@ final class TerminalText {
     return String.format(Locale.ROOT, "%,d", number);
   }
 
-  /** Returns a number with a regular noun, such as "1 peer" or "3 peers". */
+  /** Formats a count with a singular or plural noun, such as "1 peer" or "3 peers". */
   static String count(long number, String noun) {
     return number(number) + " " + noun + (number == 1 ? "" : "s");
   }
 
-  /** Joins the first few items, and counts the rest. */
+  /** Joins the first few items with commas, and summarizes the rest as "and N more". */
   static String list(List<?> items) {
     var first =
         items.stream().limit(MAX_LISTED).map(Object::toString).collect(Collectors.joining(", "));

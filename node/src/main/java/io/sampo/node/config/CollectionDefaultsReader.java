@@ -113,7 +113,8 @@ final class CollectionDefaultsReader {
             null,
             from.wordOrNull("storage.hnsw_index.indexing_algorithm", HnswConfig.Algorithm.class),
             from.wordOrNull("storage.hnsw_index.indexing_effort", HnswConfig.Effort.class));
-    // Applied as a change, so that the effort replaces the default ef_construct.
+    // Apply the indexing algorithm and effort as an update on top of the other settings, so that
+    // indexing_effort overrides the default ef_construct.
     return method.over(
         new HnswConfig(
             from.whole("storage.hnsw_index.m"),

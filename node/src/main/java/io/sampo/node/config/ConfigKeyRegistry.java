@@ -482,7 +482,8 @@ final class ConfigKeyRegistry {
         section + "max_resident_memory_percent",
         new ConfigValueType.IntegerRange(1, 100),
         EFFECTIVE);
-    // These are keyed by vector name, which differs between collections.
+    // These two sections accept any key, because their keys are vector names, which differ between
+    // collections.
     optional(section + "multivector_config", new ConfigValueType.Tree(), LATER);
     optional(section + "sparse_config", new ConfigValueType.Tree(), LATER);
   }

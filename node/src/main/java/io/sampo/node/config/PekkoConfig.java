@@ -34,8 +34,9 @@ public final class PekkoConfig {
   private static final String CLUSTER_TICK = "200ms";
 
   /**
-   * The ticks that a singleton waits for its previous host. They outlast a failed leave and the
-   * failure detection after it; with Pekko's 15, the singleton's manager would crash first.
+   * How often a cluster singleton retries the hand-over from its previous node. The retries must
+   * outlast a failed attempt to leave the cluster and the subsequent failure detection. With
+   * Pekko's default of 15, the singleton manager would crash before then.
    */
   private static final int HAND_OVER_RETRIES = 40;
 
@@ -43,20 +44,24 @@ public final class PekkoConfig {
   private static final String GOSSIP = "300ms";
 
   /**
-   * Pekko's heartbeat interval. It can be long: Sampo's own heartbeats detect failures, except of
-   * members that this peer has never heard from.
+   * Pekko's heartbeat interval. It can be long, because Sampo's own heartbeats detect most
+   * failures. Pekko's heartbeats matter only for members that this peer has never heard from.
    */
   private static final String HEARTBEAT = "2s";
 
   /**
-   * Pekko Cluster's timer resolution. Below the main scheduler's, Pekko starts a second scheduler.
+   * Pekko Cluster's timer tick. If it is shorter than the main scheduler's tick, Pekko starts a
+   * second scheduler.
    */
   private static final String CLUSTER_TIMERS = "50ms";
 
   /** Reconnect interval; short, so that peers that start together find each other quickly. */
   private static final String RECONNECT_INTERVAL = "200ms";
 
-  /** Interval of Artery's repeated handshakes. It is long, as a restarted peer sends its own. */
+  /**
+   * Interval at which Artery repeats its handshake. It can be long, because a restarted peer
+   * initiates a handshake itself.
+   */
   private static final String HANDSHAKE_INTERVAL = "10s";
 
   /** Connection limit of the control plane's port; a member needs about six. */
@@ -76,7 +81,10 @@ public final class PekkoConfig {
   private static final String SERIALIZERS = "pekko.actor.serializers";
   private static final String BINDINGS = "pekko.actor.serialization-bindings";
 
-  /** Unused serializers are removed, because every actor system instantiates them at startup. */
+  /**
+   * Unused Pekko serializers to remove from the configuration. Otherwise, every actor system would
+   * instantiate them at startup.
+   */
   private static final Set<String> UNUSED_SERIALIZERS =
       Set.of(
           "daemon-create",
@@ -181,10 +189,10 @@ public final class PekkoConfig {
     own.put(artery + "bind.hostname", cluster.host());
     own.put(artery + "bind.port", port);
     own.put(artery + "advanced.maximum-frame-size", MAX_FRAME);
-    // frames decode quickly, and more lanes would add a thread hop
+    // Use one inbound lane. Frames decode quickly, and more lanes would add a thread handoff.
     own.put(artery + "advanced.inbound-lanes", 1);
     for (var names : List.of("actor-refs", "manifests")) {
-      // too few messages to benefit
+      // Disable compression, because there are too few messages to benefit from it.
       own.put(artery + "advanced.compression." + names + ".max", "off");
     }
     own.put(artery + "advanced.handshake-retry-interval", RECONNECT_INTERVAL);

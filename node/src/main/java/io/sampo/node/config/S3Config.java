@@ -124,7 +124,8 @@ record S3Config(MergedConfig from, Map<String, String> environment) {
   }
 
   /**
-   * Returns {@code AWS_SESSION_TOKEN}, unless a different access key than its own is configured.
+   * Returns AWS_SESSION_TOKEN. The token belongs to AWS_ACCESS_KEY_ID, so it is ignored if the
+   * configuration selects a different access key.
    */
   private Optional<String> sessionToken() {
     var owner = variable("AWS_ACCESS_KEY_ID");

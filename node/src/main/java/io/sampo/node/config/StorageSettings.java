@@ -17,7 +17,8 @@ import java.util.OptionalInt;
  * @param linksSnapshots whether snapshots are directories of hard links instead of archives
  * @param historyBytes WAL retained after flushes for lagging replicas; 0 for none
  * @param scrubBytesPerSecond rate at which sealed files are verified; 0 turns that off
- * @param warmUp whether the node searches its own data to have that code compiled early
+ * @param warmUp whether the node searches its own data so that the JIT compiles the search code
+ *     early
  * @param searchTimeout default timeout of a read
  * @param searchThreads 0 means one per processor
  * @param optimizerCpuBudget processors for background work; 0 is automatic, and a negative value

@@ -18,7 +18,10 @@ final class TlsConfig {
 
   private TlsConfig() {}
 
-  /** Returns the errors that would break the configured TLS, one line for all files. */
+  /**
+   * Validates the TLS settings and returns the errors. Problems with several PEM files are combined
+   * into one message.
+   */
   static List<ConfigError> faults(MergedConfig from, Path workingFolder) {
     var faults = new ArrayList<ConfigError>();
     if (areForPeers(from)) {

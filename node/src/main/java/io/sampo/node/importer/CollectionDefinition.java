@@ -11,15 +11,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A collection without its points. Settings stay JSON, so that those of other versions pass
- * through.
+ * The settings, indexes and shard keys of a collection. Settings are kept as raw JSON, so that
+ * those of other server versions are copied unchanged.
  *
  * @param config as in the response to {@code GET /collections/NAME}
- * @param indexes the schema of each indexed field, as the request that creates it takes it
+ * @param indexes the schema of each indexed field, in the format of a create-index request
  * @param shardKeys the number of shards of each key
- * @param points an estimate
- * @param deferredPoints points that are stored, but hidden from reads until they are indexed
- * @param partial true if the source has only some shards, so that nothing counts as deleted
+ * @param points the approximate point count
+ * @param deferredPoints the number of points that are stored, but hidden from reads until they are
+ *     indexed
+ * @param partial true if the source has only some shards; data that exists only on the target is
+ *     then kept
  */
 record CollectionDefinition(
     String name,
@@ -52,13 +54,16 @@ record CollectionDefinition(
     return byName;
   }
 
-  /** Returns a limit of strict mode, or a missing node unless strict mode is on. */
+  /** Returns the named strict mode limit, or a JSON MissingNode if strict mode is off. */
   JsonNode strictLimit(String limit) {
     var strict = config.path("strict_mode_config");
     return strict.path("enabled").asBoolean() ? strict.path(limit) : MissingNode.getInstance();
   }
 
-  /** Describes what must be equal for two collections to hold the same points. */
+  /**
+   * Returns descriptions of the collection's vector definitions and sharding method. Points can be
+   * copied between two collections only if these are equal.
+   */
   Set<String> shape() {
     var shape = new TreeSet<String>();
     denseVectors()

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The steps of importing one collection. Each reads the definitions anew, as they may change. */
+/**
+ * The steps of importing one collection. Each step rereads the collection definitions, because they
+ * may change during the import.
+ */
 record CollectionImport(
     ImportSource source,
     String sourceName,
@@ -24,7 +27,10 @@ record CollectionImport(
     target.putAlias(ResumeMarker.of(source, sourceName, name), name);
   }
 
-  /** Submits the work of a pass, which is complete when the workers are idle. */
+  /**
+   * Starts one pass over the collection's points by submitting batches to the workers. The pass is
+   * complete when all workers are idle.
+   */
   void start(Pass pass, Workers workers, VerifiedPoints verified)
       throws ImportException, InterruptedException {
     var wanted = source.describe(sourceName);
@@ -45,7 +51,10 @@ record CollectionImport(
     }
   }
 
-  /** Applies the final settings and the aliases, and removes the marker. */
+  /**
+   * Applies the final settings and aliases, and removes the alias that marks the import as
+   * unfinished.
+   */
   void finish() throws ImportException, InterruptedException {
     applyDefinition(source.describe(sourceName));
     var present = aliasesOnTarget();
@@ -58,7 +67,10 @@ record CollectionImport(
     }
   }
 
-  /** Compares the definitions and aliases, and adds what the last pass found. */
+  /**
+   * Returns the differences between source and target. Definitions and aliases are compared now;
+   * point differences come from the most recent pass.
+   */
   ImportReport.CollectionResult result() throws ImportException, InterruptedException {
     var wanted = source.describe(sourceName);
     var differences = new ArrayList<String>();
@@ -94,7 +106,11 @@ record CollectionImport(
     return ownAliases(target.aliases().orElseThrow());
   }
 
-  /** A renamed copy keeps its aliases, as does one whose source records none. */
+  /**
+   * Returns the aliases that the target collection should have, normally those of the source. The
+   * target keeps its current aliases if the collection is imported under a new name, or if the
+   * source does not record aliases.
+   */
   private List<String> wantedAliases(List<String> present)
       throws ImportException, InterruptedException {
     var aliases =

@@ -10,7 +10,10 @@ import java.util.stream.Stream;
 final class CollectionSettings {
   private static final String QUANTIZATION = "quantization_config";
 
-  /** Parameters that belong to the target's cluster once the collection exists. */
+  /**
+   * Sharding and replication parameters. An import does not change them on an existing collection,
+   * because the target cluster manages them.
+   */
   private static final List<String> TOPOLOGY =
       List.of("shard_number", "sharding_method", "replication_factor", "write_consistency_factor");
 
@@ -24,8 +27,9 @@ final class CollectionSettings {
   }
 
   /**
-   * Returns the body of the {@code PATCH} that gives the target the wanted settings, which is empty
-   * if it has them. Settings that the source leaves unset keep the target's values.
+   * Returns the body of the PATCH request that applies the wanted settings to the target. The body
+   * is empty if the settings already match. Settings that the source leaves unset keep the target's
+   * values.
    */
   static ObjectNode update(CollectionDefinition wanted, CollectionDefinition target) {
     var from = updatable(wanted);
@@ -73,7 +77,8 @@ final class CollectionSettings {
         (name, value) -> {
           var present = actual.path(name);
           if (name.equals(QUANTIZATION) && value.isObject()) {
-            // The only key names the method, and an update replaces all of its parameters.
+            // A quantization config has one key, the method's name. Send the whole config, because
+            // an update replaces all parameters of the method.
             if (!includes(present, value)
                 || !value.propertyStream().allMatch(method -> present.has(method.getKey()))) {
               changes.set(name, value);
@@ -90,7 +95,10 @@ final class CollectionSettings {
     return changes;
   }
 
-  /** Returns the settings in the layout of an update, with features that are off spelled out. */
+  /**
+   * Returns the settings in the format of an update request. Disabled features are set explicitly
+   * instead of being omitted.
+   */
   private static ObjectNode updatable(CollectionDefinition collection) {
     var settings = sections(collection).remove(List.of("wal_config", "metadata"));
     var params = settings.withObjectProperty("params").remove(TOPOLOGY);

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 final class CollectionTally {
   private static final int MAX_EXAMPLES = 10;
 
-  /** How a point differs. */
+  /** How a point differs between the source and the target. */
   enum Mismatch {
     MISSING,
     EXTRA,

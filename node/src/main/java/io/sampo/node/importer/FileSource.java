@@ -38,7 +38,8 @@ public final class FileSource extends ImportSource implements AutoCloseable {
   /**
    * Opens the files.
    *
-   * @param temporary where to create a scratch folder, which closing or a signal deletes
+   * @param temporary the parent of a scratch folder, which is deleted on close or when a signal
+   *     stops the process
    */
   public static FileSource open(Path path, Path temporary) throws ImportException {
     var cleanup = new ArrayDeque<Runnable>();

@@ -44,7 +44,7 @@ public final class ImportException extends Exception {
     return kind;
   }
 
-  /** Returns what to do next, unless that follows from the kind. */
+  /** Returns advice for the operator, or empty if the advice follows from the error kind. */
   public Optional<String> hint() {
     return Optional.ofNullable(hint);
   }

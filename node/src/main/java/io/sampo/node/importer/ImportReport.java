@@ -18,7 +18,8 @@ public record ImportReport(boolean equal, int passes, List<CollectionResult> col
    * @param missing points that are only in the source
    * @param extra points that are only on the target
    * @param changed points whose vectors or payloads differ
-   * @param differences all that differs in the definition and aliases, and the first few points
+   * @param differences descriptions of all definition and alias differences, and of the first few
+   *     differing points
    */
   public record CollectionResult(
       String name,

@@ -16,8 +16,8 @@ public record Importer(ImportSource source, RemoteServer target, Poller poller, 
   /**
    * Repeats passes over each collection until one finds no difference.
    *
-   * @param maxPasses the passes that may write, before a last one that only compares; with 0,
-   *     nothing changes
+   * @param maxPasses the maximum number of passes that may write, not counting a final read-only
+   *     comparison; 0 only compares
    */
   public ImportReport run(ImportPlan plan, int maxPasses)
       throws ImportException, InterruptedException {

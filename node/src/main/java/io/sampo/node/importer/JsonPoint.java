@@ -3,8 +3,8 @@ package io.sampo.node.importer;
 import io.sampo.storage.model.PointId;
 
 /**
- * A point whose vectors and payload stay the JSON that the source wrote, so that copying converts
- * no number.
+ * A point whose vectors and payload are kept as the source's raw JSON, so that numbers are copied
+ * without conversion.
  */
 @SuppressWarnings("ArrayRecordComponent") // never modified, and compared by PointComparator
 record JsonPoint(PointId id, byte[] vector, byte[] payload) {

@@ -4,7 +4,7 @@ import io.sampo.node.admin.Poller;
 import io.sampo.node.admin.Progress;
 import java.util.Locale;
 
-/** What all collections share during one pass over the source. Thread-safe. */
+/** The state shared by all collections during one import pass over the source. Thread-safe. */
 final class Pass {
   /** The number of progress updates per pass; without a terminal, each prints a line. */
   private static final int PROGRESS_STEPS = 20;

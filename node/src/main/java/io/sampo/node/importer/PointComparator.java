@@ -11,13 +11,17 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Decides whether the target holds what writing a point would store. It allows for what a server
- * does to its input: normalizing, rounding to the datatype and reordering.
+ * Checks whether a point on the target matches the source point. The comparison tolerates the
+ * changes that a server makes on write: normalization, rounding to the vector datatype, and
+ * reordering.
  *
  * @param vectorParams the parameters of each dense vector by name
  */
 record PointComparator(Map<String, JsonNode> vectorParams) {
-  /** The relative error of normalizing in float32, whose order of summation varies. */
+  /**
+   * Relative tolerance for float32 vectors. Normalization results vary slightly with the order of
+   * summation.
+   */
   private static final double FLOAT32_ERROR = 1e-5;
 
   /** One unit in the last place of a float16, relative to its value. */
@@ -32,7 +36,9 @@ record PointComparator(Map<String, JsonNode> vectorParams) {
   /** The tolerance for doubles, whose last bit Qdrant's JSON library may misread. */
   private static final int MAX_DOUBLE_ULPS = 2;
 
-  /** Names the part that differs, if one does. */
+  /**
+   * Returns which part of the two points differs (the payload or a vector), or empty if they match.
+   */
   Optional<String> difference(JsonPoint source, JsonPoint target) {
     if (!Arrays.equals(source.payload(), target.payload())
         && !sameJson(PointJson.tree(source.payload()), PointJson.tree(target.payload()))) {
@@ -51,7 +57,10 @@ record PointComparator(Map<String, JsonNode> vectorParams) {
         .map(name -> name.isEmpty() ? "vector" : "vector '" + name + "'");
   }
 
-  /** Ignores the order of keys. An integer never equals a float, as filters tell them apart. */
+  /**
+   * Compares two JSON values, ignoring the order of keys. An integer never equals a float, because
+   * filters distinguish the two types.
+   */
   static boolean sameJson(JsonNode expected, JsonNode actual) {
     return expected.equals((a, b) -> sameScalar(a, b) ? 0 : 1, actual);
   }

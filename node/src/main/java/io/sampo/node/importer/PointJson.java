@@ -41,7 +41,7 @@ final class PointJson {
 
   private static final byte[] EMPTY_OBJECT = {'{', '}'};
 
-  /** The points of a response, and where a scroll continues. */
+  /** The points of a response, and the id at which the next scroll page starts, if any. */
   record Page(List<JsonPoint> points, @Nullable PointId next) {}
 
   private PointJson() {}
@@ -175,7 +175,10 @@ final class PointJson {
     }
   }
 
-  /** Converts plain values to a tree whose numbers have the types that parsing gives them. */
+  /**
+   * Converts plain Java values to a JSON tree. Numbers get the same node types as if they had been
+   * parsed from JSON text.
+   */
   static JsonNode asParsed(Object value) {
     return tree(utf8(MAPPER.valueToTree(value).toString()));
   }

@@ -13,7 +13,7 @@ interface PointReader {
   IdPage ids(@Nullable PointId first) throws ImportException, InterruptedException;
 
   /**
-   * Returns those of the points that exist.
+   * Returns the points with the given ids, skipping ids that do not exist.
    *
    * @param ids in ascending order
    * @throws ImportException of kind {@code TOO_LARGE} if their JSON exceeds {@code maxBytes}

@@ -16,20 +16,26 @@ import java.util.Set;
  * into batches, and workers compare each batch and write what differs.
  */
 final class PointSync {
-  /** The size of a batch, below the smallest request limit of a server and nginx's default. */
+  /**
+   * Target size of a batch. It is below both the smallest request size limit of a server and
+   * nginx's default limit.
+   */
   private static final int BATCH_BYTES = 960 << 10;
 
   /** The response size above which a batch is split. */
   private static final int MAX_BATCH_RESPONSE_BYTES = 2 << 20;
 
-  /** The size limit of a point, of which up to six copies are in memory at once. */
+  /** Maximum size of one point. The heap must hold up to six copies of a point at once. */
   private static final int MAX_POINT_BYTES =
       (int) Math.min(Runtime.getRuntime().maxMemory() / 7, 1 << 30);
 
   private static final int FIRST_BATCH_POINTS = 32;
   private static final int MAX_BATCH_POINTS = 1024;
 
-  /** The limit on rejected points; more suggest a problem with the target instead. */
+  /**
+   * Maximum number of points that the target may reject. More rejections suggest a problem with the
+   * target rather than with individual points.
+   */
   private static final int MAX_REJECTED_POINTS = 100;
 
   private final PointReader source;
@@ -115,7 +121,10 @@ final class PointSync {
         });
   }
 
-  /** Returns false, having changed nothing, if the points of either side exceed the size. */
+  /**
+   * Synchronizes one batch of points. Returns false without changing anything if the points read
+   * from the source or the target exceed {@code maxBytes}.
+   */
   private boolean trySync(List<PointId> ids, Set<PointId> onTarget, int maxBytes)
       throws ImportException, InterruptedException {
     List<JsonPoint> points;
@@ -130,7 +139,7 @@ final class PointSync {
       throw e;
     }
     tally.read(points.size());
-    // Aims a little low, so that few batches have to be split.
+    // Size later batches to 90% of the byte limit, so that few have to be split.
     batchPoints =
         Math.clamp(
             9L * BATCH_BYTES * points.size() / (10L * sizeBytes(points) + 1), 1, MAX_BATCH_POINTS);
@@ -181,7 +190,10 @@ final class PointSync {
     return outdated;
   }
 
-  /** Halves a batch that is too large or rejected, so that a bad point holds up no other. */
+  /**
+   * Writes the points to the target. A batch that is too large or is rejected is split in half and
+   * retried, so that one bad point does not block the others.
+   */
   private void upsert(List<JsonPoint> points) throws ImportException, InterruptedException {
     if (points.size() == 1 || sizeBytes(points) <= BATCH_BYTES) {
       try {
@@ -203,7 +215,11 @@ final class PointSync {
     }
   }
 
-  /** A server may close the connection rather than read a request that is too large. */
+  /**
+   * Returns true if the failure means that the target rejected the points. A disconnect during an
+   * oversized request counts too, because a server may close the connection instead of reading such
+   * a request.
+   */
   private static boolean isRejection(ImportException failure, List<JsonPoint> points) {
     return failure.kind() == Kind.REJECTED
         || failure.kind() == Kind.TOO_LARGE

@@ -22,13 +22,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Adapts Qdrant's snapshots and storage folders for an import. */
 final class QdrantFiles {
-  /** What follows the collection in a snapshot's name: the peer or shard, the time and the type. */
+  /**
+   * Matches the suffix after the collection name in a snapshot's file name: the peer or shard id,
+   * the timestamp and the file extension.
+   */
   private static final Pattern NAME_SUFFIX =
       Pattern.compile("(?<=.)((-shard)?-\\d+-\\d{4}(-\\d\\d){5})?(\\.snapshot|\\.tar)?(\\.gz)?$");
 
   private QdrantFiles() {}
 
-  /** Opens the files; {@code onClose} receives the actions that release them, to run last first. */
+  /**
+   * Opens a Qdrant snapshot or storage folder. Cleanup actions are passed to {@code onClose}, and
+   * the caller must run them in reverse order.
+   */
   static StoredData open(Path path, Path scratch, Consumer<Runnable> onClose)
       throws BadSnapshotException {
     var budget = new MemoryBudget(Runtime.getRuntime().maxMemory() / 2, MemoryBudget.MAX_WAIT);
@@ -55,12 +61,12 @@ final class QdrantFiles {
         collections, Optional.of(data.aliases()).filter(_ -> data.kind() == QdrantData.Kind.NODE));
   }
 
-  /** Derives the name of a collection, which its files do not record, from their path. */
+  /** Derives a collection's name from its path, because the files do not store the name. */
   private static String collectionName(Path path) {
     return NAME_SUFFIX.matcher(String.valueOf(path.getFileName())).replaceFirst("");
   }
 
-  /** Opens on first use, so that collections that are left out cost nothing. */
+  /** A shard that is opened on first use, so that only imported collections are loaded. */
   private static final class LazyShard implements StoredShard {
     private final QdrantShard shard;
     private final Consumer<Runnable> onClose;

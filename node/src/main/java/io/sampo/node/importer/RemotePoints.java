@@ -33,7 +33,8 @@ record RemotePoints(RemoteServer server, CollectionDefinition collection, JsonNo
     var left = new TreeSet<>(ids);
     int bytesLeft = maxBytes;
     while (!left.isEmpty()) {
-      // A rate limit charges a retrieval for each point, but a scroll only once.
+      // Use scroll if reads are rate-limited. The limiter counts a scroll request once, but counts
+      // each point of a retrieve request.
       var page =
           collection.strictLimit("read_rate_limit").isNumber()
               ? scrollSome(left, bytesLeft)
@@ -52,7 +53,10 @@ record RemotePoints(RemoteServer server, CollectionDefinition collection, JsonNo
     server.write("POST", path("/delete?wait=true"), withIds(request(), "points", ids));
   }
 
-  /** Retrieves the first page of {@code left}, and removes its ids. */
+  /**
+   * Retrieves up to one page of the pending ids in {@code left}, and removes those ids from the
+   * set.
+   */
   private List<JsonPoint> retrieveSome(TreeSet<PointId> left, int maxBytes)
       throws ImportException, InterruptedException {
     var ids = left.stream().limit(pageLimit()).toList();
@@ -60,7 +64,10 @@ record RemotePoints(RemoteServer server, CollectionDefinition collection, JsonNo
     return server.readPoints(path(""), withIds(read(true), "ids", ids), maxBytes).points();
   }
 
-  /** Scrolls from the first of {@code left}, and removes the ids that the page covers. */
+  /**
+   * Scrolls one page, starting at the lowest pending id in {@code left}. Returns the pending points
+   * that it finds, and removes the page's id range from the set.
+   */
   private List<JsonPoint> scrollSome(TreeSet<PointId> left, int maxBytes)
       throws ImportException, InterruptedException {
     var page = scroll(read(true), left.first(), Math.min(left.size(), pageLimit()), maxBytes);

@@ -95,7 +95,10 @@ public final class RemoteServer extends ImportSource {
     return new RemotePoints(this, collection, shardKey);
   }
 
-  /** Returns true for the same process or cluster, as far as the keys allow to tell. */
+  /**
+   * Returns true if both servers are the same process or belong to the same cluster. May miss a
+   * match if an API key does not permit reading telemetry or cluster status.
+   */
   boolean isSameAs(RemoteServer other) throws ImportException, InterruptedException {
     return location().equals(other.location())
         || agreesOn(other, "/telemetry", "id")
@@ -117,7 +120,8 @@ public final class RemoteServer extends ImportSource {
     try {
       write("PUT", path(collection), CollectionSettings.creation(wanted));
     } catch (ImportException e) {
-      // A retry is rejected if only the response to the first attempt was lost.
+      // Ignore a rejection if the collection exists. The first attempt may have created it and been
+      // retried because the response was lost.
       if (e.kind() != Kind.REJECTED || !collections().contains(collection)) {
         throw e;
       }
@@ -174,7 +178,10 @@ public final class RemoteServer extends ImportSource {
     return retry(() -> client.get(path));
   }
 
-  /** Returns a missing node if the key or a proxy does not allow the request. */
+  /**
+   * Sends a GET request. Returns a JSON MissingNode if the API key lacks permission or a proxy
+   * blocks the request.
+   */
   private JsonNode getIfAllowed(String path) throws ImportException, InterruptedException {
     try {
       return get(path);

@@ -7,7 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A difference between the definitions of a collection, with the request that removes it.
+ * A difference between a collection's source and target definitions, and the REST request that
+ * updates the target to match.
  *
  * @param path relative to the collection
  */

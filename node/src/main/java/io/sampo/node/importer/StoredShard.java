@@ -13,6 +13,9 @@ interface StoredShard {
   /** Returns up to {@code limit} ids in ascending order, from {@code first} on. */
   List<PointId> ids(@Nullable PointId first, int limit) throws BadSnapshotException;
 
-  /** Passes those of the points that exist to the visitor, until it returns false. */
+  /**
+   * Passes the points with the given ids to the visitor, skipping ids that do not exist. Stops when
+   * the visitor returns false.
+   */
   void read(NavigableSet<PointId> ids, Predicate<Point> visitor) throws BadSnapshotException;
 }

@@ -8,7 +8,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** Finds what on the target conflicts with an import, and what the import would overwrite. */
+/**
+ * Checks the target server for conflicts with an import, and for data that the import would
+ * overwrite.
+ */
 final class TargetCheck {
   private final RemoteServer target;
   private final List<String> collections;

@@ -5,9 +5,9 @@ import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
 /**
- * Remembers checksums of the source points that were found equal on the target, so that later
- * passes need not read them from the target again. A direct-mapped cache: a point that is evicted
- * is only compared once more. Thread-safe.
+ * Caches checksums of the source points that are known to match the target, so that later passes
+ * need not read them from the target again. The cache is direct-mapped. An eviction is harmless:
+ * the point is simply compared again. Thread-safe.
  */
 final class VerifiedPoints {
   /** The maximum capacity of the checksum table, which then takes 32 MiB. */
@@ -16,7 +16,10 @@ final class VerifiedPoints {
   private static final int MIN_SLOTS = 1 << 10;
   private static final int SLOTS_PER_POINT = 32;
 
-  /** A version of a point. All versions of one point have the same slot. */
+  /**
+   * A point's cache slot and the checksum of its content. The slot stays the same when the content
+   * changes.
+   */
   record Entry(int slot, long checksum) {}
 
   private final AtomicLongArray checksums;
@@ -29,7 +32,7 @@ final class VerifiedPoints {
   /** Returns the entry of a point; {@code scope} identifies its collection and shard key. */
   Entry entry(String scope, JsonPoint point) {
     var key = PointJson.utf8(point.id() + " " + scope);
-    // The lowest bit is set, so that no checksum equals an empty slot.
+    // Set the lowest bit so that a checksum is never 0, which marks an empty slot.
     return new Entry(
         Math.floorMod(checksum(key), checksums.length()),
         checksum(key, point.vector(), point.payload()) | 1);
@@ -43,7 +46,7 @@ final class VerifiedPoints {
     checksums.set(entry.slot(), entry.checksum());
   }
 
-  /** Forgets whichever version of the point was verified. */
+  /** Clears the point's cache slot, regardless of which checksum it holds. */
   void invalidate(Entry entry) {
     checksums.set(entry.slot(), 0);
   }

@@ -7,7 +7,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 
-/** Runs tasks in parallel without a queue. One thread submits, and receives the first failure. */
+/**
+ * Runs tasks in parallel without a queue. Only one thread may submit tasks, and the first task
+ * failure is rethrown on that thread.
+ */
 final class Workers implements AutoCloseable {
   @FunctionalInterface
   interface Task {

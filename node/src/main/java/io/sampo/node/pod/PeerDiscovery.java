@@ -10,16 +10,23 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Selects the bootstrap peer of a starting pod. Only pod 0 creates a cluster, and only when every
- * other pod has reported an empty volume: a silent pod may be a member that is down.
+ * other pod has reported an empty volume. A pod that does not respond may be a member of an
+ * existing cluster.
  */
 public record PeerDiscovery(Pod self, StatefulSet set, PodNetwork network, Ticker ticker) {
   private static final Logger LOG = LoggerFactory.getLogger(PeerDiscovery.class);
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-  /** Peer discovery timeout. It is below the startup probe's, so the pod can log why it exits. */
+  /**
+   * Peer discovery timeout. It is shorter than the startup probe's timeout, so that the pod can log
+   * the reason before it exits.
+   */
   private static final Duration TIMEOUT = Duration.ofMinutes(9);
 
-  /** Returns the host through which a pod with Raft state rejoins, in case it was removed. */
+  /**
+   * Returns the bootstrap host for a pod that restarts with existing Raft state. The pod rejoins
+   * through this host if it was removed from the cluster.
+   */
   public Optional<String> forRestart() {
     return network
         .findMember()
@@ -27,7 +34,8 @@ public record PeerDiscovery(Pod self, StatefulSet set, PodNetwork network, Ticke
   }
 
   /**
-   * Waits for a member to join and returns its host, or empty if this pod must create the cluster.
+   * Waits until an existing cluster member is found, and returns its host. Returns empty if this
+   * pod must create the cluster.
    *
    * @throws IOException if neither is possible in time
    */

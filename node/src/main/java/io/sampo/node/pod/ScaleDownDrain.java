@@ -16,7 +16,7 @@ public record ScaleDownDrain(Pod self, StatefulSet set, Ticker ticker) {
   private static final Logger LOG = LoggerFactory.getLogger(ScaleDownDrain.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
-  /** How long an unreachable Kubernetes API delays a stop. */
+  /** How long a stopping peer retries an unreachable Kubernetes API. */
   private static final Duration API_TIMEOUT = Duration.ofMinutes(1);
 
   /** The stopping peer. Methods block for a bounded time. */
@@ -30,13 +30,14 @@ public record ScaleDownDrain(Pod self, StatefulSet set, Ticker ticker) {
     void cancelDrain() throws ExecutionException, TimeoutException, InterruptedException;
   }
 
-  /** Returns when the peer may stop. */
+  /** Drains the peer if a scale-down is removing its pod. Blocks until the peer may stop. */
   public void run(Peer peer) throws InterruptedException {
     if (!isScaledDown(false)) {
       return;
     }
     LOG.info("StatefulSet {} was scaled down; draining this peer", self.set());
-    // Kubernetes does not close open connections, and a removed peer would reject their requests.
+    // Disconnect clients first. Kubernetes leaves their connections open, and this peer would
+    // reject their requests once it has left the cluster.
     peer.disconnectClients();
     do {
       try {

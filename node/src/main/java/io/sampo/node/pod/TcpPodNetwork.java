@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Probes the addresses of the headless Service. A member has its REST port open. A pod with an
- * empty volume sends its name to each connection on its p2p port, which no peer uses yet.
+ * Discovers other pods by probing the addresses of the headless Service. An open REST port
+ * identifies a cluster member. A pod with an empty volume announces itself by sending its name to
+ * anyone who connects to its p2p port. That port is free until the pod starts its node.
  */
 public record TcpPodNetwork(Pod self, String bindHost, int restPort, int p2pPort)
     implements PodNetwork {

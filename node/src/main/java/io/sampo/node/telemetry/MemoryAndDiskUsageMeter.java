@@ -60,8 +60,9 @@ public final class MemoryAndDiskUsageMeter implements Supplier<ResourceUsage> {
   }
 
   /**
-   * Returns the memory limits of this process's cgroup and its ancestors, for cgroup v1 and v2. A
-   * container may see the host's name for its group while its files are at the root.
+   * Returns the memory limits of this process's cgroup and its ancestors, for cgroup v1 and v2. The
+   * root is always checked: a container may see the host's cgroup path even though its own limit
+   * files are mounted at the root.
    */
   private LongStream cgroupLimits() {
     var limitFiles = new ArrayList<>(List.of(V2_ROOT + V2_LIMIT, V1_ROOT + V1_LIMIT));
