@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Measures this process for the cluster overview, at most once per second. Thread-safe. */
+/**
+ * Measures this process's resource usage for the cluster overview, at most once per second.
+ * Thread-safe.
+ */
 public final class PeerResourceMeter implements Supplier<PeerResources> {
   /** The shortest interval over which CPU load is measured, as CPU time advances in ticks. */
   private static final long MIN_INTERVAL_MILLIS = 1000;

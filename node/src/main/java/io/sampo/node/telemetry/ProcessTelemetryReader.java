@@ -45,7 +45,10 @@ public final class ProcessTelemetryReader implements Supplier<ProcessTelemetry> 
         field(faults, MAJOR_FAULTS));
   }
 
-  /** Returns the {@code /proc/self/stat} fields after the command name, which may have spaces. */
+  /**
+   * Returns the fields of {@code /proc/self/stat} that follow the command name. The name itself may
+   * contain spaces.
+   */
   private List<String> faults() {
     return files.lines("proc/self/stat").stream()
         .map(line -> line.substring(line.lastIndexOf(')') + 1).strip())

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Authenticates a control port connection with the API key before the wrapped engine sees any
  * bytes.
  *
- * <p>The client sends {@link #HELLO}, the server a nonce, and the client its proof. A client that
- * starts with anything else is an earlier build, and is accepted until the key is enforced. The
- * server is not authenticated: it sends no messages, and its address comes from an authenticated
- * heartbeat.
+ * <p>The client sends {@link #HELLO}, the server replies with a nonce, and the client sends proof
+ * that it knows the key. A client that starts with anything else is an earlier build, and is
+ * accepted until the key is enforced. The server is not authenticated: it sends no messages, and
+ * its address comes from an authenticated heartbeat.
  */
 public final class ApiKeyHandshakeSslEngine extends PekkoSslEngineBase {
   /** First byte of the API key handshake. No Pekko frame or TLS record starts with it. */

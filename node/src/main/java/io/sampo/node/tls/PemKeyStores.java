@@ -33,7 +33,9 @@ final class PemKeyStores {
     return factory.getKeyManagers();
   }
 
-  /** Returns trust managers that accept only the CAs in the file, or none without a file. */
+  /**
+   * Returns trust managers that accept only the CAs in the file. Without a file they trust no CA.
+   */
   static TrustManager[] trustManagers(Optional<Path> authority)
       throws IOException, GeneralSecurityException {
     var store = empty();

@@ -56,7 +56,7 @@ final class PrivateKeyDecoder {
   static PrivateKey sec1(byte[] der) throws GeneralSecurityException {
     var decoder =
         new DERDecoder() {
-          // The library allocates as many bytes as a length says, also if it is damaged.
+          // Bound each length field: the library would allocate whatever a corrupt one specifies.
           @Override
           public int readLength(InputStream in) {
             return Objects.checkIndex(super.readLength(in), der.length);

@@ -3,9 +3,12 @@ package io.sampo.node.warmup;
 import io.sampo.cluster.operations.telemetry.RequestKind;
 import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 
-/** What clients have requested from the node's public servers since its start. */
+/** Counts the requests that clients have sent to the public REST and gRPC servers since startup. */
 public record ClientActivity(ResponseRecorder rest, ResponseRecorder grpc) {
-  /** The least share of the warm-up that an API gets, even if no client has used it. */
+  /**
+   * The minimum fraction of warm-up searches sent over each API (REST and gRPC), even if no client
+   * has used that API.
+   */
   private static final double MIN_SHARE = 0.08;
 
   long searches() {
@@ -16,7 +19,10 @@ public record ClientActivity(ResponseRecorder rest, ResponseRecorder grpc) {
     return rest.count(RequestKind.UPDATE) + grpc.count(RequestKind.UPDATE);
   }
 
-  /** Estimates which fraction of future searches will use gRPC; a half without any evidence. */
+  /**
+   * Estimates the fraction of future searches that will use gRPC. Returns 0.5 before any client has
+   * searched or written.
+   */
   double grpcShare() {
     long calls = grpc.count(RequestKind.QUERY) + grpc.count(RequestKind.UPDATE);
     return Math.clamp((calls + 1.0) / (searches() + updates() + 2), MIN_SHARE, 1 - MIN_SHARE);

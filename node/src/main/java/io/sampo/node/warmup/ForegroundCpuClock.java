@@ -5,8 +5,8 @@ import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 
 /**
- * Reads the CPU time of the process without its index builds. While the warm-up runs, this is an
- * upper bound of its cost that includes the JIT compilers and the garbage collector.
+ * Reads the CPU time of the process, excluding index builds. This gives an upper bound on the cost
+ * of the JIT warm-up, including the work of the compilers and the garbage collector.
  */
 final class ForegroundCpuClock {
   private ForegroundCpuClock() {}

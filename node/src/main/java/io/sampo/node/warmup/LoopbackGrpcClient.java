@@ -62,7 +62,10 @@ public final class LoopbackGrpcClient implements Closeable {
     growWindow(0, RECEIVE_WINDOW_BYTES);
   }
 
-  /** Calls a method with all messages at once, and throws if no call returns a message. */
+  /**
+   * Makes one call per message, all concurrently. Throws if none of the calls returns a response
+   * message.
+   */
   public void call(String path, byte[]... messages) throws IOException {
     for (var message : messages) {
       send(path, message);
@@ -125,7 +128,9 @@ public final class LoopbackGrpcClient implements Closeable {
     block.writeTo(out);
   }
 
-  /** Reads frames until a call ends, and returns the number of body bytes among them. */
+  /**
+   * Reads HTTP/2 frames until one call ends, and returns the total size of the DATA frames read.
+   */
   private int discardResponse() throws IOException {
     int received = 0;
     while (true) {

@@ -22,10 +22,16 @@ public final class Warmup implements AutoCloseable {
   /** The longest time by which the warm-up delays readiness. */
   private static final Duration MAX_READINESS_DELAY = Duration.ofSeconds(2);
 
-  /** The number of searches before readiness, enough to have the distance kernels compiled. */
+  /**
+   * The number of warm-up searches to run before the node reports ready. This is enough for the JIT
+   * to compile the distance kernels.
+   */
   private static final int SEARCHES_BEFORE_READY = 600;
 
-  /** The longest time for which other peers read this peer last. */
+  /**
+   * The maximum time for which this peer announces that it is warming up. During that time, other
+   * peers prefer to send their reads elsewhere.
+   */
   private static final Duration MAX_COLD_TIME = Duration.ofMinutes(1);
 
   /** The length of a burst of searches, and of the pause when there is nothing to do. */
@@ -34,7 +40,10 @@ public final class Warmup implements AutoCloseable {
   private static final int MAX_SAMPLES = 64;
   private static final int MAX_SAMPLE_VALUES = 1 << 15;
 
-  /** The number of failures, as from a deleted collection, after which the warm-up gives up. */
+  /**
+   * The number of failures after which the warm-up gives up. A search can fail because its
+   * collection was deleted, for example.
+   */
   private static final int MAX_FAILURES = 10;
 
   /** Private REST and gRPC servers on loopback, which accept only {@code apiKey}. */
@@ -92,7 +101,9 @@ public final class Warmup implements AutoCloseable {
             });
   }
 
-  /** Returns how often an index had been searched after the last round. */
+  /**
+   * Returns the number of searches run on indexed data, as of the latest burst of warm-up searches.
+   */
   public long indexedSearches() {
     return indexedSearches;
   }
@@ -132,12 +143,15 @@ public final class Warmup implements AutoCloseable {
       search(target.get());
     } else {
       countClientSearches(false);
-      // Finding a target visits every replica, so a node with many collections looks less often.
+      // Pause longer with many collections: choosing one to search inspects every replica.
       pause(1 + node.telemetry().collectionCount() / 10);
     }
   }
 
-  /** Searches the target until that is no longer useful. */
+  /**
+   * Sends warm-up searches to the target until enough have run or their CPU budget is spent. An
+   * unindexed target is also abandoned as soon as it changes.
+   */
   private void search(WarmupAccess.Target target) throws IOException, InterruptedException {
     var access = node.warmup();
     int samples = Math.clamp(MAX_SAMPLE_VALUES / target.dimensions(), 1, MAX_SAMPLES);

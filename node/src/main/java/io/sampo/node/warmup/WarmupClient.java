@@ -19,15 +19,17 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Searches for sample vectors, over gRPC and REST. While most vectors are unindexed, it skips them,
- * because scans would use up the CPU time of the warm-up.
+ * Sends warm-up searches for sample vectors over gRPC and REST. While most vectors are unindexed,
+ * the searches cover only indexed data, because full scans would use up the warm-up's CPU budget.
  */
 final class WarmupClient implements Closeable {
   private static final int TIMEOUT_MILLIS = 30_000;
   private static final int LIMIT = 10;
 
   /**
-   * Concurrent calls share thread handoffs, so they cost less. Odd, to alternate with single ones.
+   * The number of gRPC calls in a concurrent batch. Batches are cheaper, because their calls share
+   * thread handoffs. The value must be odd: the parity of the total call count selects between a
+   * batch and a single call.
    */
   private static final int CONCURRENT_CALLS = 15;
 

@@ -6,19 +6,28 @@ import java.time.Duration;
  * Counts the work of the warm-up, and decides whether more is due.
  *
  * @param searches all searches so far, including those of clients
- * @param indexedSearches those of them after most vectors were indexed
+ * @param indexedSearches the searches that ran after most vectors were indexed
  * @param cpu the CPU time that the warm-up has cost
  */
 record WarmupProgress(long searches, long indexedSearches, Duration cpu) {
   static final WarmupProgress NONE = new WarmupProgress(0, 0, Duration.ZERO);
 
-  /** The total number of searches, enough to have code that runs once per request optimized. */
+  /**
+   * The total number of warm-up searches. This is enough for the JIT to optimize code that runs
+   * only once per request.
+   */
   static final long SEARCHES = 14_000;
 
-  /** The number of searches on the finished index, whose loops become hot much sooner. */
+  /**
+   * The number of warm-up searches that must run on a fully built index. Few are needed, because
+   * the index's inner loops become hot much sooner than per-request code.
+   */
   static final long INDEXED_SEARCHES = 2_000;
 
-  /** The CPU limit, which leaves room below the documented 20 s for queued compilations. */
+  /**
+   * The CPU time after which the warm-up stops. It is below the documented 20 s, because JIT
+   * compilations that are still queued also use CPU.
+   */
   static final Duration MAX_CPU = Duration.ofSeconds(17);
 
   /** The part of the CPU time that may be spent while most vectors are unindexed. */
@@ -30,7 +39,9 @@ record WarmupProgress(long searches, long indexedSearches, Duration cpu) {
   }
 
   /**
-   * Returns true if more searches, before or after most vectors are indexed, are worth their cost.
+   * Returns true if the warm-up should run more searches.
+   *
+   * @param indexed whether most vectors are indexed
    */
   boolean needs(boolean indexed) {
     return indexed

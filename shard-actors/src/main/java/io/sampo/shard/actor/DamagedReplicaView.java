@@ -8,7 +8,10 @@ import io.sampo.storage.shard.ShardRead;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The view of a shard without a usable replica. Reads fail, naming the operation and reason. */
+/**
+ * The read interface of a shard that has no usable replica. Reads fail with an error that names the
+ * operation and the reason.
+ */
 record DamagedReplicaView(String why) implements LocalShardView {
   /** Formats the error exactly as Qdrant does, including the two spaces. */
   static String text(String operation, String why) {

@@ -123,7 +123,10 @@ final class FlushScheduler {
     flushBehind(state, flush -> flush.whenComplete((_, _) -> done.run()));
   }
 
-  /** Takes a point-in-time copy of the engine's files in {@code folder}, with {@code state}. */
+  /**
+   * Takes a point-in-time copy of the engine's files, and stores it in {@code folder} together with
+   * {@code state}.
+   */
   CompletionStage<ShardSnapshotFiles> freeze(ReplicaFsmState state, Path folder) {
     var bytes = ReplicaStateCodec.write(state);
     var frozen = new CompletableFuture<CompletionStage<ShardSnapshotFiles>>();

@@ -99,8 +99,8 @@ final class HostedReplica {
   }
 
   /**
-   * Returns true if the damaged data may be deleted because a transfer will refill the replica.
-   * Returns false after one deletion, until the replica is back in sync.
+   * Returns true if the replica's damaged data may be deleted, because a transfer will replace it.
+   * After one deletion, returns false until the replica is back in sync.
    */
   boolean mayClear() {
     return !cleared

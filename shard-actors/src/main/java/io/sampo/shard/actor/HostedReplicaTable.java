@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * The replicas that are assigned to this peer or are still being removed. Confined to the host's
  * thread.
  *
- * <p>A directory belongs to one replica at a time: a shard that reuses the name of a deleted one
- * waits until that one is removed.
+ * <p>A directory belongs to one replica at a time: a new shard with the same name as a deleted
+ * shard waits until the old replica is removed.
  */
 final class HostedReplicaTable {
   private final Map<ReplicaId, HostedReplica> replicas = new HashMap<>();

@@ -126,7 +126,11 @@ final class LocalReplica implements ReplicaHandle {
     return active.minimalCompletionStage();
   }
 
-  /** Opens the replica for requests after WAL replay; {@code self} sends to its actor. */
+  /**
+   * Opens the replica for requests after WAL replay.
+   *
+   * @param self sends a command to the replica's actor
+   */
   void started(ReplicaFsmState replica, Consumer<ShardReplica.Command> self) {
     if (replica.state() != ReplicaState.INITIALIZING) {
       arrived.complete(null);
@@ -190,7 +194,10 @@ final class LocalReplica implements ReplicaHandle {
         : arrived.minimalCompletionStage();
   }
 
-  /** Returns a new, higher epoch id, under which a starting actor numbers its writes. */
+  /**
+   * Returns a new clock id, higher than the previous one. Like a Kafka producer epoch, the id
+   * identifies the writes of one run of the replica's actor.
+   */
   int nextClock(int atLeast) {
     lastClock = Math.max(lastClock + 1, atLeast);
     return lastClock;

@@ -27,9 +27,10 @@ import org.slf4j.LoggerFactory;
  * passes each to {@link #evolve}, and runs the step's callback before the next command.
  *
  * <p>Updates arrive through {@link UpdateQueue} and {@link UpdateBatcher}, not through the mailbox:
- * the next {@link GroupCommitBatch} collects while one is persisted as a single write. Persisted
- * operations go to the {@link ApplyWorker}. The engine stores the replica state with each flush
- * ({@link FlushScheduler}) and the WAL is replayed from there, so no snapshot store is needed.
+ * while one {@link GroupCommitBatch} is persisted as a single write, new updates accumulate for the
+ * next. Persisted operations go to the {@link ApplyWorker}. The engine stores the replica state
+ * with each flush ({@link FlushScheduler}) and the WAL is replayed from there, so no snapshot store
+ * is needed.
  */
 final class ReplicaCommandHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaCommandHandler.class);
@@ -65,7 +66,10 @@ final class ReplicaCommandHandler {
   private final WriteTimestampAssigner clock;
   private final FlushScheduler flushes;
 
-  /** The group being persisted. It survives a restart of the actor, so that it can be failed. */
+  /**
+   * The batch of updates being written to the WAL. It is kept across an actor restart, so that its
+   * callers can be told of the failure.
+   */
   private @Nullable GroupCommitBatch persisting;
 
   /** The latest Raft-committed replica state change. Retried at each flush until it is logged. */
@@ -108,7 +112,10 @@ final class ReplicaCommandHandler {
     return ReplicaStateMachine.evolve(newest(state), event);
   }
 
-  /** Re-applies an operation from the WAL. One that hits a bug is skipped, as it was originally. */
+  /**
+   * Re-applies an operation from the WAL. An operation that triggers a bug is skipped, just as when
+   * it was first applied.
+   */
   private void replay(OperationLogged taken) {
     try {
       worker.applyHere(taken);

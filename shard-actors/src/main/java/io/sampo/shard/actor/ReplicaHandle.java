@@ -29,8 +29,9 @@ public interface ReplicaHandle {
   Optional<LocalShardView> view();
 
   /**
-   * Completes when a new replica can serve reads, or never will. Other peers may learn that it is
-   * Active, and send it reads, before this peer has applied that metadata change.
+   * Completes when a new replica can serve reads, or when it is certain that it never will. Reads
+   * can arrive early, because other peers may learn that the replica is Active before this peer
+   * does.
    */
   default CompletionStage<Void> arrival() {
     return CompletableFuture.completedStage(null);
@@ -56,14 +57,14 @@ public interface ReplicaHandle {
   boolean isCaughtUp();
 
   /**
-   * Returns true if new writes may originate here. The replica then has all acknowledged writes, so
-   * its timestamps are later than theirs.
+   * Returns true if this replica may act as the leader for new writes. Such a replica has all
+   * acknowledged writes, so it gives new writes later timestamps than any of them.
    */
   boolean leads();
 
   /**
-   * Returns a counter that increases whenever the replica loses the right to lead writes. A write
-   * that spans two epochs may be missing on replicas that became in sync in between.
+   * Returns a counter that increases whenever the replica loses the right to lead writes. If the
+   * counter changes during a write, replicas that became in sync meanwhile may lack that write.
    */
   int leadershipEpoch();
 
@@ -77,7 +78,7 @@ public interface ReplicaHandle {
   }
 
   /**
-   * Submits an update that must not start late.
+   * Submits an update with a precondition that is checked just before the update is logged.
    *
    * @param mayBegin checked when the update gets its timestamp; if false, the update fails with
    *     {@code ShardUnavailable} and no replica has it
@@ -130,8 +131,8 @@ public interface ReplicaHandle {
   CompletionStage<ShardSnapshotFiles> freeze(Path folder);
 
   /**
-   * Logs that this replica has merged all points of another one, and so has every operation in that
-   * replica's version vector and has seen its latest timestamp.
+   * Records in the WAL that this replica has merged all points of another replica. This replica's
+   * state then includes the other's version vector and latest timestamp.
    */
   CompletionStage<Void> adopt(VersionVector versionVector, long latestHlt);
 

@@ -292,7 +292,8 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
 
   /**
    * Takes a replica that failed to open out of service, and retries if the cause may be transient.
-   * One that hit a full disk while serving keeps serving reads instead.
+   * As an exception, a replica that was already serving when the disk filled up keeps serving
+   * reads.
    */
   private void cannotOpen(HostedReplica replica, Throwable cause) {
     var id = replica.id();

@@ -12,7 +12,10 @@ record ReplicaOpenFailure(Throwable cause) {
     return cause instanceof StorageException e && e.failure() instanceof StorageFailure.DiskFull;
   }
 
-  /** Returns true if a retry may succeed once space, file handles or the volume are back. */
+  /**
+   * Returns true if the failure may be transient, such as a full disk, too many open files or an
+   * unavailable volume.
+   */
   boolean mayPass() {
     return cause instanceof StorageException e && !(e.failure() instanceof StorageFailure.Corrupt);
   }

@@ -65,7 +65,7 @@ final class ShardReplica
     /** Stops at once; the next start replays the operations that are not flushed. */
     record Abandon() implements Command {}
 
-    /** Sent to itself when the target points of an update by filter have been determined. */
+    /** Sent by the replica to itself when an update's filter has been resolved to point ids. */
     record Resolved(UpdateBatcher.Resolution resolution) implements Command {}
 
     /** Sent by the replica to itself when the flush interval or size has been reached. */
@@ -74,7 +74,10 @@ final class ShardReplica
     /** Sent by the replica to itself when the engine has finished a flush. */
     record FlushEnded(FlushScheduler.Outcome outcome) implements Command {}
 
-    /** Sent to itself if the segments are gone: continues empty at this WAL sequence number. */
+    /**
+     * Makes the replica continue with no data, from the given WAL sequence number. The replica
+     * sends this to itself if its segments are gone.
+     */
     record RestartEmpty(long operation) implements Command {}
   }
 
@@ -108,8 +111,8 @@ final class ShardReplica
                     timers ->
                         new ShardReplica(
                             context, timers, replica, settings, mayRestartEmpty, onReplayFailed)));
-    // The journal rejects an event that it cannot encode, also for lack of memory. Only that write
-    // fails.
+    // If the journal cannot encode an event, for example because memory is short, it rejects the
+    // event. Only that write fails.
     return JournalFailureDeduplicator.droppedFor(
         Behaviors.supervise(behavior)
             .onFailure(

@@ -89,7 +89,10 @@ final class UpdateBatcher {
         });
   }
 
-  /** Returns the update by filter with its point ids resolved, or on failure the next updates. */
+  /**
+   * Returns the updates to log after an update's filter was resolved to point ids. Normally this is
+   * the resolved update. If that update has failed, returns the next queued updates.
+   */
   List<PendingUpdate> resolved(Resolution resolution) {
     if (resolution.update().applied().isDone()) {
       // The update was already failed when the actor restarted.
@@ -120,7 +123,10 @@ final class UpdateBatcher {
     return List.of();
   }
 
-  /** Fails the partly logged or resolving update, when the actor stops or restarts. */
+  /**
+   * Fails the update that is partly logged or whose filter is being resolved. Called when the actor
+   * stops or restarts.
+   */
   void abort(Rejection why) {
     chunks.fail(why);
     if (resolving != null) {

@@ -12,7 +12,10 @@ import java.util.List;
  * bounds fails immediately.
  */
 final class UpdateQueue {
-  /** Queue capacity: far more than clients that wait for their responses keep in flight. */
+  /**
+   * The maximum number of queued updates. Clients that wait for their responses stay far below this
+   * limit.
+   */
   static final int MAX_UPDATES = 10_000;
 
   /** Queue capacity in bytes: room for eight requests of the default maximum size. */
@@ -27,7 +30,10 @@ final class UpdateQueue {
   private long bytes;
   private boolean signalled;
 
-  /** Enqueues the update, or fails it if the queue is full. Returns true to wake the actor. */
+  /**
+   * Enqueues the update, or fails it if the queue is full. Returns true if the caller must wake the
+   * replica's actor.
+   */
   synchronized boolean offer(PendingUpdate update) {
     if (update.bytes() > MAX_BYTES) {
       update.fail(

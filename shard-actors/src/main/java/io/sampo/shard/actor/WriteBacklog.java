@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
  * The writes that this node's replicas have accepted and not yet applied, counted in the memory
  * budget. Thread-safe.
  *
- * <p>While the backlog is full, a client's write waits before it is logged anywhere, and is then
- * rejected. A write from another replica is logged elsewhere already, and rejecting it would make
- * this replica Dead: it is acknowledged late instead, which slows down the other peer's clients.
+ * <p>While the backlog is full, a client's write waits before it is logged anywhere, and is
+ * rejected if the wait times out. A write from another replica is logged elsewhere already, and
+ * rejecting it would make this replica Dead: it is acknowledged late instead, which slows down the
+ * other peer's clients.
  */
 public final class WriteBacklog {
   /** How long a write waits for backlog space: longer than a burst, below client timeouts. */
@@ -97,7 +98,10 @@ public final class WriteBacklog {
     applied.whenComplete((_, _) -> release(collection, bytes));
   }
 
-  /** Opens a reservation for resolving the points that an update affects. The caller closes it. */
+  /**
+   * Opens a memory reservation for resolving the points that an update affects. The caller closes
+   * it.
+   */
   Reservation openScratch() {
     return budget.open(MemoryBudget.Use.REQUEST);
   }
@@ -115,7 +119,10 @@ public final class WriteBacklog {
     woken.forEach(room -> room.complete(null));
   }
 
-  /** Returns a new future that completes when the backlog has room, or null if it has room. */
+  /**
+   * If the backlog is full, returns a new future that completes when there is room again. Otherwise
+   * returns null.
+   */
   private synchronized @Nullable CompletableFuture<Void> room(UUID collection) {
     return isFull(collection)
         ? awaitedRoom.computeIfAbsent(collection, _ -> new CompletableFuture<>()).copy()
@@ -123,8 +130,9 @@ public final class WriteBacklog {
   }
 
   /**
-   * Returns true if the collection's writes must wait: its unapplied bytes exceed half the limit,
-   * or the node's exceed the limit (twice the limit if this collection has none).
+   * Returns true if the collection's writes must wait. They wait if the collection's unapplied
+   * bytes exceed half the limit, or if the node's total exceeds the limit. A collection with no
+   * unapplied bytes waits only if the total exceeds twice the limit.
    */
   private boolean isFull(UUID collection) {
     long own = bytesByCollection.getOrDefault(collection, 0L);

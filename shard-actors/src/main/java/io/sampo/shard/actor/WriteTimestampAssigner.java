@@ -17,11 +17,15 @@ import java.util.function.IntUnaryOperator;
  */
 final class WriteTimestampAssigner {
   /**
-   * The epoch, 2026-01-01, of the time-based id that a replica takes for its writes at each start.
+   * The time from which clock ids are counted: 2026-01-01. At each start, a replica derives a new
+   * clock id from the current time to identify its writes.
    */
   private static final long CLOCKS_BEGIN_MILLIS = 1_767_225_600_000L;
 
-  /** Clock ids grow by one per this interval: faster than any restart, and enough for 17 years. */
+  /**
+   * The interval at which time-based clock ids increase by one. It is shorter than any restart, yet
+   * long enough for the ids to last 17 years.
+   */
   private static final long CLOCK_STEP_MILLIS = 256;
 
   private final PeerId self;

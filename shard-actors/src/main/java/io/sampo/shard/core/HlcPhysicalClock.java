@@ -14,8 +14,8 @@ import java.time.Duration;
  */
 public final class HlcPhysicalClock {
   /**
-   * The unit by which the clock is moved past timestamps from the future. About 8.7 years: longer
-   * than a shard stays idle, and a timestamp has room for 500 of them.
+   * The step size of the offset that moves the clock past timestamps from the future. It is about
+   * 8.7 years, which is longer than any shard stays idle. The timestamp range holds 500 such steps.
    */
   static final long ERA_MILLIS = 1L << 38;
 
@@ -57,7 +57,8 @@ public final class HlcPhysicalClock {
   }
 
   /**
-   * Returns the time for tombstone expiry, which adopts a raised clock offset only after a delay.
+   * Returns the current time for tombstone expiry. An increase of the clock offset affects this
+   * time only after a delay, so that in-flight writes can still arrive.
    */
   public long forTombstones(long latestHlt, long nowMillis) {
     follow(latestHlt, nowMillis);

@@ -95,7 +95,10 @@ public final class ReplicaSetRules {
     return state != null && state.servesReads();
   }
 
-  /** Returns true if this peer may stop using the replica, which is never the last healthy one. */
+  /**
+   * Returns true if this peer may stop using the given peer's replica. The only remaining healthy
+   * replica may never be disabled.
+   */
   public static boolean mayDisable(ReplicaSet set, PeerId peer) {
     return set.states().entrySet().stream()
         .anyMatch(
@@ -106,8 +109,9 @@ public final class ReplicaSetRules {
   }
 
   /**
-   * Returns true if that peer holds the shard's only in-sync replica or, if none is in sync, an
-   * Initializing or Listener replica, which may have the only copy of the data.
+   * Returns true if the given peer may hold the only copy of the shard's data. This is the case if
+   * it has the only in-sync replica. If no replica is in sync, it is the case for an Initializing
+   * or Listener replica.
    */
   public static boolean isLastSource(ReplicaSet set, PeerId peer) {
     var active =
@@ -207,8 +211,8 @@ public final class ReplicaSetRules {
   }
 
   /**
-   * Returns true if the replica that failed a write must be marked Dead. One that rejects it while
-   * being rebuilt need not: it will get the write from its transfer source.
+   * Returns true if a replica that failed a write must be marked Dead. A replica that rejects the
+   * write while being rebuilt is exempt, because it will get the write from its transfer source.
    */
   private static boolean counts(ReplicaSet set, Failed failed) {
     var state = set.states().get(failed.peer());
