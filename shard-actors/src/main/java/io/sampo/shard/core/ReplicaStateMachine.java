@@ -62,9 +62,9 @@ public final class ReplicaStateMachine {
   }
 
   /**
-   * Returns the stamp for an operation that originates here: the next tick of the replica's clock,
-   * and a hybrid logical timestamp (Kulkarni et al. 2014) later than all it has seen, even if the
-   * wall clock was set back.
+   * Returns the stamp for an operation that originates at this replica. The stamp holds the
+   * writer's next sequence number and a hybrid logical timestamp (Kulkarni et al. 2014). The
+   * timestamp is later than any that the replica has seen, even if the wall clock was set back.
    */
   public static Stamp stamp(ReplicaFsmState replica, Clock clock, long nowMillis) {
     return new Stamp(
@@ -81,8 +81,8 @@ public final class ReplicaStateMachine {
   }
 
   /**
-   * Returns the largest hybrid logical timestamp of an operation and the points that it copies from
-   * another replica, whose clock may be ahead.
+   * Returns the largest hybrid logical timestamp in an operation's stamp and its copied points. The
+   * points count too, because they come from another replica whose clock may be ahead.
    */
   private static long latestHlt(Stamp stamp, List<ReplicatedPoint> points) {
     return points.stream()

@@ -18,7 +18,7 @@ import java.util.Set;
  * <caption>Transitions; "in sync" is Active, Resharding or ReshardingScaleDown</caption>
  * <tr><th>from</th><th>to</th><th>when</th></tr>
  * <tr><td>any</td><td>Dead</td><td>the replica missed a write, its data are damaged, or its transfer is aborted</td></tr>
- * <tr><td>any</td><td>Recovery, Partial</td><td>a transfer to it starts, or a lost shard is recreated on it</td></tr>
+ * <tr><td>any</td><td>Recovery, Partial</td><td>a transfer to it starts, or a shard with no surviving copy is recreated on it</td></tr>
  * <tr><td>Initializing</td><td>Active</td><td>its peer has opened it</td></tr>
  * <tr><td>Recovery</td><td>Partial</td><td>it has the source's data, and receives new writes</td></tr>
  * <tr><td>Recovery</td><td>ActiveRead</td><td>it has the points selected for another shard key</td></tr>

@@ -8,7 +8,7 @@ public sealed interface ReplicaCommand {
   /** Logs an operation; if {@code forced}, even in a state that rejects writes. */
   record Append(Stamp stamp, UpdateOperation update, boolean forced) implements ReplicaCommand {}
 
-  /** Changes to the state that was committed through Raft. */
+  /** Sets the replica's state to the one committed through Raft. */
   record SetState(ReplicaState state) implements ReplicaCommand {}
 
   /** Records that all points of another replica, which had this version vector, were merged in. */

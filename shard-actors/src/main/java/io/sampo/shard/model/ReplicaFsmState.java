@@ -20,8 +20,9 @@ public record ReplicaFsmState(
           ReplicaState.INITIALIZING, VersionVector.NONE, 0, 0, VersionToWalOffsetIndex.NONE);
 
   /**
-   * Returns the state after this replica's data is replaced by a copy of {@code other}: it takes
-   * over that version vector, although its own WAL lacks those operations.
+   * Returns the state after this replica's data is replaced by a copy of another replica. The
+   * result takes over the version vector of {@code other}, although the local WAL lacks those
+   * operations.
    */
   public ReplicaFsmState adopting(ReplicaFsmState other) {
     return new ReplicaFsmState(

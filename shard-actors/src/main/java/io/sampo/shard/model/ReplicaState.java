@@ -44,7 +44,7 @@ public enum ReplicaState {
     throw new IllegalArgumentException("no replica state has the code " + code);
   }
 
-  /** The number of this state in files and messages. Numbers are never reused. */
+  /** Returns the code that represents this state in files and messages. Codes are never reused. */
   public byte code() {
     return code;
   }
@@ -119,7 +119,8 @@ public enum ReplicaState {
 
   /**
    * Whether the states are equal, or both in sync. Resharding switches replicas between in-sync
-   * states without repairing them, so a failure seen in one still counts in another.
+   * states without repairing them, so a replica that failed a write still counts as failed after
+   * such a switch.
    */
   public boolean isEquivalentTo(ReplicaState other) {
     return this == other || (isActive() && other.isActive());

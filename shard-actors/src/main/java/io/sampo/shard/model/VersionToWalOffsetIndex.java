@@ -12,7 +12,10 @@ import java.util.List;
  * @param merged operations that arrived as merged points and so are not in this WAL
  */
 public record VersionToWalOffsetIndex(List<Checkpoint> marks, VersionVector merged) {
-  /** WAL events between the newest checkpoints. Reading this many extra events is cheap. */
+  /**
+   * The number of WAL events between recent checkpoints. A catch-up from such a checkpoint may read
+   * this many extra events, which is cheap.
+   */
   private static final long STEP = 256;
 
   /** Spacing of old checkpoints: the gap between two is at most 1/8 of their age in events. */
@@ -50,7 +53,10 @@ public record VersionToWalOffsetIndex(List<Checkpoint> marks, VersionVector merg
     return new VersionToWalOffsetIndex(kept, merged);
   }
 
-  /** Returns a copy that records operations received by point copy, which this WAL cannot serve. */
+  /**
+   * Returns a copy of this index that marks the given operations as absent from the WAL. Their
+   * effects arrived in points copied from another replica.
+   */
   public VersionToWalOffsetIndex merged(VersionVector more) {
     return new VersionToWalOffsetIndex(marks, merged.with(more));
   }

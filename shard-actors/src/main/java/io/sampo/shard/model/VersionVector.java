@@ -10,14 +10,15 @@ import java.util.Map;
  * Terry 2005). Operations may arrive in any order, and gaps are tracked until they are filled.
  * Immutable.
  *
- * @param clocks the received ticks of each clock
+ * @param clocks the sequence numbers received from each writer
  */
 public record VersionVector(Map<Clock, SequenceNumberSet> clocks) {
   public static final VersionVector NONE = new VersionVector(Map.of());
 
   /**
-   * One writer incarnation, like a Kafka producer epoch. A replica takes a new one at each start,
-   * because its last writes before a crash may have reached other replicas but not its own WAL.
+   * Identifies one run of a replica as a writer, like a Kafka producer epoch. A replica takes a new
+   * id at each start. Otherwise it could reuse sequence numbers, because writes just before a crash
+   * may have reached other replicas but not its own WAL.
    */
   public record Clock(PeerId peer, int number) {
     static Clock of(Stamp stamp) {

@@ -8,7 +8,10 @@ import java.util.function.Predicate;
  * lagging replicas can catch up from it. Thread-safe; calls block.
  */
 public interface RetainedWalReader {
-  /** Returns the sequence number from which the WAL has no gaps, or the next one if it is empty. */
+  /**
+   * Returns the oldest sequence number from which the WAL can be read without gaps. If the WAL is
+   * empty, returns the next sequence number to be written.
+   */
   long firstRetained(String persistenceId);
 
   /**

@@ -2,7 +2,10 @@ package io.sampo.shard.port;
 
 import io.sampo.shard.model.ReplicaId;
 
-/** Decides how long a replica keeps tombstones: while an older write may still arrive. */
+/**
+ * Decides how long a replica keeps tombstones. A tombstone is needed as long as a write older than
+ * the deletion may still arrive.
+ */
 public interface TombstonePolicy {
   /**
    * Returns the hybrid logical timestamp below which tombstones may be purged; {@link

@@ -24,7 +24,10 @@ import org.slf4j.LoggerFactory;
 public final class AntiEntropy {
   private static final Logger LOG = LoggerFactory.getLogger(AntiEntropy.class);
 
-  /** Check interval: longer than most writes take. A slower one only causes a needless catch-up. */
+  /**
+   * The interval between checks for missed operations. It is longer than most writes take. A write
+   * that takes longer only causes an unnecessary catch-up.
+   */
   private static final Duration PERIOD = Duration.ofSeconds(5);
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
@@ -39,7 +42,10 @@ public final class AntiEntropy {
   private final Map<ReplicaId, Seen> seen = new ConcurrentHashMap<>();
 
   /**
-   * The local replica's version vector at the last check, and whether others were compared to it.
+   * The result of the previous check of a local replica.
+   *
+   * @param versionVector the replica's version vector at that check
+   * @param settled whether the other replicas have already been compared with that vector
    */
   private record Seen(VersionVector versionVector, boolean settled) {}
 

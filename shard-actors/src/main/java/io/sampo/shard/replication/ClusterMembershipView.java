@@ -57,7 +57,10 @@ public interface ClusterMembershipView {
   /** Returns true if this peer reaches a quorum and no peer has newer metadata; false at start. */
   boolean isUpToDate();
 
-  /** Returns true after a start or pause, until this peer confirms its metadata is current. */
+  /**
+   * Returns true if this peer may have missed metadata changes. This holds from startup or a
+   * process pause until the peer confirms that its metadata is current.
+   */
   default boolean mayHaveMissedMetadata() {
     return false;
   }

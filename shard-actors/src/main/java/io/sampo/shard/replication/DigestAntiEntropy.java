@@ -50,7 +50,10 @@ public final class DigestAntiEntropy {
   private final Dependencies dependencies;
   private final Map<ReplicaId, DigestSchedule> schedules = new HashMap<>();
 
-  /** The last repaired difference per replica pair; a repair that did not help is not repeated. */
+  /**
+   * The most recently repaired difference of each pair of replicas. Used to avoid repeating a
+   * repair that did not help.
+   */
   private final Map<Pair, DigestDifference> joined = new HashMap<>();
 
   private long throttledUntilNanos;
@@ -139,7 +142,10 @@ public final class DigestAntiEntropy {
     return dependencies.nanoTime().getAsLong();
   }
 
-  /** Returns the peers to compare digests with; none unless this is the lowest Active peer id. */
+  /**
+   * Returns the peers to compare digests with. Only the peer with the lowest id among the shard's
+   * in-sync replicas compares, so the list is empty on all other peers.
+   */
   private List<PeerId> others(ReplicaId id) {
     var set = dependencies.sets().of(id);
     var complete =

@@ -22,7 +22,10 @@ final class DigestSchedule {
 
   private long comparedNanos;
 
-  /** When the replica last needed no digest comparison; the maximum delay counts from then. */
+  /**
+   * The most recent time at which no digest comparison was pending. The limit on postponing a
+   * comparison is measured from this time.
+   */
   private long settledNanos;
 
   DigestSchedule(long nowNanos) {

@@ -11,7 +11,8 @@ import java.util.function.LongSupplier;
 /**
  * Reconciles replicas when this peer regains a quorum. With a write consistency factor of 1, both
  * sides of a partition may have accepted writes. This peer fetches the operations that it missed
- * and has the others fetch its own, before consensus decides which replica is in sync. Thread-safe.
+ * and asks the other peers to fetch those that they missed. This happens before consensus decides
+ * which replica is in sync. Thread-safe.
  */
 public final class PartitionHealing {
   /** Attempts per catch-up request; the first may use a connection that has since closed. */

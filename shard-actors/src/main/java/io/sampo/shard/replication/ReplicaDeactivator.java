@@ -52,7 +52,10 @@ public final class ReplicaDeactivator {
 
   private record Target(ReplicaId replica, PeerId peer) {}
 
-  /** Retry state of marking a replica Dead: proposals so far, and the earliest next one. */
+  /**
+   * The retry state of marking a replica Dead: the number of Raft proposals so far, the earliest
+   * time for the next proposal, and whether one is in flight.
+   */
   private record Attempts(int count, long nextNanos, boolean running) {}
 
   public ReplicaDeactivator(
@@ -194,7 +197,7 @@ public final class ReplicaDeactivator {
 
   /**
    * Retries marking that peer's replica Dead at once, without backoff. Called when the peer is
-   * back, because it cannot serve until the change is committed or dropped.
+   * reachable again, because its replica cannot serve while the Raft proposal is pending.
    */
   public void hurry(ReplicaId replica, PeerId peer) {
     var state = sets.disabled().getOrDefault(replica, Map.of()).get(peer);

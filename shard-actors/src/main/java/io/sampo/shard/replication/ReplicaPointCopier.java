@@ -49,7 +49,10 @@ public final class ReplicaPointCopier {
   /** The id of the last completed transfer of each source and replica pair. */
   private final Map<SourceAndReplica, Long> done = new ConcurrentHashMap<>();
 
-  /** Serializes steps per replica, because a second copy would empty what the first filled. */
+  /**
+   * Runs one copy step at a time per replica. A copy starts by emptying the replica, so a
+   * concurrent copy would delete the points already copied.
+   */
   private final PerKeyTaskQueue<ReplicaId> taskQueue = new PerKeyTaskQueue<>();
 
   private record SourceAndReplica(PeerId source, ReplicaId replica) {}
@@ -194,7 +197,10 @@ public final class ReplicaPointCopier {
           .thenApply(ReplicaClient.Page::points);
     }
 
-    /** Merges a page of points and fetches more until time is up; returns true after the last. */
+    /**
+     * Merges a page of points, then fetches and merges more pages until the time limit. Returns
+     * true if all pages have been copied.
+     */
     private CompletionStage<Boolean> take(Progress before, List<ReplicatedPoint> points) {
       if (points.isEmpty()) {
         return end(before);

@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 
-/** A pure rule that decides from other replicas' responses if a returning one may serve reads. */
+/**
+ * Decides whether a replica that was offline may serve reads again, based on the other replicas'
+ * responses to its catch-up requests. Has no side effects.
+ */
 final class ReplicaReadinessRule {
   /** How long a replica delays serving reads to catch up from a peer that is still starting. */
   static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(10);
@@ -75,8 +78,8 @@ final class ReplicaReadinessRule {
   }
 
   /**
-   * Adjusts catch-up responses so that a replica known to miss operations does not serve merely
-   * because the peers that have them became unreachable.
+   * Adjusts the catch-up responses for a replica that is known to be behind. Such a replica must
+   * not start serving just because the peers that are ahead have become unreachable.
    *
    * @param upToDate whether this peer has a quorum and current metadata
    */

@@ -173,9 +173,10 @@ public final class ReplicaSetTracker {
   }
 
   /**
-   * Re-enables replicas after a metadata change. A replica is re-enabled when its committed state
-   * has changed. All replicas of a shard are re-enabled if the local one is out of sync, because
-   * they will fetch its extra writes before it recovers, or if no other usable replica is left.
+   * Re-enables locally disabled replicas after a metadata change. A replica is re-enabled when its
+   * committed state has changed. All replicas of a shard are re-enabled if no usable replica is
+   * left, or if the local replica is out of sync. The latter is safe: before the local replica is
+   * recovered, the others fetch any writes that only it has.
    */
   private synchronized void changed() {
     for (var id : Set.copyOf(disabled.keySet())) {

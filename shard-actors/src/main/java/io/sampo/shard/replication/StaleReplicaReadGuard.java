@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Prevents stale reads from a replica that was offline. Before it serves, the replica fetches
- * missing operations from all other replicas. The Active ones must respond, unless they stay
- * unreachable for a while, so that a sole survivor can serve. Thread-safe.
+ * missing operations from all other replicas. It waits for a response from every Active replica.
+ * The wait for unreachable replicas times out, so that a sole survivor can serve. Thread-safe.
  */
 public final class StaleReplicaReadGuard {
   private static final Logger LOG = LoggerFactory.getLogger(StaleReplicaReadGuard.class);
@@ -98,7 +98,8 @@ public final class StaleReplicaReadGuard {
             (id, replica) -> {
               if (sets.hasOthers(id)) {
                 replica.markStale();
-                // Backdate the check to shorten its timeout: unlike at startup, liveness is known.
+                // Backdate the check to shorten the wait for unreachable peers. The full wait is
+                // needed only at startup, when it is not yet known which peers are alive.
                 confirm(
                     id,
                     nanoTime.getAsLong()
@@ -114,7 +115,11 @@ public final class StaleReplicaReadGuard {
     confirm(id, nanoTime.getAsLong());
   }
 
-  /** Starts catching up a replica that is stale since {@code doubtedNanos}, unless under way. */
+  /**
+   * Starts a catch-up for a stale replica, unless one is already running.
+   *
+   * @param doubtedNanos the time since which the replica counts as stale
+   */
   private void confirm(ReplicaId id, long doubtedNanos) {
     if (replicas.find(id).filter(replica -> !replica.isCaughtUp()).isPresent()
         && staleSince.put(id, doubtedNanos) == null) {
@@ -130,7 +135,7 @@ public final class StaleReplicaReadGuard {
       return;
     }
     if (sets.isBeingReplaced(id)) {
-      // A catch-up now would fetch operations that the running copy brings anyway.
+      // Postpone the catch-up: a running full copy already delivers the missing operations.
       replicas.find(id).filter(ReplicaHandle::isCaughtUp).ifPresent(ReplicaHandle::markStale);
       sets.awaitCopy(id, LATER_PAUSE).whenCompleteAsync((_, _) -> attempt(id), executor);
       return;
@@ -169,7 +174,8 @@ public final class StaleReplicaReadGuard {
 
   /**
    * Classifies the result of a catch-up from a source replica that is listed as out of sync. The
-   * source's view of the local replica counts too, as this peer's metadata may be stale.
+   * state that the source reports for the local replica is also considered, because this peer's
+   * metadata may be stale.
    */
   private CatchUpResponse outOfSyncResponse(WalCatchUp.Result result) {
     return switch (result) {

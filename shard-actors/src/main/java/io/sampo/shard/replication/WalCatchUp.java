@@ -65,7 +65,10 @@ public final class WalCatchUp {
     record LogFailed(Rejection why) implements Result {}
   }
 
-  /** Fetches missing operations from the source's WAL, after any running catch-up from it. */
+  /**
+   * Fetches missing operations from the source's WAL. If a catch-up from the same source is
+   * running, waits for it first.
+   */
   public CompletionStage<Result> from(PeerId source, ReplicaId id) {
     return taskQueue.take(new SourceAndReplica(source, id), () -> fetchBatch(source, id, 0));
   }

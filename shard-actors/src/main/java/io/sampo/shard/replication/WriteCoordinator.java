@@ -255,8 +255,10 @@ public final class WriteCoordinator {
     }
 
     /**
-     * Responds to a write when Raft cannot mark failed replicas Dead. It fails if a replica newly
-     * failed; otherwise it succeeds if the remaining replicas meet the write consistency factor.
+     * Computes the response to a write when Raft cannot mark failed replicas Dead. If this write
+     * failed on a replica, the response is an error. If replicas failed only earlier, the write
+     * succeeds when the remaining ones meet the write consistency factor and {@code needsAll} is
+     * false.
      */
     private CompletionStage<UpdateResult> uncommitted(
         ReplicatedWriteResult verdict, boolean needsAll) {

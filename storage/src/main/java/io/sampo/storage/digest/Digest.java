@@ -12,7 +12,10 @@ import java.util.Arrays;
  *     points
  */
 public record Digest(long points, long[] buckets) {
-  /** Number of per-id hash sums in a digest: enough to localize a difference, in 2 KiB. */
+  /**
+   * The number of buckets in a digest. Each holds the sum of its points' hashes. The buckets take 2
+   * KiB, and are enough to narrow down which points differ.
+   */
   public static final int BUCKETS = 256;
 
   public Digest {
