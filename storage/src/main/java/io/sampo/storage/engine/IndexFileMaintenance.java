@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Background work on the id and payload indexes of a shard's sealed segments: writes the files that
- * a segment lacks, because it was just sealed or is from an earlier release, and applies the memory
- * settings to them. One thread at a time, without the shard's lock.
+ * Maintains the id and payload index files of a shard's sealed segments in the background. It
+ * writes missing files and applies the memory settings to the index files. Files are missing if a
+ * segment was just sealed or comes from an earlier release. Used by one thread at a time, without
+ * the shard's lock.
  */
 final class IndexFileMaintenance {
   private static final Logger LOG = LoggerFactory.getLogger(IndexFileMaintenance.class);
@@ -77,7 +78,8 @@ final class IndexFileMaintenance {
   }
 
   /**
-   * Returns true, once per pause in writes, if sealing the appendable segment would free much heap.
+   * Returns true if writes have paused and the appendable segment has large on-heap indexes, which
+   * sealing would free. Returns true at most once per pause.
    */
   boolean hasBecomeIdle(ShardSearcher shard) {
     if (!hasLargeHeapIndexes(shard)) {

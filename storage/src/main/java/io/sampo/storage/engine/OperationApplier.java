@@ -40,7 +40,10 @@ final class OperationApplier {
     points = new PointWriter(shard);
   }
 
-  /** Applies one operation and returns its error, if any. Later views see the result. */
+  /**
+   * Applies one operation and returns its error, if any. Searchers created afterwards see the
+   * result.
+   */
   Optional<Rejection> apply(LoggedOperation logged) {
     shard.saw(logged.stamp().hlt());
     try {
@@ -140,7 +143,10 @@ final class OperationApplier {
     return true;
   }
 
-  /** Deduplicates ids. Ascending ids, as from a filter, skip the set, which triples memory. */
+  /**
+   * Removes duplicate ids. Strictly ascending ids, such as those from a filter, are returned
+   * unchanged, because building a set would triple the memory use.
+   */
   private static Collection<PointId> distinct(List<PointId> ids) {
     for (int i = 1; i < ids.size(); i++) {
       if (ids.get(i - 1).compareTo(ids.get(i)) >= 0) {

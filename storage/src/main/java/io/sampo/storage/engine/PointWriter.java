@@ -41,8 +41,8 @@ final class PointWriter {
   }
 
   /**
-   * Upserts a whole point. In the common case, where the point is new or the write is its latest,
-   * appends the row without a merge.
+   * Upserts a whole point. In the common case, where the point is new or this write is newer than
+   * all of its stored values, appends the row without a merge.
    *
    * @param hasTombstones true if the shard has any tombstones
    */
@@ -130,7 +130,8 @@ final class PointWriter {
     }
     if (!stamps.alive()) {
 
-      // Drop the content of a moved point: its old values would reappear if it moved back.
+      // Drop the content of a point that moved to another shard. Otherwise its old values would
+      // reappear if it moved back.
       boolean moved = stamps.existence().marksMove();
       shard.addTombstone(
           moved
@@ -197,7 +198,8 @@ final class PointWriter {
   }
 
   private byte[] encodeFieldStamps(PointStamps stamps) {
-    // Drop timestamps below the low watermark, or a point would retain one per key it ever had.
+    // Drop write timestamps that are older than any write that can still arrive. Otherwise a point
+    // would keep a timestamp for every payload key that it ever had.
     return FieldWriteTimestamps.encode(stamps.since(shard.settled()), Map.of(), shard.schema());
   }
 }

@@ -27,7 +27,10 @@ public final class Scrubber implements AutoCloseable {
 
   static final Duration PASS_INTERVAL = Duration.ofDays(7);
 
-  /** Minimum bytes that a read counts against the scrub rate limit, to throttle small reads too. */
+  /**
+   * The minimum number of bytes charged to the scrub rate limit per read, so that small reads are
+   * throttled too.
+   */
   private static final int MIN_CHARGED_BYTES = 128 << 10;
 
   private final long bytesPerSecond;

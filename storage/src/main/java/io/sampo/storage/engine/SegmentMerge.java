@@ -66,7 +66,7 @@ final class SegmentMerge {
               .map(graph -> new MergeSourceGraph(graph, rows, row -> movedTo.get(row) - 1));
     }
 
-    /** Skips rows that the merge drops. Returns false if the segment has none left. */
+    /** Advances past the rows that the merge drops. Returns false at the end of the segment. */
     private boolean isAtRow() {
       int count = segment.rowCount();
       while (place < count

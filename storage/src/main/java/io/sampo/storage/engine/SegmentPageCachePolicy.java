@@ -153,7 +153,10 @@ final class SegmentPageCachePolicy {
     }
   }
 
-  /** Unpins the index files of replaced segments, since locked memory is limited. */
+  /**
+   * Unpins the index files of replaced segments from RAM, because the OS limits how much memory a
+   * process may lock.
+   */
   static void release(List<Segment> segments, VectorIndexPolicy indexing) {
     for (var segment : segments) {
       for (int slot = 0; slot < segment.layout().slots().size(); slot++) {

@@ -49,8 +49,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SegmentedShard implements ShardEngine {
   /**
-   * Guards segment changes. Held by operations, and briefly by flushes and merges. Fair, or
-   * back-to-back operations would starve the others.
+   * Guards segment changes. Held by operations, and briefly by flushes and merges. The lock is
+   * fair, so that back-to-back operations cannot starve flushes and merges.
    */
   private final ReentrantLock writing = new ReentrantLock(true);
 
@@ -187,7 +187,8 @@ public final class SegmentedShard implements ShardEngine {
     } catch (StorageException | RejectedException e) {
       throw e;
     } catch (RuntimeException e) {
-      // Headers are parsed unverified. If one is damaged, report its file instead of the symptom.
+      // File headers are parsed before their checksums are verified, so corruption may be the cause
+      // of this error. Verify the files now to report which one is damaged.
       integrity.verifyListed(manifest, _ -> true);
       throw e;
     }
@@ -461,8 +462,10 @@ public final class SegmentedShard implements ShardEngine {
   }
 
   /**
-   * Applies page cache settings to sealed segments and indexes their payload updates, in the
-   * background; {@code isNew} is true at startup.
+   * Starts a background task that applies the page cache settings to sealed segments and indexes
+   * their payload updates.
+   *
+   * @param isNew true at startup
    */
   private void placeFiles(boolean isNew) {
     var sealed = current.segments().stream().filter(view -> view.segment().isSealed()).toList();

@@ -75,7 +75,10 @@ final class ShardFlush {
     return last;
   }
 
-  /** Returns actions that delete the index files which neither this nor a later manifest lists. */
+  /**
+   * Returns actions that delete obsolete index files. A file is obsolete if neither the given
+   * manifest nor a later one lists it.
+   */
   private static List<Runnable> indexFileCleanups(Manifest manifest, List<Segment> segments) {
     var listed =
         manifest.allSegments().stream()

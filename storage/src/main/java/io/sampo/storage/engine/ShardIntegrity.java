@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds and records damage to the sealed files of a shard. A marker file names the damaged file,
  * and the shard does not open again until that file matches its checksums or is no longer part of
- * it.
+ * the shard.
  */
 record ShardIntegrity(Disk disk, Path folder) {
   static final String MARKER = "damaged";
@@ -29,8 +29,9 @@ record ShardIntegrity(Disk disk, Path folder) {
   private static final Logger LOG = LoggerFactory.getLogger(ShardIntegrity.class);
 
   /**
-   * Verifies the named sealed files before a merge gives their content new checksums, even if they
-   * were verified earlier. Returns false if cancelled.
+   * Verifies the checksums of the selected sealed files before a merge, even if they were verified
+   * earlier. The merge computes new checksums, which would hide existing corruption. Returns false
+   * if cancelled.
    */
   static boolean verify(Segment segment, Predicate<String> names, BooleanSupplier cancelled) {
     for (var file : verifiers(segment, names)) {
@@ -45,8 +46,9 @@ record ShardIntegrity(Disk disk, Path folder) {
   }
 
   /**
-   * Verifies sealed files on the device. Each block is looked up by its file's checksums, so the
-   * pass follows a file that a payload rewrite links into a new segment.
+   * Verifies sealed files block by block, bypassing the page cache. Files are identified by their
+   * checksums instead of their paths. Verification therefore continues if a payload rewrite
+   * hard-links a file into a new segment.
    *
    * @param segments returns the shard's current segments
    * @param proceed receives the size of each verified block, and returns false to stop

@@ -30,7 +30,10 @@ public final class ShardMemoryReader {
 
   private ShardMemoryReader() {}
 
-  /** Returns the usage of a view's segments, if it has any. Takes no lock and reads no data. */
+  /**
+   * Returns the memory usage of the shard's segments, or an empty list if it has none. Takes no
+   * lock and reads no data.
+   */
   public static List<ComponentMemory> read(LocalShardView view) {
     var reader = new ShardMemoryReader();
     if (view instanceof ShardSearcher shard) {

@@ -43,7 +43,10 @@ import org.jspecify.annotations.Nullable;
  * the shard's lock is held only to pick the sources and to swap in the output.
  */
 final class ShardOptimizer {
-  /** Backlog of deletions and payload updates that is replayed under the lock, in about 1 ms. */
+  /**
+   * A merge takes the shard's lock to finish once its backlog of concurrent deletions and payload
+   * updates is down to this size. Replaying that many takes about 1 ms.
+   */
   private static final int MAX_LOCKED_CATCH_UP = 1000;
 
   /** Rounds in which a merge replays concurrent changes before it blocks writes to finish. */
@@ -62,7 +65,7 @@ final class ShardOptimizer {
   private final Owner owner;
   private final MergeHistory history = new MergeHistory();
 
-  // Guarded by the lock; volatile if other threads read them.
+  // The shard's lock guards the following fields. Those also read without it are volatile.
   private volatile MergeThresholds thresholds;
   private volatile boolean due;
   private volatile boolean triggered;
@@ -82,7 +85,10 @@ final class ShardOptimizer {
     /** Returns true if a storage failure has made the shard read-only. */
     boolean hasFailed();
 
-    /** Returns the current view. Without the lock it may be slightly stale. */
+    /**
+     * Returns the shard's current searcher, which may be slightly stale if the caller does not hold
+     * the shard's lock.
+     */
     ShardSearcher view();
 
     /** Reports that the set of segments has changed. */
@@ -172,7 +178,10 @@ final class ShardOptimizer {
     wake();
   }
 
-  /** Returns the graph settings for each vector field of the merge output, ignoring its size. */
+  /**
+   * Returns the configured graph settings for each vector field of the merged segment, even if the
+   * segment is too small to be indexed.
+   */
   private List<@Nullable GraphSettings> graphs(SegmentMerge merge) {
     var graphs = new ArrayList<@Nullable GraphSettings>();
     for (var field : merge.merged().layout().slots()) {
@@ -227,7 +236,10 @@ final class ShardOptimizer {
         && uploads.delays(next.merge(), MergeHistory.facts(owner.view().segments()), thresholds);
   }
 
-  /** Checks again shortly, because no event marks the end of an upload. */
+  /**
+   * Schedules another check for due merges after a short delay. Polling is needed because no event
+   * signals that a bulk upload has ended.
+   */
   private void wakeLater() {
     if (!isTimerSet) {
       isTimerSet = true;
@@ -317,7 +329,10 @@ final class ShardOptimizer {
     return buildsGraph ? GRAPH_HEAP_BYTES_PER_ROW : Integer.BYTES;
   }
 
-  /** Reserves merge memory, overdrawing a busy budget; throws only if it could never fit. */
+  /**
+   * Reserves memory for a merge. If other work is using the memory budget, the reservation is
+   * granted anyway and exceeds it. Throws only if the amount could never fit in the budget.
+   */
   private static void reserve(Reservation scratch, long bytes) {
     try {
       scratch.grow(bytes);

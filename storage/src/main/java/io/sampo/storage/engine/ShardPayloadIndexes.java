@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The payload indexes of a shard, and which of them have failed. An index that fails in a segment
- * is unloaded there, and is built again when there is room or the segment is sealed. Used under the
- * shard's lock, except where noted.
+ * is unloaded from that segment. It is rebuilt when enough memory is free or the segment is sealed.
+ * Used under the shard's lock, except where noted.
  */
 final class ShardPayloadIndexes {
   private static final Logger LOG = LoggerFactory.getLogger(ShardPayloadIndexes.class);
@@ -38,7 +38,10 @@ final class ShardPayloadIndexes {
   private final Map<JsonPath, LoggedOperation> creations = new LinkedHashMap<>();
   private volatile Map<JsonPath, FieldSchema> schemas = Map.of();
 
-  /** The failure of each index in the newest segment where it has failed. */
+  /**
+   * For each failed payload index, its failure. If an index has failed in several segments, the
+   * newest segment's failure is kept.
+   */
   private volatile Map<JsonPath, Failure> failures = Map.of();
 
   ShardPayloadIndexes(Path folder, MemoryBudget budget, Reservation memory, UsageCounter tally) {
@@ -92,7 +95,8 @@ final class ShardPayloadIndexes {
   /** Opens the segments' indexes, and builds on the heap those that have no file. */
   void restore(List<Segment> segments) {
     var denied = new HashMap<JsonPath, Failure>();
-    // Newest first, so that the appendable segment gets heap: sealed ones can use index files.
+    // Go from newest to oldest, so that the appendable segment reserves its heap first. Sealed
+    // segments can use index files instead.
     for (var segment : segments.reversed()) {
       segment.readIndexes(schemas, tally);
       schemas.forEach(
@@ -111,8 +115,9 @@ final class ShardPayloadIndexes {
   }
 
   /**
-   * Writes the index files of the segment that was just sealed, if indexes take a quarter of the
-   * memory budget. This slows down a writer that outruns the background work.
+   * Frees heap by writing the just-sealed segment's indexes to files, if indexes use at least a
+   * quarter of the memory budget. This runs on the writer's thread, and so applies backpressure
+   * when background maintenance falls behind.
    */
   void limitHeap(List<Segment> segments) {
     if (schemas.isEmpty() || budget.usedBytes(MemoryBudget.Use.INDEX) < budget.limitBytes() / 4) {

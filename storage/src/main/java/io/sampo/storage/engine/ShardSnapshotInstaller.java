@@ -36,7 +36,8 @@ public final class ShardSnapshotInstaller {
     var own = ManifestCodec.decode(file, DISK.read(file));
     var from = frozen.resolve(Manifest.NAME);
     var other = ManifestCodec.decodeCopy(from, DISK.read(from));
-    // Renumber consecutively: adding an offset would double the numbers with every restore.
+    // Give the snapshot's segments consecutive new ids. Adding an offset to their old ids would
+    // double the ids with every restore.
     var numbers = new HashMap<Integer, Integer>();
     other.allSegments().stream()
         .map(Manifest.SegmentEntry::number)

@@ -53,7 +53,10 @@ final class ShardWriter {
   /** Offset from WAL positions to operation numbers; nonzero after installing a snapshot. */
   private long shift;
 
-  /** Timestamp that no tombstone is older than; a purge up to it can skip its scan. */
+  /**
+   * A lower bound on the timestamps of all tombstones. A purge whose cutoff is not above this bound
+   * can skip its scan.
+   */
   private long tombstonesFrom = Long.MIN_VALUE;
 
   /** The highest operation timestamp applied since startup. */
@@ -152,7 +155,10 @@ final class ShardWriter {
     return folder;
   }
 
-  /** Sets the listener to which later views report the storage errors of exporting points. */
+  /**
+   * Sets the listener for storage errors that occur while points are exported. It applies to
+   * searchers created after this call.
+   */
   void onReadFailure(Consumer<StorageException> listener) {
     readFailures = listener;
   }
@@ -171,7 +177,7 @@ final class ShardWriter {
     if (!Arrays.equals(
         PointsHiddenUntilIndexed.limits(indexing, layout),
         PointsHiddenUntilIndexed.limits(changed, layout))) {
-      // Under the new settings the deferred rows might never be indexed, so reveal them now.
+      // Reveal the rows that are hidden until indexed: the new settings might never index them.
       points.deferral().release(points.segments());
     }
     indexing = changed;
@@ -313,7 +319,8 @@ final class ShardWriter {
   SegmentMerge beginMerge(WritableSegmentSet group, MergeTask task, long operation) {
     var sources = group.sealed(task.segments());
     var first = sources.getFirst();
-    // Only a full merge resolves rows that are hidden, or kept visible, until indexing.
+    // Rewrite only the payloads, unless some rows' visibility depends on indexing. New rows that
+    // are still hidden, and old versions that are still visible, need a full merge.
     boolean keepsRows =
         task.why() == MergeTask.Reason.PAYLOADS
             && first.seen().deferred() == 0
@@ -369,7 +376,10 @@ final class ShardWriter {
         readFailures);
   }
 
-  /** Returns the client-visible version of a view, without rows hidden until indexed. */
+  /**
+   * Returns the segment as clients see it, which excludes rows that stay hidden until they are
+   * indexed.
+   */
   private SegmentView seen(SegmentView view) {
     var seen = view.segment().seen();
     return new SegmentView(
@@ -429,7 +439,8 @@ final class ShardWriter {
   }
 
   void close() {
-    // Free the heap indexes too: readers hold the old view while the shard builds new ones.
+    // Free the on-heap indexes too. Otherwise readers of the old searcher would keep them alive
+    // while the reopened shard builds new indexes.
     segments().forEach(Segment::close);
     segments().forEach(segment -> segment.indexes().unloadAll());
     retired.forEach(Segment::close);

@@ -60,7 +60,10 @@ public final class ValidatedShardSnapshot {
     return new ValidatedShardSnapshot(manifest);
   }
 
-  /** Runs a check. Any runtime exception counts as corruption, as readers do not validate. */
+  /**
+   * Runs a check, and reports any runtime exception as corruption. The file readers do not validate
+   * their input, so corrupt data can cause any exception.
+   */
   private static void attempt(Path subject, Runnable check) {
     try {
       check.run();
@@ -84,8 +87,9 @@ public final class ValidatedShardSnapshot {
   }
 
   /**
-   * Returns true if the shard's vectors are compatible with a collection's. Either side may have
-   * extra ones, because a vector is added or dropped in the catalog before the shards.
+   * Returns true if the shard's named vectors are compatible with the collection's. Either side may
+   * have extra names, because a schema change reaches the cluster metadata before it reaches the
+   * shards.
    */
   public boolean matches(Map<String, NewVector> vectors) {
     var fields = manifest.schema().fields();

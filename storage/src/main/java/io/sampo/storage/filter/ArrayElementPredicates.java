@@ -13,7 +13,10 @@ import java.util.List;
  * element, point-level conditions never match, and neither does an empty {@code should}.
  */
 final class ArrayElementPredicates {
-  /** Cost of a nested filter above which each array element's test also checks the deadline. */
+  /**
+   * If a nested filter's estimated cost exceeds this value, the request's deadline is checked for
+   * every array element.
+   */
   private static final int MAX_UNCHECKED_SIZE = 64;
 
   private final FilterCompileBudget limits;

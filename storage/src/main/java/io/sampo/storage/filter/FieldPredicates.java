@@ -20,8 +20,9 @@ final class FieldPredicates {
   }
 
   /**
-   * Compiles a field condition. The first set clause of {@code values_count}, {@code is_empty} and
-   * {@code is_null} decides alone; otherwise any other clause may match.
+   * Compiles a field condition. If values_count, is_empty or is_null is present, only the first of
+   * them, in that order, is evaluated. Otherwise the match, range and geo clauses are combined with
+   * OR.
    */
   static CborObjectPredicate field(Condition.Field field) {
     var path = new PathReader(field.key());

@@ -39,7 +39,10 @@ final class FilterCompileBudget {
     add(bitmap.getLongSizeInBytes());
   }
 
-  /** Releases the memory reserved for compiling a filter, once only one bitmap remains. */
+  /**
+   * Releases the memory reserved for compiling a filter. Called once the filter has been reduced to
+   * a single bitmap.
+   */
   void release() {
     if (reservedBytes > 0) {
       deadline.memory().shrink(reservedBytes);

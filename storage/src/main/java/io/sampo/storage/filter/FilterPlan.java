@@ -193,7 +193,10 @@ public final class FilterPlan {
               row -> RingHash.isIn(RingHash.of(row.id()), ranges), HASH_COST, sampled(ranges));
     }
 
-    /** Estimates the rows in these hash ring ranges from sampled ids, for sizing HNSW's ef. */
+    /**
+     * Estimates from a sample of ids how many rows lie in the given hash ring ranges. The estimate
+     * is used to choose the ef of an HNSW search.
+     */
     private Cardinality sampled(Condition.HashIn ranges) {
       int count = Math.min(bound, HASH_SAMPLES);
       long inside = 0;

@@ -62,7 +62,10 @@ final class NestedFilterPlan {
     return all == null ? null : new IndexedRows(all, false);
   }
 
-  /** Returns true if a payload index of any type finds every row that matches this condition. */
+  /**
+   * Returns true if an index lookup for this condition cannot miss a matching row, whatever the
+   * type of the payload index.
+   */
   private static boolean isSeenByAnyIndex(Condition.Field field) {
     return hasOneClause(field)
         && switch (field.match()) {

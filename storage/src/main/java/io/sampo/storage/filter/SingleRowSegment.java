@@ -11,8 +11,9 @@ import io.sampo.storage.schema.FieldSchema;
 import java.util.Map;
 
 /**
- * A one-row segment with temporary payload indexes. While a real index is not in memory, filters
- * test each row through it, so that they match the same rows as with the index.
+ * A one-row segment with temporary payload indexes. While a real index is not in memory, a filter
+ * wraps each row in such a segment to test it. The filter then matches the same rows as it would
+ * with the real index.
  */
 record SingleRowSegment(FilterRowCursor row, FieldIndexes indexes) implements FilterableSegment {
   static boolean matches(

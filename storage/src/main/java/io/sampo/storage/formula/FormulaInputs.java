@@ -6,7 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The data of one point that a formula can read. */
 public interface FormulaInputs {
-  /** Returns the point's score in prefetch number {@code stage}, or NaN if it is not in it. */
+  /**
+   * Returns the point's score from the prefetch at index {@code stage}, or NaN if that prefetch did
+   * not return the point.
+   */
   float score(int stage);
 
   /** Returns the encoded payload, which is loaded at most once. */

@@ -70,7 +70,7 @@ final class VariableResolver {
         Math::min);
   }
 
-  /** Compiles a variable for which several values are an error. */
+  /** Compiles a single-valued payload variable. Evaluation fails if the path has several values. */
   private CompiledExpression single(
       JsonPath path, String type, String otherType, ValueDecoder decoder) {
     return value(

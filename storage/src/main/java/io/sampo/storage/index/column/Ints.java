@@ -42,7 +42,10 @@ public final class Ints {
     return array != null ? array[index] : mapped.getAtIndex(LAYOUT, index);
   }
 
-  /** Copies values to the start of an array. Scans use this instead of a check per value. */
+  /**
+   * Copies a range of values to the start of an array. Scans use this to avoid a bounds check per
+   * value.
+   */
   public void copy(int from, int[] into, int count) {
     if (array != null) {
       System.arraycopy(array, from, into, 0, count);
