@@ -47,7 +47,10 @@ record FieldIndex(
     return rows;
   }
 
-  /** Returns the matching array elements of a nested index, or {@code null} if undecidable. */
+  /**
+   * Returns the matching array elements of a nested index, or {@code null} if the index cannot
+   * evaluate the condition.
+   */
   @Nullable RoaringBitmap elements(Condition.Field condition, int bound) {
     return elements == null ? null : numbers(condition, elements.below(bound));
   }

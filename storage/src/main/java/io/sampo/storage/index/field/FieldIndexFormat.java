@@ -34,7 +34,10 @@ public final class FieldIndexFormat {
         && Arrays.equals(stored.toArray(ValueLayout.JAVA_BYTE), wanted);
   }
 
-  /** Encodes the settings that determine a file's content. The others apply when it is opened. */
+  /**
+   * Encodes the field path and the schema settings that determine an index file's content. The
+   * remaining settings are applied when the file is opened.
+   */
   private static byte[] definition(JsonPath field, FieldSchema schema) {
     return String.join(
             "\n",
@@ -87,7 +90,10 @@ public final class FieldIndexFormat {
     out.finish(FORMAT);
   }
 
-  /** Rebases partial nested indexes from their first row to their first array element. */
+  /**
+   * Returns the parts of a nested index with their base offsets counted in array elements instead
+   * of rows.
+   */
   private static List<Part<FieldIndex>> byElement(List<Part<FieldIndex>> byRow) {
     var parts = new ArrayList<Part<FieldIndex>>();
     int elements = 0;

@@ -120,7 +120,10 @@ public final class FieldIndexes {
     return slot == null || slot instanceof IndexSlot.Unloaded ? 0 : slot.neededHeapBytes();
   }
 
-  /** Returns the heap that the indexes take, or had reached when they failed. May be stale. */
+  /**
+   * Returns the total heap size of the indexes. A failed index counts with the size it had reached
+   * at the failure. The result may be stale.
+   */
   public long neededHeapBytes() {
     return slots.values().stream().mapToLong(IndexSlot::neededHeapBytes).sum();
   }

@@ -27,13 +27,19 @@ import java.util.zip.CRC32C;
  * @param slots a half-full hash table of term id plus one; 0 is a free slot
  */
 record MappedTerms(MemorySegment bytes, Longs starts, Ints slots) implements Terms {
-  /** Probe limit. Terms that exceed it, such as colliding ones, are found by binary search. */
+  /**
+   * Maximum hash table probes per term. A term that would need more, because of collisions, is
+   * found by binary search.
+   */
   private static final int MAX_PROBES = 8;
 
   /** Bytes of terms that a substring scan copies at a time. */
   private static final int SCAN_BYTES = 16 << 10;
 
-  /** Longest term of an untrusted file. Terms are copied to the heap outside the memory budget. */
+  /**
+   * Maximum term length accepted in an untrusted file. The limit is needed because the memory
+   * budget does not cover terms that are copied to the heap.
+   */
   private static final long MAX_TERM_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
   static MappedTerms open(SectionReader in) {
@@ -117,7 +123,7 @@ record MappedTerms(MemorySegment bytes, Longs starts, Ints slots) implements Ter
     long start = starts.get(term);
     long end = starts.get(term + 1);
     if (end - start > SCAN_BYTES) {
-      // A damaged offset must not determine the size of a large array.
+      // Validate a long term's offsets first, so that corruption cannot cause a huge allocation.
       require(
           (term == 0 || starts.get(term - 1) <= start)
               && (term + 1 == size() || end <= starts.get(term + 2)),
@@ -133,7 +139,10 @@ record MappedTerms(MemorySegment bytes, Longs starts, Ints slots) implements Ter
     return copy;
   }
 
-  /** Returns the first id that passes a test which all later ids pass too, or the size. */
+  /**
+   * Binary-searches for the first term id that passes the test. Returns the term count if none
+   * does. If an id passes, all higher ids must pass too.
+   */
   private int firstWhere(IntPredicate test) {
     int low = 0;
     int high = size();

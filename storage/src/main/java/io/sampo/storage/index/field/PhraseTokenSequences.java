@@ -67,7 +67,10 @@ record PhraseTokenSequences(Ints tokens, Ints starts) {
         "the offsets of token sequences are invalid");
   }
 
-  /** Searches ascending ranges of tokens for a phrase, in a window that nearby ranges share. */
+  /**
+   * Searches token ranges for a phrase. Ranges must be searched in ascending order. Tokens are
+   * buffered, so that nearby ranges need only one read.
+   */
   private static final class Scanner {
     private static final int WINDOW_TOKENS = 128;
 

@@ -18,7 +18,10 @@ final class PostingLists implements TermRows {
 
   private final IndexHeapAccounting memory;
 
-  /** The last measured size of all bitmaps, and an upper bound on their growth since then. */
+  /**
+   * The total size of the bitmaps when they were last measured. The next field is an upper bound on
+   * their growth since then.
+   */
   private long measuredBytes;
 
   private long estimatedBytes;
@@ -79,7 +82,10 @@ final class PostingLists implements TermRows {
     array[0] = count + 1;
   }
 
-  /** Accounts for bitmap growth. Measuring visits every term, so it is amortized over calls. */
+  /**
+   * Reserves memory for the estimated growth of the bitmaps. The actual size is measured only
+   * occasionally, because measuring visits every term.
+   */
   private void growBitmaps(long bytes) {
     memory.grow(bytes);
     estimatedBytes += bytes;

@@ -6,7 +6,7 @@ import org.roaringbitmap.RoaringBitmap;
 
 /** A plain bit set that cheaply collects rows below a bound in any order. */
 final class RowSet {
-  /** Values that a scan copies from a column at a time; they fit in the first-level cache. */
+  /** Number of values that a scan copies from a column at a time, chosen to fit in the L1 cache. */
   static final int BLOCK = 512;
 
   private final int bound;

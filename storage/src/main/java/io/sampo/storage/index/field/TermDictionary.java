@@ -149,7 +149,7 @@ final class TermDictionary implements Terms {
     return hash ^ (hash >>> 15);
   }
 
-  /** Reads the layout of {@link LegacyIndexReader}. */
+  /** Reads a term dictionary in the format of earlier releases; see {@link LegacyIndexReader}. */
   static TermDictionary readLegacy(DataInput in, IndexHeapAccounting memory) throws IOException {
     var terms = new TermDictionary(memory);
     terms.size = in.readInt();

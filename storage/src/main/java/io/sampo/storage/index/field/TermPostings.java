@@ -68,7 +68,10 @@ public final class TermPostings {
 
   /** Iterates over one term's (document, frequency) pairs, which it copies in blocks. */
   private static final class Cursor {
-    /** Ints that a postings cursor buffers; few, because a query may have thousands of terms. */
+    /**
+     * Size of a cursor's buffer, in ints. It is small because a query may have thousands of terms,
+     * each with its own cursor.
+     */
     private static final int BLOCK = 64;
 
     private final Ints pairs;

@@ -6,7 +6,10 @@ import org.roaringbitmap.RoaringBitmap;
 
 /** The posting lists of an inverted index: the rows of each term, by term id. */
 sealed interface TermRows permits PostingLists, MappedPostingLists {
-  /** Largest posting list that is an array. Beyond it a bitmap is about as small or smaller. */
+  /**
+   * Maximum number of rows in a posting list that is stored as an array. Longer lists use a bitmap,
+   * which then takes about the same space or less.
+   */
   int MAX_ARRAY_ROWS = 254;
 
   int count(int term);

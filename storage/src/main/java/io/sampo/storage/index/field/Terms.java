@@ -21,7 +21,7 @@ sealed interface Terms permits TermDictionary, MappedTerms {
   /** Visits the ids of the terms that contain {@code part}. */
   void forEachContaining(byte[] part, IntConsumer visitor);
 
-  /** Returns a function from a position in unsigned byte order to the id of the term there. */
+  /** Returns a function that maps a term's rank, in unsigned byte order, to its id. */
   IntUnaryOperator sortedIds();
 
   /** Checks that every term can be read and found. */

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * The full-text index from tokens to rows. A row's texts count as one, except for phrases.
+ * The full-text index, which maps tokens to rows. Several texts in one row are treated as a single
+ * text, except that a phrase cannot span two of them.
  *
  * @param indexed the rows that have a text, even one without tokens
  */

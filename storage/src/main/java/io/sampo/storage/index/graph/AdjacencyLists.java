@@ -35,7 +35,10 @@ record AdjacencyLists(MemorySegment memory, int places, int size, long ownBytes)
     return blockBytes(size);
   }
 
-  /** Returns the bytes of a row's neighbor list, which its own quantized vector follows. */
+  /**
+   * Returns the size in bytes of a row's neighbor list, excluding the row's own quantized vector,
+   * which is stored after the list.
+   */
   long linkBytes() {
     return linkBytes(places, size);
   }
@@ -69,7 +72,10 @@ record AdjacencyLists(MemorySegment memory, int places, int size, long ownBytes)
     return memory.get(INT, block + 4L * place);
   }
 
-  /** Returns the offset of the 32-link block that holds a row's link number {@code place}. */
+  /**
+   * Returns the byte offset of the 32-link block that holds position {@code place} of a row's
+   * neighbor list.
+   */
   long block(int row, int place) {
     return offset(row) + place / BinaryQuantizedBlock.BLOCK * blockBytes();
   }

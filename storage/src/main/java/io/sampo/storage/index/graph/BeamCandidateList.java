@@ -104,7 +104,7 @@ final class BeamCandidateList {
     next = Math.min(next, low);
   }
 
-  /** Returns the score of the candidate last chosen to visit. Valid until the next insertion. */
+  /** Returns the score of the most recently expanded candidate. Valid until the next insertion. */
   float lastScore() {
     return score(entries[next]);
   }

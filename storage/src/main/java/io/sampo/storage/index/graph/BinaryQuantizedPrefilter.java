@@ -6,12 +6,15 @@ import io.sampo.storage.quantization.QuantizedRows;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uses binary-quantized vectors to skip rows that are too distant to be worth scoring, which is
- * most rows that a graph search visits. One fits in a cache line, whereas an 8-bit vector takes
- * several. Not thread-safe.
+ * Uses binary-quantized vectors to skip rows that are too far from the query to be worth scoring.
+ * Most rows that a graph search visits are skipped. A binary-quantized vector fits in one cache
+ * line, whereas an 8-bit vector takes several. Not thread-safe.
  */
 final class BinaryQuantizedPrefilter {
-  /** Error margin in standard errors, which discards few close rows. */
+  /**
+   * Safety margin added to an estimated score, in standard errors. It is wide enough that few rows
+   * close to the query are discarded.
+   */
   private static final float ERROR_MARGIN = 1.3f;
 
   private final QuantizedRows signs;

@@ -29,7 +29,10 @@ final class BuildArena implements AutoCloseable {
     this.maxInMemoryBytes = maxInMemoryBytes;
   }
 
-  /** Creates a workspace beside a graph file. Allocations over 1/4 of max heap are file-backed. */
+  /**
+   * Creates an arena whose scratch files are in the graph file's directory. Allocations larger than
+   * a quarter of the maximum heap size are file-backed.
+   */
   static BuildArena beside(Disk disk, Path path) {
     return new BuildArena(
         disk,

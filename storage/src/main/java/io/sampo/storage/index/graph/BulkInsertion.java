@@ -17,13 +17,22 @@ final class BulkInsertion {
    */
   static final int MIN_ROWS = 8192;
 
-  /** One new row in this many first gets a normal HNSW insertion, to create long-range links. */
+  /**
+   * Before a bulk build, 1/32 of the new rows are inserted by a normal HNSW search. This creates
+   * long-range links.
+   */
   private static final int SEARCHED_SHARE = 32;
 
-  /** A bulk build also processes existing rows, so it needs at least one new row in this many. */
+  /**
+   * A bulk build is used only if at least 1/5 of all rows are new, because it also has to process
+   * the existing rows.
+   */
   private static final int MIN_NEW_SHARE = 5;
 
-  /** Largest {@code ef_construct} for a bulk build, whose quality cannot match a wider search. */
+  /**
+   * Largest {@code ef_construct} for which a bulk build is used. With a larger value, inserting
+   * each row by a search gives a better graph.
+   */
   private static final int MAX_EF = 256;
 
   /**

@@ -5,8 +5,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
 /**
- * Software prefetch: reads one byte of each cache line so that the misses overlap, which they would
- * not in a compute loop.
+ * Prefetches memory into the CPU cache by reading one byte of each cache line. The CPU serves these
+ * cache misses in parallel, which it would not do in a loop that also computes.
  */
 final class CachePrefetch {
   private static final int LINE = 64;
@@ -15,7 +15,7 @@ final class CachePrefetch {
 
   /** Touches a memory range. The caller must use the returned sum, or the JIT removes the reads. */
   static int touch(MemorySegment memory, long offset, long bytes) {
-    // An unaligned range can end in one more line.
+    // Read the last byte too, because an unaligned range can extend into one more cache line.
     int sum = memory.get(ValueLayout.JAVA_BYTE, offset + bytes - 1);
     long end = offset + ((bytes + LINE - 2) & -LINE);
     for (long at = offset; at != end; at += LINE) {

@@ -83,7 +83,10 @@ record DuplicateVectors(MemorySegment memory) {
         .allMatch(row -> row >= 0 && row < rows);
   }
 
-  /** Returns a function that replaces duplicate-vector rows by their graph node, deduplicated. */
+  /**
+   * Returns a function that maps rows to the graph nodes that represent their vectors. Rows with
+   * identical vectors share one node, which appears once in the result.
+   */
   UnaryOperator<int[]> toOriginals(int rowCount) {
     if (count() == 0) {
       return UnaryOperator.identity();

@@ -6,7 +6,10 @@ import io.sampo.storage.vector.VectorRows;
 
 /** Selects the entry points at which a graph search starts. */
 final class EntryPointSelector {
-  /** Entry points per search. The nearest one by estimate may not lead to the true nearest row. */
+  /**
+   * Maximum number of entry points that a search starts from. Several are used because the one with
+   * the best estimated score may not lead to the true nearest row.
+   */
   private static final int ROWS = 16;
 
   private EntryPointSelector() {}

@@ -16,7 +16,10 @@ public final class ExactScanPruningVectors {
   /** Size limit of the quantized vectors relative to the originals; met from 192 dimensions up. */
   private static final double MAX_SIZE_RATIO = 0.15;
 
-  /** The average row gap above which hardware prefetch fails, so rows are prefetched explicitly. */
+  /**
+   * Average gap between scanned rows above which they are prefetched explicitly. The hardware
+   * prefetcher does not handle larger gaps.
+   */
   private static final int NEAR = 4;
 
   private final QuantizedRows rows;
@@ -25,7 +28,10 @@ public final class ExactScanPruningVectors {
     this.rows = rows;
   }
 
-  /** Returns true if codes for rotated dimension {@code size} are small enough to pay off. */
+  /**
+   * Returns true if quantized vectors support the metric and are small enough, relative to the
+   * originals, to speed up a scan. {@code size} is the vector dimension after rotation.
+   */
   static boolean areWorth(VectorRows rows, int size) {
     return QuantizedRows.supports(rows.distance())
         && QuantizedRows.limitedBytes(size, BITS) <= MAX_SIZE_RATIO * rows.strideBytes();

@@ -79,7 +79,10 @@ final class GraphBuildLinker {
     }
   }
 
-  /** Searches a row's link candidates; returns the selector (quantized or exact) to prune them. */
+  /**
+   * Searches the graph for a row's neighbor candidates, and returns the selector to prune them
+   * with. The selector uses the original vectors if quantized scores cannot rank the candidates.
+   */
   private NeighborSelector search(int row, int count, GraphSearchFilter scope) {
     graph.rows().read(row, vector);
     if (!isCrowded[row]) {
@@ -150,7 +153,10 @@ final class GraphBuildLinker {
     }
   }
 
-  /** Finds, for each batch row, nearby rows that do not link to it yet, using a quarter of ef. */
+  /**
+   * Finds, for each row of the batch, nearby rows that do not link to it yet. The search uses a
+   * quarter of the configured ef.
+   */
   void findAround(int from, int to) {
     var links = graph.links();
     room(settings.m());

@@ -65,8 +65,9 @@ public record GraphBuildParallelLoop(Executor executor, int threads, BooleanSupp
   }
 
   /**
-   * Passes {@code count} rows to one consumer per thread, with their index relative to row {@code
-   * first}. Each block of 32 goes to a single consumer.
+   * Reads the vectors of {@code count} rows in parallel, with one consumer per thread. A consumer
+   * receives each vector with its index relative to row {@code first}. All rows of a 32-row block
+   * go to the same consumer.
    */
   void forEachVector(VectorRows rows, int first, int count, Supplier<VectorConsumer> newConsumer) {
     int block = BinaryQuantizedBlock.BLOCK;
@@ -119,7 +120,7 @@ public record GraphBuildParallelLoop(Executor executor, int threads, BooleanSupp
               }
             });
       } catch (RejectedExecutionException _) {
-        // The other threads take over its share.
+        // The executor rejected this helper, so the other threads do its share of the work.
       }
     }
 

@@ -21,7 +21,10 @@ final class GraphBuilder {
   /** Minimum dimension for 4-bit vectors, which are padded to a multiple of 64 dimensions. */
   private static final int MIN_QUANTIZED_DIMENSION = 64;
 
-  /** Minimum number of rows with reused links. Fewer are too small a seed for later insertions. */
+  /**
+   * Minimum number of rows whose links must be reusable for an older graph to be used. Fewer rows
+   * form too small a starting graph for the remaining insertions.
+   */
   private static final int MIN_REUSED_ROWS = 512;
 
   private final GraphSettings settings;
@@ -181,8 +184,8 @@ final class GraphBuilder {
   }
 
   /**
-   * Copies links from the old graph and moves those rows to the front of {@code order}. Returns
-   * their count, or 0 if there are too few.
+   * Copies links from the old graph, and moves the rows that receive them to the front of {@code
+   * order}. Returns the number of these rows. Does nothing and returns 0 if there are too few.
    */
   private int inherit(MergeSourceGraph from, int[] order) {
     var old = Arrays.stream(order).filter(from::has).toArray();
@@ -238,8 +241,8 @@ final class GraphBuilder {
   }
 
   /**
-   * Adds incoming links to poorly connected rows. Early rows found few close neighbors and late
-   * rows are rarely linked to; these cause most missed results.
+   * Adds incoming links to poorly connected rows, which cause most missed results. Rows inserted
+   * early had few close neighbors to choose from, and rows inserted late are rarely linked to.
    */
   private void linkTo(int[] order) {
     inBatches(order, GraphBuildLinker::findAround);
