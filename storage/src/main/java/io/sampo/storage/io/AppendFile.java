@@ -147,7 +147,10 @@ public final class AppendFile implements AutoCloseable {
     mapUpTo(end);
   }
 
-  /** Preloads the 2 MiB huge page that an append up to offset {@code end} newly reaches. */
+  /**
+   * Preloads a 2 MiB huge page if an append that ends at offset {@code end} is the first to reach
+   * that page.
+   */
   private void fetchLargePage(long end) {
     long page = end / LargePages.SIZE * LargePages.SIZE;
     if (page >= Math.max(lengthBytes, LargePages.SIZE) && page < end) {

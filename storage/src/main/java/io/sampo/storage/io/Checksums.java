@@ -51,7 +51,10 @@ final class Checksums {
     }
   }
 
-  /** Returns the checksums of a partial file's leading whole blocks that match {@code extent}. */
+  /**
+   * Verifies the complete blocks of a partial file against {@code extent}, and returns the
+   * checksums of the blocks before the first mismatch.
+   */
   static Checksums ofGoodBlocks(DiskFile file, FileLengthAndChecksums extent) {
     var checksums = new Checksums();
     long whole =

@@ -58,12 +58,15 @@ final class DirectReader {
         return FileChannel.open(file, StandardOpenOption.READ, directOption());
       }
     } catch (IOException | UnsupportedOperationException | ReflectiveOperationException _) {
-      // An error that is not about direct I/O occurs again below.
+      // Fall back to buffered I/O. An error unrelated to direct I/O is thrown again by that open.
     }
     return FileChannel.open(file);
   }
 
-  /** Looks the option up by name, as javac's warning about its package cannot be suppressed. */
+  /**
+   * Returns the JDK's open option for direct I/O. Uses reflection, because referring to the
+   * option's package causes a javac warning that cannot be suppressed.
+   */
   private static OpenOption directOption() throws ReflectiveOperationException {
     return (OpenOption)
         Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT").get(null);

@@ -25,7 +25,10 @@ public final class FileNames {
 
   private static final int MAX_HINT_CHARS = 40;
 
-  /** Printable ASCII without capitals and without what Windows forbids or strips at the end. */
+  /**
+   * Matches printable ASCII names that contain no uppercase letters and no characters that Windows
+   * forbids. A name must not end in a dot or space, which Windows strips.
+   */
   private static final Pattern PLAIN = Pattern.compile("[ -~&&[^A-Z<>:\"/\\\\|?*]]+(?<![. ])");
 
   private static final Pattern HASHED = Pattern.compile("[a-z0-9_-]*~[0-9a-f]{32}");

@@ -54,7 +54,10 @@ public final class LocalDisk implements Disk {
     }
   }
 
-  /** Writes zeros, not a hole, so that a full disk throws here instead of raising SIGBUS later. */
+  /**
+   * Allocates memory backed by a temporary file. The file is filled with zeros rather than left
+   * sparse, so that a full disk throws here instead of raising SIGBUS later.
+   */
   @Override
   public MemorySegment scratch(Path file, long bytes, Arena arena) {
     try (var made = make(file)) {

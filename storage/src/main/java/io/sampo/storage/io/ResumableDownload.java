@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * A file that is downloaded sequentially in chunks. It has a temporary name, and can be resumed
- * after a restart, until it is complete and matches its {@link FileLengthAndChecksums}. Nothing is
- * fsynced, which speeds up many small files; check {@link #isComplete} after a crash. Not
- * thread-safe.
+ * A file that is downloaded sequentially in chunks. The file has a temporary name until it is
+ * complete and matches its {@link FileLengthAndChecksums}. An incomplete download can be resumed
+ * after a restart. Nothing is fsynced, which speeds up downloads of many small files, so callers
+ * must check {@link #isComplete} after a crash. Not thread-safe.
  */
 public final class ResumableDownload implements AutoCloseable {
   private static final String UNFINISHED = ".part";

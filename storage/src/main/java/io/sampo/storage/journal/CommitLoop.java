@@ -225,7 +225,10 @@ final class CommitLoop implements Runnable {
     }
   }
 
-  /** Evicts truncated but readable events, oldest first, until the disk has room for a commit. */
+  /**
+   * Frees disk space until a commit fits. Evicts the deleted events that the WAL retains for
+   * replica catch-up, oldest first.
+   */
   private void makeRoom() throws IOException {
     nextDiskCheckNanos = nanoTime.getAsLong() + DISK_CHECK_INTERVAL_NANOS;
     long needed = settings.reserveBytes() + settings.groupBytes();
@@ -236,7 +239,8 @@ final class CommitLoop implements Runnable {
   }
 
   /**
-   * Evicts the oldest WAL segment's truncated but readable events, and removes emptied segments.
+   * Evicts deleted events that are retained for replica catch-up from the oldest WAL segment that
+   * has any. Then removes the segments that became empty.
    *
    * @return false if there was nothing to evict
    */

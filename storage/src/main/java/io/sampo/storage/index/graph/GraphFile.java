@@ -43,7 +43,10 @@ final class GraphFile {
   /** The current format version. Increment it when the meaning of the bytes changes. */
   private static final int FORMAT = 2;
 
-  /** The first format, written whenever it suffices so that older peers can use the graph. */
+  /**
+   * The original format version. It is still written for graphs that need no newer feature, so that
+   * peers on older releases can read them.
+   */
   private static final int FIRST_FORMAT = 1;
 
   /**
@@ -74,7 +77,10 @@ final class GraphFile {
   private static final int MAX_LENGTH_AT = 56;
   private static final int COPIES_AT = 60;
 
-  /** The flag that the header has centering, max length and duplicate count. */
+  /**
+   * Header flag that is set if the header records the centering, the maximum vector length and the
+   * number of duplicate vectors.
+   */
   private static final int FITTED = 1;
 
   /** The flag for {@link GraphSettings#pointByPoint}. */

@@ -20,14 +20,18 @@ public final class GraphIndex {
   /** Minimum quantization bits per dimension at which a graph search may stop early. */
   private static final int MIN_EARLY_STOP_BITS = 4;
 
-  /** Multiplier for ef in ACORN searches, which miss some paths. */
+  /**
+   * Multiplier for ef in ACORN filtered searches. They miss some paths through the graph, and the
+   * larger candidate list compensates.
+   */
   private static final int ACORN_EF_FACTOR = 2;
 
   /** Fixed cost of a graph search: preparing the query and scanning the entry points. */
   private static final long START_NANOS = 5_000;
 
   /**
-   * Searches between two checks of the page cache, each of which takes a few dozen system calls.
+   * Number of searches between checks of whether the graph is in the page cache. Each check takes a
+   * few dozen system calls.
    */
   private static final int CACHE_CHECK_INTERVAL = 32;
 
@@ -215,12 +219,16 @@ public final class GraphIndex {
    * @param limit maximum number of results
    */
   public void search(float[] query, int ef, GraphSearchFilter scope, int limit, Hits hits) {
-    // Raise ef to offset quantization error, except for filtered searches, which never stop early.
+    // Raise ef to compensate for quantization error. Filtered searches do not need this, because
+    // they never stop early.
     boolean isWidened = isGuidedByFourBits() && scope.accepted() == null;
     search(exact, query, isWidened ? ef + ef / 3 : ef, scope, limit, hits);
   }
 
-  /** Returns true if searches score 4-bit vectors, whose error a wider search makes up for. */
+  /**
+   * Returns true if searches rank rows by 4-bit quantized vectors. Such searches need a larger ef
+   * to compensate for the quantization error.
+   */
   private boolean isGuidedByFourBits() {
     return graph().codes() != null && !settings().coded();
   }

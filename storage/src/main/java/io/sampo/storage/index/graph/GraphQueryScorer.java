@@ -4,7 +4,7 @@ import io.sampo.storage.quantization.BinaryQuantizedQuery;
 
 /** Scores the rows that a graph search visits against the query. Not thread-safe. */
 interface GraphQueryScorer {
-  /** Sets the query; {@code rotated} is the same, prepared for quantized scoring. */
+  /** Sets the query vector. {@code rotated} is the same vector, prepared for quantized scoring. */
   void set(float[] query, BinaryQuantizedQuery rotated);
 
   /** Returns the row's similarity to the query. */

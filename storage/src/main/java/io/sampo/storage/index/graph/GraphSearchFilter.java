@@ -15,7 +15,7 @@ public record GraphSearchFilter(
     @Nullable IntPredicate accepted, int @Nullable [] first, boolean skips) {
   public static final GraphSearchFilter ALL = new GraphSearchFilter(null, null, false);
 
-  /** Returns a scope in which filtered-out rows are traversed normally but not returned. */
+  /** Returns a filter whose rejected rows are traversed normally but never returned as results. */
   public static GraphSearchFilter of(@Nullable IntPredicate accepted) {
     return accepted == null ? ALL : new GraphSearchFilter(accepted, null, false);
   }

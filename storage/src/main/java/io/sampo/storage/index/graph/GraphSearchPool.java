@@ -10,7 +10,10 @@ final class GraphSearchPool {
   /** A candidate is rescored if it is within this many standard errors of the worst hit. */
   private static final float ERROR_MARGIN = 3;
 
-  /** Rescoring candidates that a search by 4-bit scores collects beyond twice the limit. */
+  /**
+   * A search on 4-bit vectors collects twice the result limit plus this many candidates for
+   * rescoring.
+   */
   private static final int EXTRA_CANDIDATES = 40;
 
   private final Graph graph;
@@ -34,7 +37,7 @@ final class GraphSearchPool {
     this.similarity = similarity;
   }
 
-  /** Creates searches that report the traversal's scores unchanged. */
+  /** Creates a pool whose searches return the graph traversal's scores without rescoring. */
   static GraphSearchPool asFound(Graph graph, Supplier<GraphTraversal> newWalk) {
     return new GraphSearchPool(graph, newWalk, false, null);
   }

@@ -88,7 +88,10 @@ final class InlineQuantizedBeamSearch implements GraphTraversal {
     }
   }
 
-  /** Expands a row ACORN-style: enqueues its accepted neighbors, and those of its rejected ones. */
+  /**
+   * Enqueues a row's neighbors that pass the filter. For each neighbor that fails, enqueues that
+   * neighbor's own matching neighbors instead (ACORN).
+   */
   private void skip(AdjacencyLists links, int row, float score, GraphSearchFilter scope) {
     if (between.length < links.capacity()) {
       between = new int[links.capacity()];

@@ -5,10 +5,10 @@ import io.sampo.storage.vector.VectorRows;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locates the quantized copy of each row's vector, which the graph file stores right after the
- * row's neighbor list so that a search reads both together. The copy has 8 bits per dimension and
- * is used for scoring if the list also holds the neighbors' 1-bit vectors; otherwise it has 1 bit,
- * for {@link BinaryQuantizedPrefilter}.
+ * Locates the quantized copy of each row's vector. The graph file stores the copy right after the
+ * row's neighbor list, so that a search reads both together. If the list also holds the neighbors'
+ * 1-bit vectors, the copy has 8 bits per dimension and is used for scoring. Otherwise the copy has
+ * 1 bit per dimension and is used by {@link BinaryQuantizedPrefilter}.
  */
 final class InlineQuantizedVectors {
   private static final int CACHE_LINE = 64;

@@ -98,8 +98,9 @@ final class InsertionBatch {
   }
 
   /**
-   * Returns the slot, in a new row's neighbor list, of the {@code index}-th link to existing row
-   * {@code old}.
+   * Returns a new link's position in the neighbor list of its source row. {@code old} is the index
+   * of the link's target among the batch's target rows, and {@code index} selects one of the links
+   * to that target.
    */
   int place(int old, int index) {
     return link(old, index) % m;

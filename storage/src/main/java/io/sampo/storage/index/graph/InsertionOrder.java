@@ -12,7 +12,10 @@ import java.util.stream.IntStream;
 final class InsertionOrder {
   private final Graph graph;
 
-  /** Per row, the rank of its nearest entry point in a nearest-neighbor tour of them all. */
+  /**
+   * The sort key of each row: the position of its nearest entry point in a greedy nearest-neighbor
+   * tour of all entry points.
+   */
   private final int[] stops;
 
   private InsertionOrder(Graph graph) {

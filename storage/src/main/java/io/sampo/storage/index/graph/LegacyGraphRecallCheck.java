@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 
 /**
  * Detects whether a graph built by a release up to {@code efaf6ca} has poor recall. Those releases
- * did not center vectors before quantizing or remove duplicates, which works for typical
- * embeddings; a sample of the entry points reveals other data.
+ * neither centered vectors before quantizing nor removed duplicates. That is harmless for typical
+ * embeddings. This check samples the entry points to detect data for which it lowers recall.
  */
 final class LegacyGraphRecallCheck {
   /** Number of rows sampled. */
@@ -30,7 +30,7 @@ final class LegacyGraphRecallCheck {
 
   private LegacyGraphRecallCheck() {}
 
-  /** Estimates the length of the longest vector, which these files do not record. */
+  /** Estimates the length of the longest vector, which older graph files do not record. */
   static float maxLength(VectorRows rows, AdjacencyLists entries) {
     return switch (rows.distance()) {
       case COSINE -> 1;

@@ -7,7 +7,10 @@ import io.sampo.storage.vector.VectorRows;
 interface NeighborPairScorer {
   void set(int row);
 
-  /** Stores the current candidate as selected neighbor {@code number}, replacing any other. */
+  /**
+   * Stores the current candidate at index {@code number} of the selected neighbors, replacing any
+   * neighbor at that index.
+   */
   void keep(int number);
 
   /** Returns the similarity of the current candidate to a stored neighbor. */

@@ -28,7 +28,10 @@ final class NeighborSelector {
   /** Per selected neighbor, the factor that stops a long vector from winning every dot product. */
   private final float[] scales;
 
-  /** The order for testing selected neighbors: the last to prune a candidate comes first. */
+  /**
+   * The order in which selected neighbors are compared with a candidate. The neighbor that most
+   * recently pruned a candidate comes first.
+   */
   private final int[] likely;
 
   /** Indexes of the selected candidates. */
@@ -82,7 +85,10 @@ final class NeighborSelector {
     }
   }
 
-  /** Returns true if the scores of a row's better candidates differ by more than their error. */
+  /**
+   * Returns true if the scores are precise enough to rank a row's candidates. The scores in the
+   * better half must be spread over at least two standard errors.
+   */
   boolean canRank(int row, BeamCandidateList candidates) {
     float spread =
         candidates.scoreAt(1 + candidates.size() / 8)

@@ -21,7 +21,8 @@ import java.util.stream.Stream;
  * candidate slots, so threads need no locks and the result is deterministic.
  */
 final class PartitionCandidates {
-  // The number of nearest partitions that a row joins at the first two levels; deeper down, one.
+  // The number of nearest partitions that a row joins at the first and second recursion levels. At
+  // deeper levels, a row joins only the nearest partition.
   private static final int TOP_FANOUT = 8;
   private static final int SECOND_FANOUT = 3;
 
@@ -32,7 +33,10 @@ final class PartitionCandidates {
   private static final int MAX_LEAF_ROWS = 320;
   private static final int MAX_LOWER_LEADERS = 256;
 
-  /** Recursion depth from which partitions are split arbitrarily, as clustering has failed to. */
+  /**
+   * Recursion depth at which clustering is abandoned. Partitions that are still too large are then
+   * split arbitrarily.
+   */
   private static final int MAX_DEPTH = 8;
 
   private static final int BLOCK = DistanceMatrix.BLOCK;

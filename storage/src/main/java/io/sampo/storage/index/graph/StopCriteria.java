@@ -19,9 +19,9 @@ record StopCriteria(int rows, float beyond, int rank) {
   }
 
   /**
-   * Returns when to stop a graph search for {@code most} results. If quantized estimates guide it,
-   * the beam is wider but usually terminates early, which saves a quarter of the work at equal
-   * recall. The early termination margin grows with {@code ef}.
+   * Returns the stopping criteria of a graph search for {@code most} results. A search that uses
+   * quantized estimates gets a wider beam but usually terminates early. This saves a quarter of the
+   * work at equal recall. The early termination margin grows with {@code ef}.
    */
   static StopCriteria of(GraphSettings settings, int ef, int most, Distance distance) {
     int width = settings.width(ef);

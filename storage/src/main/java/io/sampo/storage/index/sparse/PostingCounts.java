@@ -8,7 +8,10 @@ import java.util.stream.IntStream;
 final class PostingCounts {
   private static final int INITIAL = 1 << 10;
 
-  /** Table size up to which the memory budget is bypassed, so small merges are never denied. */
+  /**
+   * Largest hash table, in slots, that is not charged to the memory budget. The exemption ensures
+   * that small merges are never denied memory.
+   */
   private static final int MAX_UNRESERVED_SLOTS = 1 << 18;
 
   /** Heap bytes per hash table entry, including the postings writer's arrays. */

@@ -111,7 +111,10 @@ public final class PostingsWriter {
     }
   }
 
-  /** Encodes the buffered lists, moves them together and returns their new size. */
+  /**
+   * Encodes the weights of the buffered posting lists in place, and closes the gaps between the
+   * lists. Returns their new total size in bytes.
+   */
   private long encode(MemorySegment buffer, int[] places, int from, int to) {
     long read = 0;
     long written = 0;

@@ -9,7 +9,10 @@ import java.nio.ByteOrder;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** How a {@link PostingsFile} stores the weights of a posting list. Its file name tells which. */
+/**
+ * How a {@link PostingsFile} stores the weights of a posting list. The file name's suffix
+ * identifies the encoding.
+ */
 public enum WeightEncoding {
   FLOAT32(""),
   /** Weights beyond the range of float16 are clamped. */
@@ -45,7 +48,8 @@ public enum WeightEncoding {
   }
 
   /**
-   * Returns the encoding of one list. The shortest ones stay float32, which is smaller for them.
+   * Returns the encoding for a posting list of {@code count} weights. Falls back to float32 if the
+   * list is too short for this encoding to save space.
    */
   WeightEncoding forList(long count) {
     return weightBytes(count) < FLOAT32.weightBytes(count) ? this : FLOAT32;
