@@ -114,8 +114,9 @@ final class Journal implements AutoCloseable {
   }
 
   /**
-   * Deletes events up to a sequence number, but remembers the highest one. They stay readable for
-   * replica catch-up while space allows, unless {@code upTo} is {@link Long#MAX_VALUE}.
+   * Deletes events up to a sequence number. The persistence id's highest sequence number is
+   * preserved. Deleted events stay readable for replica catch-up while space allows, unless {@code
+   * upTo} is {@link Long#MAX_VALUE}.
    */
   CompletableFuture<Void> deleteTo(String persistenceId, long upTo) {
     var response = new CompletableFuture<Void>();

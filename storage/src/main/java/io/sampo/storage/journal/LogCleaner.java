@@ -25,8 +25,8 @@ final class LogCleaner {
   private static final double COPIED_SHARE = 0.5;
 
   /**
-   * An active WAL segment without needed events is rolled early, at the segment size divided by
-   * this: 1 MiB by default.
+   * Divides the segment size to give the threshold for an early roll, 1 MiB by default. The active
+   * WAL segment is rolled at that size if none of its events are still needed.
    */
   private static final int EARLY_ROLL_DIVISOR = 64;
 
@@ -145,8 +145,8 @@ final class LogCleaner {
   }
 
   /**
-   * Returns the oldest WAL segment with events retained for replica catch-up, if newer segments
-   * already fill the retention size; otherwise 0.
+   * Returns the oldest WAL segment that holds deleted events retained for replica catch-up. Returns
+   * 0 unless the newer segments alone reach the retention size or its disk space cap.
    */
   int segmentToEvict(LogIndex index) {
     var space = index.space();
@@ -171,7 +171,10 @@ final class LogCleaner {
     return size == null ? 0 : size - space.live(segment);
   }
 
-  /** Returns the oldest WAL segment with truncated but readable events; 0 if none or still open. */
+  /**
+   * Returns the oldest WAL segment that holds deleted events retained for replica catch-up. Returns
+   * 0 if there is none or if that segment is still being written.
+   */
   int oldestEvictableSegment(LogIndex index) {
     int oldest = index.space().oldestHistory();
     return log.closedSegments().containsKey(oldest) ? oldest : 0;

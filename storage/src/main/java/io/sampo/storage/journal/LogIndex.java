@@ -160,15 +160,18 @@ final class LogIndex implements AutoCloseable {
     return state == null ? 1 : state.keptFrom;
   }
 
-  /** Returns the bytes of live and of truncated but readable events in each WAL segment. */
+  /**
+   * Returns each WAL segment's bytes of live events and of deleted events retained for replica
+   * catch-up.
+   */
   WalSpaceUsage space() {
     return space;
   }
 
   /**
-   * Recomputes each WAL segment's space usage by reading, and so verifying, the whole index, which
-   * must be up to date. Removes entries that a machine crash left stale, and evicts retained events
-   * that precede a gap in sequence numbers.
+   * Recomputes each WAL segment's space usage from the index, which must be up to date. Reading the
+   * whole index also verifies it. Removes stale entries left by a machine crash, and evicts
+   * retained events that precede a gap in sequence numbers.
    *
    * @param segments the existing segments
    */
@@ -188,8 +191,8 @@ final class LogIndex implements AutoCloseable {
   }
 
   /**
-   * Writes changes to the WAL index in order, atomically with its new log position {@code next},
-   * except that deletions are visible early.
+   * Writes changes to the WAL index in order. The changes and the new checkpoint {@code next} are
+   * written atomically, except that deletions become visible earlier.
    *
    * @param sync true to make the index durable up to {@code next.forced()}
    */
@@ -279,8 +282,8 @@ final class LogIndex implements AutoCloseable {
   }
 
   /**
-   * Evicts a WAL segment's truncated but readable events, and older ones of the same persistence
-   * ids.
+   * Evicts the deleted events that a WAL segment retains for replica catch-up. Also evicts older
+   * events of the same persistence ids.
    *
    * @param maxEvents approximate limit per call; the caller repeats it while events remain
    */
@@ -303,7 +306,8 @@ final class LogIndex implements AutoCloseable {
 
   /**
    * Removes up to {@code maxEvents} events below sequence number {@code keptFrom} from the WAL
-   * index and returns how many. Publishes the bound first, so concurrent readers detect the gap.
+   * index, and returns how many were removed. Publishes {@code keptFrom} first, so that concurrent
+   * readers can detect the eviction.
    */
   private int evictBelow(
       WalIndexBatch pending, PersistenceIdState state, long keptFrom, int maxEvents) {
@@ -345,9 +349,9 @@ final class LogIndex implements AutoCloseable {
   }
 
   /**
-   * Locates the first {@code max} WAL events in {@code from..to}, including truncated but readable
-   * ones. A concurrent eviction may leave a gap, so the caller must then check {@link
-   * #firstRetained}.
+   * Locates the first {@code max} WAL events in {@code from..to}, including deleted events retained
+   * for replica catch-up. A concurrent eviction may leave a gap, so the caller must check {@link
+   * #firstRetained} afterwards.
    */
   List<Entry> kept(String persistenceId, long from, long to, int max) {
     return guarded(

@@ -5,7 +5,7 @@ package io.sampo.storage.journal;
  * by the commit thread; any thread may read the volatile fields.
  */
 final class PersistenceIdState {
-  /** The id's compact number in index keys. The log itself does not store it. */
+  /** The integer that stands for the persistence id in index keys. The log does not store it. */
   final int number;
 
   /** Highest sequence number ever written; survives deletion. */

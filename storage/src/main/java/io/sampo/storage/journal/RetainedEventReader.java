@@ -10,9 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one persistence id's WAL events, including deleted ones still on disk, on the calling
- * thread. It holds no file open while the sink runs, so a slow sink cannot block eviction; evicted
- * events are detected before anything wrong is delivered.
+ * Reads one persistence id's WAL events on the calling thread, including deleted events that are
+ * still on disk. No file is held open while the sink runs, so a slow sink cannot block eviction. A
+ * concurrent eviction is detected before the sink can receive a wrong event.
  */
 final class RetainedEventReader {
   /** Index entries fetched per lookup, so that the index is not locked for long. */

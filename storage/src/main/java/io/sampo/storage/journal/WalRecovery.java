@@ -61,7 +61,10 @@ final class WalRecovery {
     }
   }
 
-  /** The index is corrupt or belongs to another log. The message completes "the index ...". */
+  /**
+   * Signals that the WAL index is corrupt or belongs to another log. The message is a sentence
+   * fragment that is meant to follow the words "the index".
+   */
   private static final class UnusableIndexException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -138,7 +141,10 @@ final class WalRecovery {
     return LogIndex.open(indexFolder, nativeIndex);
   }
 
-  /** Returns true if native LevelDB is usable. It must not hit a full disk ({@link LevelDb}). */
+  /**
+   * Returns true if native LevelDB is enabled, works in the WAL directory and has enough free disk
+   * space. The native library crashes on a full disk; see {@link LevelDb}.
+   */
   private boolean nativeIndex() {
     try {
       return settings.nativeIndex()
@@ -149,7 +155,10 @@ final class WalRecovery {
     }
   }
 
-  /** Returns why the index does not match the log, "" if both are new, or null if it matches. */
+  /**
+   * Describes why the index does not match the log. Returns an empty string if index and log are
+   * both new, and null if they match.
+   */
   private @Nullable String mismatch(LogIndex index, List<Integer> segments) throws IOException {
     var checkpoint = index.checkpoint();
     var durable = index.durable();

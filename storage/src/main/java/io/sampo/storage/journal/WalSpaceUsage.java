@@ -7,19 +7,25 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Tracks the bytes of live events and of history (truncated events kept for catch-up) per WAL
- * segment. Commit thread only.
+ * Tracks the bytes of live events and of history per WAL segment. History consists of deleted
+ * events that are retained for replica catch-up. Commit thread only.
  */
 final class WalSpaceUsage {
   private final Map<Integer, Long> live = new HashMap<>();
 
-  /** Bytes of truncated but readable events, by WAL segment and then by persistence id number. */
+  /**
+   * Bytes of deleted events retained for replica catch-up, by WAL segment and then by the
+   * persistence id's integer key.
+   */
   private final NavigableMap<Integer, Map<Integer, Part>> history = new TreeMap<>();
 
   private final Map<Integer, Long> historyOf = new HashMap<>();
   private long historyBytes;
 
-  /** The size and last sequence number of one id's truncated but readable events in a segment. */
+  /**
+   * The total size and highest sequence number of the deleted events that one segment retains for
+   * one persistence id.
+   */
   private record Part(long bytes, long last) {}
 
   void clear() {
@@ -77,30 +83,33 @@ final class WalSpaceUsage {
     return live.keySet();
   }
 
-  /** Returns the bytes of truncated but readable events in a WAL segment. */
+  /** Returns the bytes of deleted events that a WAL segment retains for replica catch-up. */
   long history(int segment) {
     return historyOf.getOrDefault(segment, 0L);
   }
 
-  /** Returns the bytes of truncated but readable events in the whole WAL. */
+  /** Returns the bytes of deleted events that the whole WAL retains for replica catch-up. */
   long historyBytes() {
     return historyBytes;
   }
 
-  /** Returns the WAL segments that hold truncated but readable events, oldest first. */
+  /** Returns the WAL segments that retain deleted events for replica catch-up, oldest first. */
   Iterable<Integer> historySegments() {
     return history.keySet();
   }
 
-  /** Returns the oldest WAL segment with truncated but readable events, or 0 if there is none. */
+  /** Returns the oldest WAL segment that retains deleted events, or 0 if there is none. */
   int oldestHistory() {
     return history.isEmpty() ? 0 : history.firstKey();
   }
 
-  /** The sequence number of a persistence id's last truncated but readable event in a segment. */
+  /**
+   * The highest sequence number among the deleted events that a segment retains for one persistence
+   * id.
+   */
   record HistoryEnd(int pidNumber, long last) {}
 
-  /** Returns each persistence id's last truncated but readable event in a WAL segment. */
+  /** Returns, per persistence id, the newest deleted event that a WAL segment retains. */
   List<HistoryEnd> lastOf(int segment) {
     return history.getOrDefault(segment, Map.of()).entrySet().stream()
         .map(part -> new HistoryEnd(part.getKey(), part.getValue().last))

@@ -36,10 +36,13 @@ import org.slf4j.LoggerFactory;
  * repeats all changes since the last synced one.
  */
 public final class LevelDbStore implements KeyValueStore {
-  /** Free disk space that writes must leave, as a margin against other writers. */
+  /**
+   * Disk space that writes must leave free, as a safety margin in case other writers fill the disk
+   * at the same time.
+   */
   private static final long RESERVE_BYTES = 64L << 20;
 
-  /** Caps the free space that writes must leave at the disk's size divided by this. */
+  /** Limits the free space reserve to 1/20 of the disk's size. */
   private static final int DISK_RESERVE_DIVISOR = 20;
 
   /**
@@ -48,7 +51,10 @@ public final class LevelDbStore implements KeyValueStore {
    */
   private static final int OPENING_SHARE_OF_RESERVE = 4;
 
-  /** Size of unsynced changes that forces an fsync, since each write logs all of them again. */
+  /**
+   * Total size of unsynced changes at which an fsync is forced. The limit is needed because each
+   * write repeats all unsynced changes.
+   */
   private static final long MAX_UNSYNCED_BYTES = 64L << 10;
 
   private static final String NATIVE = "native";

@@ -98,7 +98,10 @@ final class TornLogRepair {
     return false;
   }
 
-  /** Returns offset {@code at}, or the next log block's start if no header fits before it. */
+  /**
+   * Returns the offset where the next fragment can start. This is {@code at}, or the start of the
+   * next block if the current block has no room left for a fragment header.
+   */
   private static int chunkFrom(int at) {
     return BLOCK_BYTES - at % BLOCK_BYTES < HEAD_BYTES ? blockAfter(at) : at;
   }

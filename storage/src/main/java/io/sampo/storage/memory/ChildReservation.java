@@ -6,9 +6,9 @@ import io.sampo.storage.model.Reservation;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A part of a request's reservation that is released as a whole. Released bytes stay in the scope
- * for reuse until it is closed, so a response that is streamed does not compete for memory again on
- * every page. Thread-safe.
+ * A part of a request's memory reservation that is returned to the parent when it is closed. Bytes
+ * released before then stay reserved for reuse. A streamed response therefore does not compete for
+ * memory again on every page. Thread-safe.
  */
 public final class ChildReservation implements Reservation {
   /** Minimum reservation step, so that a typical search locks the memory budget only once. */

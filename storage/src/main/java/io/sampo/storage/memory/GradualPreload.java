@@ -6,9 +6,9 @@ import java.lang.management.ManagementFactory;
 import java.util.function.LongSupplier;
 
 /**
- * Reads a mapped file into the page cache in small asynchronous steps, once it has proved to be in
- * demand. It uses only memory that is otherwise unused, and makes a single pass, so that files that
- * do not fit never evict each other. Thread-safe.
+ * Reads a frequently used mapped file into the page cache in small asynchronous steps. Preloading
+ * uses only free memory and reads each file only once. Files that do not fit in memory together
+ * therefore never evict each other. Thread-safe.
  */
 public final class GradualPreload {
   /** Calls of {@link #demand} before preloading starts, and between checks of free memory. */
@@ -34,7 +34,7 @@ public final class GradualPreload {
     this.freeBytes = freeBytes;
   }
 
-  /** Records a demand for the file, and returns true if that started to read another part of it. */
+  /** Records a use of the file. Returns true if this call started to preload another part. */
   public synchronized boolean demand() {
     long missing = file.byteSize() - loadedBytes;
     if (missing > 0 && ++demands % DEMANDS_PER_CHECK == 0) {

@@ -78,7 +78,10 @@ public final class MemoryBudget {
     this.ledger = new MemoryLedger(limitBytes);
   }
 
-  /** Returns a budget of {@code percent} of the heap that an idle node leaves free. */
+  /**
+   * Returns a budget sized at {@code percent} percent of the available heap. The available heap
+   * excludes what an idle node needs for itself.
+   */
   public static MemoryBudget ofHeap(long heapBytes, int percent) {
     return new MemoryBudget(
         Math.max(heapBytes - BASE_HEAP_BYTES, heapBytes / 4) / 100 * percent, MAX_WAIT);
@@ -116,7 +119,10 @@ public final class MemoryBudget {
     return rejections.get();
   }
 
-  /** Grows a reservation and returns {@code null}, or queues it and returns a future grant. */
+  /**
+   * Grows a reservation and returns {@code null} if the memory is available now. Otherwise queues
+   * the request and returns a future that completes when it is granted or rejected.
+   */
   private @Nullable CompletableFuture<Void> request(Share share, long bytes, boolean blocks) {
     Waiter waiter;
     synchronized (ledger) {
@@ -167,7 +173,10 @@ public final class MemoryBudget {
     return null;
   }
 
-  /** Grants memory to the waiters that now fit, and rejects hopeless or deadlocked ones. */
+  /**
+   * Grants memory to the waiting requests that now fit. Rejects those that can never be granted or
+   * that would deadlock.
+   */
   private void settle() {
     var outcomes = new ArrayList<Outcome>();
     synchronized (ledger) {

@@ -50,7 +50,8 @@ final class MemoryLedger {
       case BUILD -> used(use) + bytes <= capacity(use, 0) && totalBytes + bytes <= sharedBytes();
       // An empty backlog accepts a write of any size, because the write is on the heap already.
       case WRITE_BACKLOG -> used(use) == 0 || used(use) + bytes <= limitBytes / 4;
-      // Index growth never waits: the requests that hold the memory may be waiting for that write.
+      // Index growth never waits for memory. The requests that hold the memory may themselves be
+      // waiting for the write that is being indexed.
       case INDEX -> true;
     };
   }
