@@ -49,7 +49,7 @@ public sealed interface Condition {
    * Matches points whose hash ring position is in given ranges. Internal: peers use it on shards
    * that temporarily hold another shard's points.
    *
-   * @param fromLowest true if the lowest hash is inside a range
+   * @param fromLowest true if the first range starts at the lowest possible hash
    * @param bounds the ascending range boundaries; a range excludes its lower bound
    */
   record HashIn(boolean fromLowest, long[] bounds) implements Condition {}

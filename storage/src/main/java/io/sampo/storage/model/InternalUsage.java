@@ -2,7 +2,7 @@ package io.sampo.storage.model;
 
 import java.util.Map;
 
-/** The usage account of reads that the node makes for itself, which no metric counts. */
+/** The hardware usage account for the node's internal reads. No metric counts these reads. */
 public enum InternalUsage implements UsageAccount {
   INSTANCE;
 

@@ -48,7 +48,10 @@ public record JsonPath(String text, List<Step> steps) {
     return new JsonPath(outer.text + "." + text, joined);
   }
 
-  /** Returns this path relative to {@code outer}, if it is inside. Inverts {@link #under}. */
+  /**
+   * Returns this path without the prefix {@code outer}, or empty if it is not nested under that
+   * prefix. This is the inverse of {@link #under}.
+   */
   public Optional<JsonPath> inside(JsonPath outer) {
     int depth = outer.steps.size();
     return steps.size() > depth
@@ -157,8 +160,8 @@ public record JsonPath(String text, List<Step> steps) {
     }
 
     /**
-     * Returns true if a character needs no quotes. Non-ASCII marks and symbols count, as words and
-     * units use them.
+     * Returns true if a character may appear in an unquoted key. Non-ASCII combining marks and
+     * symbols are allowed, because they occur in words and in units of measurement.
      */
     private static boolean isPlain(int codePoint) {
       return codePoint < 0x80

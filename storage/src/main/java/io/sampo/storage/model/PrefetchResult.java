@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public record PrefetchResult(boolean isHit, @Nullable Float score, List<PrefetchResult> inner) {
   public static final PrefetchResult MISS = new PrefetchResult(false, null, List.of());
 
-  /** Counts the results at all depths. */
+  /** Counts the prefetch results, including all nested ones. */
   public static long count(@Nullable List<PrefetchResult> results) {
     return results == null
         ? 0

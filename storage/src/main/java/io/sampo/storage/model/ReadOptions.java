@@ -83,9 +83,10 @@ public record ReadOptions(
   }
 
   /**
-   * This peer's replica of a shard, in any state and with all points that it stores.
+   * Selects this peer's replica of a shard for a read, regardless of the replica's state.
    *
-   * @param owner selects only the points that the hash ring assigns to this shard, or {@code null}
+   * @param owner restricts the read to points that the hash ring assigns to the shard with this id;
+   *     if null, all points that the replica stores are read
    */
   public record LocalShard(ShardId shard, @Nullable ShardId owner) {}
 }

@@ -16,7 +16,7 @@ public sealed interface ReadRequest {
   /**
    * Fetches a page of points ordered by id or by a payload field.
    *
-   * @param offset first id of the page, inclusive; excludes {@code orderBy}
+   * @param offset first id of the page, inclusive; cannot be combined with {@code orderBy}
    * @param givenLimit the client's page size, or {@code null} for the default
    */
   record Scroll(

@@ -3,8 +3,9 @@ package io.sampo.storage.model;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One owner's share of the node's memory budget. The owner reserves bytes before it allocates them
- * on the heap, and releases them when the objects become garbage. Thread-safe.
+ * The part of the node's memory budget that one owner, such as a request, has reserved. The owner
+ * reserves bytes before it allocates them on the heap, and releases them when the objects become
+ * garbage. Thread-safe.
  */
 public interface Reservation extends AutoCloseable {
   /** A memory reservation that grants everything and counts nothing, for small bounded work. */

@@ -1,6 +1,6 @@
 package io.sampo.storage.model;
 
-/** The number of a shard within its collection, starting at 0 with automatic sharding. */
+/** The id of a shard within its collection. With automatic sharding, ids start at 0. */
 public record ShardId(int value) {
   @Override
   public String toString() {

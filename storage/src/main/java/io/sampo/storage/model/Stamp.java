@@ -5,7 +5,7 @@ package io.sampo.storage.model;
  * timestamp that orders writes across peers.
  *
  * @param peer the peer that assigned the stamp
- * @param clock number of the clock on that peer
+ * @param clock id of the logical clock on that peer
  * @param tick sequence number on that clock, from 1; 0 for a replica-local operation
  * @param hlt epoch milliseconds in the high 48 bits and a counter in the low 16; the larger peer id
  *     wins ties

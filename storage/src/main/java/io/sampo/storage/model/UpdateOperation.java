@@ -23,8 +23,8 @@ public sealed interface UpdateOperation {
   record DeleteVectors(List<PointId> ids, List<String> names) implements UpdateOperation {}
 
   /**
-   * Merges keys into the payload, or into the object at {@code key}. The latter depends on the
-   * current payload, so replicas log {@link PutPayloadKeys} instead.
+   * Merges keys into the payload, or into the object at {@code key}. The result of a merge at a key
+   * depends on the current payload, so replicas log such a merge as {@link PutPayloadKeys}.
    */
   record SetPayload(List<PointId> ids, Payload payload, @Nullable JsonPath key)
       implements UpdateOperation {}

@@ -27,7 +27,10 @@ public sealed interface UpdateRequest {
       List<PointVectors> points, @Nullable Filter filter, @Nullable ShardKeySelector shardKey)
       implements UpdateRequest {}
 
-  /** Removes named vectors from the points selected by filter, then by ids. Both may be set. */
+  /**
+   * Removes named vectors from points. If both a filter and ids are given, the removal applies
+   * first to the matching points and then to the listed ones.
+   */
   record DeleteVectors(
       @Nullable List<PointId> ids,
       @Nullable Filter filter,

@@ -37,8 +37,8 @@ public interface UsageAccount {
   Map<Counter, Long> sums();
 
   /**
-   * Returns the counters of a response by name, with the derived ones; empty if nothing was
-   * counted. Shards are on local disks, so there is no remote IO.
+   * Returns the hardware usage counters for a response by name, including derived totals. The map
+   * is empty if nothing was counted. Remote I/O is always 0, because shards are on local disks.
    */
   default Map<String, Long> report() {
     var sums = sums();

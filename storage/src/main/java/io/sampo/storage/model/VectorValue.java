@@ -33,14 +33,14 @@ public sealed interface VectorValue {
     }
 
     /**
-     * Returns the {@code count} dimensions of largest absolute weight, in their order. Earlier
-     * dimensions win ties.
+     * Returns the {@code count} dimensions with the largest absolute weights, in their original
+     * order. Earlier dimensions win ties.
      */
     public Sparse heaviest(long count) {
       if (count >= indices.length) {
         return this;
       }
-      // Non-negative floats sort like their bits.
+      // The bit patterns of non-negative floats sort in the same order as their values.
       var ranked = new long[indices.length];
       Arrays.setAll(
           ranked, i -> (long) -Float.floatToIntBits(Math.abs(values[i])) << Integer.SIZE | i);
@@ -48,7 +48,10 @@ public sealed interface VectorValue {
       return select(Arrays.stream(ranked, 0, (int) count).map(key -> (int) key).sorted().toArray());
     }
 
-    /** Returns the dimensions whose positions are in the low 32 bits of the keys. */
+    /**
+     * Returns a sparse vector of selected entries. The low 32 bits of each key are an index into
+     * this vector's arrays.
+     */
     private Sparse select(long[] keys) {
       var selected = new Sparse(new int[keys.length], new float[keys.length]);
       for (int i = 0; i < keys.length; i++) {

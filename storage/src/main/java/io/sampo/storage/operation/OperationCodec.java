@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * byte order of the given buffers is ignored and unchanged.
  */
 public final class OperationCodec {
-  /** Divisor of an operation's estimated size that gives the encode buffer's extra headroom. */
+  /** The encode buffer's headroom is the operation's estimated size divided by this value. */
   private static final int SPARE_SHARE = 8;
 
   private static final int MIN_SPARE_BYTES = 256;

@@ -251,7 +251,7 @@ final class OperationReader {
             nested));
   }
 
-  /** Consumes the next byte and returns true if it equals {@code code}. */
+  /** Consumes the next byte only if it equals {@code code}. Returns true if it was consumed. */
   private boolean skip(int code) {
     boolean isNext = in.hasRemaining() && in.get(in.position()) == code;
     if (isNext) {
@@ -327,7 +327,10 @@ final class OperationReader {
     return Collections.unmodifiableList(items);
   }
 
-  /** Reads a count of items of at least one byte each, and checks it against the input size. */
+  /**
+   * Reads an item count. Each item takes at least one byte, so a count larger than the remaining
+   * input is rejected.
+   */
   private int count(String what) {
     int count = lengthOf(what);
     if (count > in.remaining()) {

@@ -105,7 +105,10 @@ public final class OperationSize {
     return sum;
   }
 
-  /** Returns a set or overwrite operation's payload size times its number of points; else 0. */
+  /**
+   * Returns the payload size times the number of points for an operation that sets or overwrites
+   * payloads. Returns 0 for other operations.
+   */
   public static long repeatedBytes(UpdateOperation update) {
     if (update instanceof UpdateOperation.SetPayload(var ids, var payload, _)) {
       return (long) ids.size() * payload.cbor().length;

@@ -179,7 +179,10 @@ final class OperationWriter {
     }
   }
 
-  /** Writes a vector name's number, followed by the name itself on first use. */
+  /**
+   * Writes a vector name as an index into the operation's name table. On first use, the name itself
+   * follows the index.
+   */
   private void vectorName(String name) {
     Integer known = names.putIfAbsent(name, names.size());
     if (known != null) {
@@ -232,7 +235,10 @@ final class OperationWriter {
     out.put(payload.cbor());
   }
 
-  /** Writes a path as text, for clients, and as steps, which avoids parsing it again. */
+  /**
+   * Writes a payload path both as text and as parsed steps. The text is shown to clients, and the
+   * steps save the reader from parsing it.
+   */
   private void path(JsonPath path) {
     text(path.text());
     list(path.steps(), this::step);
@@ -254,7 +260,8 @@ final class OperationWriter {
 
   private void schema(FieldSchema schema) {
     code(OperationWireCodes.FIELD_TYPE, schema.type());
-    // Nested and scored indexes use extra codes, so others stay readable by older peers.
+    // Only nested and BM25 indexes use the newer marker bytes, so older peers can still read the
+    // schemas of all other indexes.
     var nested = schema.params().nested();
     if (nested != null) {
       out.put((byte) OperationWireCodes.NESTED);

@@ -15,14 +15,14 @@ public final class MergePolicy {
   private static final int MIN_MERGE_SEGMENTS = 3;
 
   /**
-   * Dead bytes that justify a vacuum of the appendable segment, or of a segment with few rows. With
-   * less, updates of a few points would rewrite a small shard all the time.
+   * Minimum reclaimable bytes for vacuuming the appendable segment or a segment with few rows. This
+   * keeps updates of a few points from constantly rewriting a small shard.
    */
   private static final long MIN_RECLAIMED_BYTES = 4L << 20;
 
   private static final int MUCH_LARGER = 2;
 
-  /** Bytes of row metadata that compacting a segment's payloads writes per row. */
+  /** Bytes of metadata written per row when a segment's payloads are compacted. */
   private static final long ROW_BYTES = 72;
 
   private MergePolicy() {}
@@ -37,7 +37,10 @@ public final class MergePolicy {
         .or(() -> merge(segments, thresholds));
   }
 
-  /** Predicts all due merges in order. It is an estimate, as each merge changes the next. */
+  /**
+   * Predicts all due merges in order. The list is an estimate, because the output of one merge can
+   * change which merge is chosen next.
+   */
   public static List<MergeTask> all(List<SegmentMergeStats> segments, MergeThresholds thresholds) {
     var left = new ArrayList<>(segments);
     var all = new ArrayList<MergeTask>();

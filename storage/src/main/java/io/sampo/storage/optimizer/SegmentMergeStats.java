@@ -23,7 +23,7 @@ public record SegmentMergeStats(
   /**
    * The payload updates of a segment.
    *
-   * @param bytes their size, or that of the payloads that they replaced if it is larger
+   * @param bytes the size of the new payloads or of the replaced payloads, whichever is larger
    * @param originalBytes size of the payloads that the rows were written with
    */
   public record Updates(int count, long bytes, long originalBytes) {}

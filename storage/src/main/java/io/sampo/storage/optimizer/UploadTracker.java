@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Detects a bulk upload, during which indexing waits. Graphs built meanwhile would be merged again
- * and again, and each merge relinks rows. Not thread-safe.
+ * Detects a bulk upload so that indexing can be postponed. HNSW graphs built during an upload would
+ * be merged repeatedly, and each merge has to recompute graph links. Not thread-safe.
  */
 public final class UploadTracker {
   /** The write rate is measured over windows of at least this length. */
@@ -17,7 +17,7 @@ public final class UploadTracker {
 
   /**
    * Unindexed vector bytes at which indexing starts even during an upload. A quantized scan of this
-   * many takes about 2 ms.
+   * much data takes about 2 ms.
    */
   private static final long MAX_UNINDEXED_BYTES = 512L << 20;
 
@@ -49,19 +49,23 @@ public final class UploadTracker {
     }
   }
 
-  /** Resets the time for which indexing has been postponed, if this merge builds an index. */
+  /**
+   * Records the start of a merge. A merge that builds an index restarts the timer that limits how
+   * long indexing may be postponed.
+   */
   public void started(MergeTask task) {
     if (task.why() == MergeTask.Reason.INDEX) {
       delayStart = windowStart;
     }
   }
 
-  /** Returns true if a due merge should wait for more of the upload. */
+  /** Returns true if a merge should be postponed because a bulk upload is in progress. */
   public boolean delays(
       MergeTask task, List<SegmentMergeStats> segments, MergeThresholds thresholds) {
     var backlog = segments.stream().filter(segment -> segment.unindexedBytes() > 0).toList();
     long backlogBytes = backlog.stream().mapToLong(SegmentMergeStats::liveBytes).sum();
-    // Without any graph, searches are exact and do not use 1-bit codes.
+    // Never postpone the first graph. Until it exists, searches are exact scans that do not use
+    // binary quantization.
     boolean hasGraph =
         segments.stream()
             .anyMatch(segment -> !segment.appendable() && segment.unindexedBytes() == 0);

@@ -52,7 +52,10 @@ public final class Cbor {
     return (bytes[at] & 0xE0) == CborWriter.MAP;
   }
 
-  /** Returns the size of the CBOR map, array or string (in bytes) at offset {@code at}. */
+  /**
+   * Returns the size of the CBOR value at offset {@code at}: the entry count of a map or array, or
+   * the byte length of a string.
+   */
   public static int count(byte[] bytes, int at) {
     return (int) argument(bytes, at);
   }
@@ -63,7 +66,10 @@ public final class Cbor {
     return at + 1 + (low <= MAX_INLINE ? 0 : 1 << (low - 24));
   }
 
-  /** Reads the CBOR integer at offset {@code at}; an unsigned one as its raw 64 bits. */
+  /**
+   * Reads the CBOR integer at offset {@code at}. An unsigned integer is returned as its raw 64
+   * bits.
+   */
   public static long integer(byte[] bytes, int at) {
     long argument = argument(bytes, at);
     return bytes[at] >= CborWriter.NEGATIVE ? ~argument : argument;

@@ -95,7 +95,10 @@ public final class CborReader {
     return text;
   }
 
-  /** Enters a string and returns its UTF-8 length. The bytes start at {@link #position}. */
+  /**
+   * Reads a string's header and returns its length in UTF-8 bytes. The bytes start at {@link
+   * #position}.
+   */
   int beginString() {
     return enter();
   }
