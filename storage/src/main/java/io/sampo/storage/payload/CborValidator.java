@@ -8,7 +8,9 @@ public final class CborValidator {
 
   private CborValidator() {}
 
-  /** Returns the end offset of the object that starts {@code bytes}, or -1 if it is malformed. */
+  /**
+   * Returns the end offset of the CBOR map at the start of {@code bytes}, or -1 if it is malformed.
+   */
   public static int objectEnd(byte[] bytes) {
     try {
       return Cbor.isMap(bytes, 0) ? end(bytes) : MALFORMED;
@@ -19,7 +21,7 @@ public final class CborValidator {
 
   /** Finds the end without recursion, as a deep payload could overflow the stack. */
   private static int end(byte[] bytes) {
-    // For each open container: the values that remain, and whether every other one is a key.
+    // For each open container: the count of remaining items, and whether it is a map.
     var remaining = new long[] {1, 0, 0, 0};
     var keyed = new boolean[remaining.length];
     int depth = 0;

@@ -271,7 +271,10 @@ public final class CborWriter {
     }
   }
 
-  /** Writes a CBOR string header for one byte per character, and returns the content's offset. */
+  /**
+   * Writes a CBOR string header, assuming one byte per character. Returns the offset at which the
+   * string's content starts.
+   */
   private int textHead(int length) {
     reserve(HEAD_BYTES + length);
     head(TEXT, length);

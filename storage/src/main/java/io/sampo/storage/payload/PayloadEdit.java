@@ -21,8 +21,8 @@ public final class PayloadEdit {
 
   /**
    * Merges the changes into the payload, or into the object at {@code key}. A member replaces the
-   * one of the same name, and null removes it. Values of the wrong type along the key are replaced;
-   * array elements are never created.
+   * one of the same name, and null removes it. A value along the path is replaced if it has the
+   * wrong type. Array elements are never created.
    */
   public static Payload set(Payload payload, Payload changes, @Nullable JsonPath key) {
     return new PayloadMerge(payload, changes, key == null ? List.of() : key.steps()).result();

@@ -13,7 +13,10 @@ import java.util.Map;
  * copied without decoding, so recursion is only as deep as the path.
  */
 final class PayloadMerge {
-  /** Limits growth from a path with {@code []}, which copies the changes into every element. */
+  /**
+   * Maximum bytes that one merge may add to a payload. A path with {@code []} copies the changes
+   * into every array element, which multiplies their size.
+   */
   private static final int MAX_REPEATED_BYTES = 16 << 20;
 
   private static final int ABSENT = -1;
@@ -42,7 +45,10 @@ final class PayloadMerge {
     return writer.toPayload();
   }
 
-  /** Writes the edited value for offset {@code at}, reached after {@code step} path steps. */
+  /**
+   * Writes the CBOR value at offset {@code at} with the changes applied. {@code step} is the index
+   * of the next path step to follow.
+   */
   private void write(int at, int step) {
     if (writer.size() > maxBytes) {
       throw new RejectedException(

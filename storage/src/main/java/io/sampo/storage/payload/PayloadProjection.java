@@ -18,7 +18,10 @@ public final class PayloadProjection {
   private final PayloadSelector selector;
   private final List<Pattern> patterns;
 
-  /** The remaining steps of a path, with the UTF-8 name of the first if it is a key. */
+  /**
+   * The steps of a path that are not yet matched. If the first one is a key, {@code name} is that
+   * key in UTF-8.
+   */
   private record Pattern(List<Step> steps, byte @Nullable [] name) {
     Pattern(List<Step> steps) {
       this(

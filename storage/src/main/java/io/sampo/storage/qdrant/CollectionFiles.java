@@ -76,7 +76,11 @@ record CollectionFiles(SourceFolder folder, ReadContext context, HeapAccount hea
     return IntStream.range(0, number.isNull() ? 1 : (int) number.integer(1, Integer.MAX_VALUE));
   }
 
-  /** A storage folder may have the remains of dropped shards, but a snapshot does not. */
+  /**
+   * Rejects a collection with more shard folders than its settings list. Extra folders are
+   * tolerated outside archives if at least one shard is expected, because dropped shards can leave
+   * them behind.
+   */
   private void requireNoOtherShards(int expected) {
     long found = folder.names().stream().filter(name -> name.matches("\\d+")).count();
     if (found > expected && (folder.isArchived() || expected == 0)) {
@@ -84,7 +88,10 @@ record CollectionFiles(SourceFolder folder, ReadContext context, HeapAccount hea
     }
   }
 
-  /** Reads a list of keys with their shards, or the older map that has only string keys. */
+  /**
+   * Reads the shard ids of each shard key. Accepts both the current list format and the older map
+   * format, which has only string keys.
+   */
   private Map<ShardKey, List<Integer>> shardKeys() {
     var mapping = optional(folder, "shard_key_mapping.json");
     var keys = new LinkedHashMap<ShardKey, List<Integer>>();
@@ -115,7 +122,10 @@ record CollectionFiles(SourceFolder folder, ReadContext context, HeapAccount hea
         .toList();
   }
 
-  /** Every peer has a folder for every shard, with data only if it hosts a replica. */
+  /**
+   * Returns true if the shard folder holds an in-sync replica. Every Qdrant peer has a folder for
+   * every shard, but the folder has data only if the peer hosts a replica.
+   */
   private boolean hasInSyncReplica(SourceFolder shard) {
     if (shard.names().isEmpty()) {
       throw UnreadableException.missing("shard " + shard.path());
@@ -135,7 +145,10 @@ record CollectionFiles(SourceFolder folder, ReadContext context, HeapAccount hea
     return IN_SYNC.contains(state);
   }
 
-  /** Collections created by old versions list their payload indexes only in the segments. */
+  /**
+   * Returns the payload index schemas by field. Falls back to the first local shard, because old
+   * Qdrant versions record the indexes only in the segments.
+   */
   private Map<String, Tree> indexes(List<Integer> local) {
     var schema = optional(folder, "payload_index.json").get("schema");
     return schema.isNull() && !local.isEmpty()

@@ -8,19 +8,19 @@ import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
 
 /**
- * Every mention of a point id in a shard's segments and WAL, in a scratch file. Sorting groups the
- * mentions of each id and keeps their order. Thread-safe once sorted.
+ * A table of every occurrence of a point id in a shard's segments and WAL, stored in a temporary
+ * file. A stable sort groups the occurrences by id. Thread-safe once sorted.
  */
 final class IdTable {
   /**
-   * One mention.
+   * One occurrence of a point id in a segment or a WAL operation.
    *
-   * @param source the number of a segment or an operation
-   * @param position a row of the segment, or a position in the operation's ids
+   * @param source the index of the segment or operation; operations are indexed after all segments
+   * @param position the row in the segment, or the index in the operation's id list
    */
   record Mention(PointId id, int source, int position, long version) {}
 
-  // The 64-bit words of a record. The sign bit of ORIGIN marks a UUID.
+  // Indexes of the 64-bit words in a record. The sign bit of the ORIGIN word is set for a UUID.
   private static final int ORIGIN = 0;
   private static final int HIGH = 1;
   private static final int LOW = 2;
@@ -67,7 +67,7 @@ final class IdTable {
         : PointId.num(word(index, LOW));
   }
 
-  /** Returns the index of the first mention whose id is not below this one. */
+  /** Returns the index of the first table entry whose point id is at least {@code id}. */
   long lowerBound(PointId id) {
     long low = 0;
     long high = size;
@@ -82,7 +82,10 @@ final class IdTable {
     return low;
   }
 
-  /** A natural merge sort: it reads and writes sequentially, and sealed segments come sorted. */
+  /**
+   * Sorts the table by point id. Uses a natural merge sort, because its I/O is sequential and the
+   * ids of sealed segments are already sorted.
+   */
   void sort() {
     while (runEnd(0) < size) {
       for (long start = 0; start < size; ) {

@@ -29,13 +29,16 @@ import java.util.stream.Collectors;
  * unknown formats cause a {@link BadSnapshotException}. Thread-safe.
  */
 public final class QdrantData implements AutoCloseable {
-  /** The bytes that {@link #isSnapshot(byte[])} needs, even if they are compressed. */
+  /**
+   * The number of leading file bytes that {@link #isSnapshot(byte[])} needs. This is also enough
+   * for a compressed archive.
+   */
   public static final int PROBE_BYTES = 4096;
 
   /** The first file of Sampo's own snapshots. */
   private static final String SAMPO_HEADER = "snapshot.json";
 
-  /** What the source holds. */
+  /** The scope of a Qdrant snapshot or folder: one shard, one collection or a whole node. */
   public enum Kind {
     /** One shard of a server, or the folder of Qdrant Edge. */
     SHARD,
@@ -136,7 +139,7 @@ public final class QdrantData implements AutoCloseable {
       readFullSnapshot(root, config);
       return Optional.of(Kind.NODE);
     }
-    // Sampo's snapshots and storage also have a folder of collections.
+    // Exclude Sampo's own snapshots and storage, which also have a "collections" folder.
     if (root.has("collections") && !root.has(SAMPO_HEADER) && !root.has("peer_id")) {
       readStorage(root);
       return Optional.of(Kind.NODE);
@@ -144,7 +147,10 @@ public final class QdrantData implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** Looks into Qdrant's working directory, or into the folder that an archive wraps. */
+  /**
+   * Reads Qdrant data one level below {@code root}: in the single top-level folder of an archive,
+   * or in the "storage" folder of Qdrant's working directory.
+   */
   private Optional<Kind> readBelow(SourceFolder root) {
     var names = root.names();
     boolean wraps = names.size() == 1 && !names.getFirst().matches("\\d+");
@@ -169,7 +175,7 @@ public final class QdrantData implements AutoCloseable {
     readAliases(Tree.jsonOrNull(root.folder("aliases"), "data.json", heap));
   }
 
-  /** Skips aliases that have outlived their collection. */
+  /** Reads the aliases, skipping those whose collection no longer exists. */
   private void readAliases(Tree stored) {
     stored.members().forEach((alias, collection) -> aliases.put(alias, collection.text()));
     aliases

@@ -7,9 +7,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the parts of Qdrant's files that have the same shape as in its REST API, whose parsers are
- * in a higher module, which provides this as a service. Arguments are JSON as plain Java values.
- * All methods throw {@link IllegalArgumentException} for invalid input.
+ * Parses the parts of Qdrant's files that have the same shape as in its REST API. The REST parsers
+ * are in a higher-level module, so that module implements this interface as a service provider.
+ * Arguments are JSON as plain Java values. All methods throw {@link IllegalArgumentException} for
+ * invalid input.
  */
 public interface QdrantJson {
   /** Parses {@link QdrantCollection#config}. Absent settings get the built-in defaults. */

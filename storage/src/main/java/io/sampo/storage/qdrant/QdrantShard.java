@@ -27,7 +27,7 @@ public final class QdrantShard {
     this.context = context;
   }
 
-  /** Returns its id, which is 0 for a shard snapshot because the files do not hold it. */
+  /** Returns the shard id. It is 0 for a shard snapshot, whose files do not record the id. */
   public int id() {
     return id;
   }
@@ -36,7 +36,10 @@ public final class QdrantShard {
     return key;
   }
 
-  /** Reads the WAL and sorts the ids, with 64 bytes of scratch space for each. Blocks. */
+  /**
+   * Opens the shard's points for reading. Blocks while it reads the WAL and sorts the point ids,
+   * which takes 64 bytes of temporary disk space per id.
+   */
   public ShardPoints open() throws BadSnapshotException {
     return UnreadableException.checked(() -> new ShardPoints(folder, schema, context));
   }

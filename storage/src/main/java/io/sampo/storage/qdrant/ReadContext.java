@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.function.Supplier;
 
 /**
- * What the readers of one source share.
+ * The resources shared by all readers of one Qdrant snapshot or storage folder.
  *
  * @param scratchFiles gives an unused name for a temporary file
  */

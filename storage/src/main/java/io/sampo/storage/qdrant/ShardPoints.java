@@ -27,12 +27,12 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The points that Qdrant would serve from a shard, in the order of their ids. Each is its newest
- * copy in the segments, with the later operations of the WAL applied. Points are decoded one at a
- * time, so damage may show only when a cursor reaches it. Thread-safe.
+ * The points that Qdrant would serve from a shard, in the order of their ids. For each point, the
+ * newest copy is read from the segments and later WAL operations are applied to it. Points are
+ * decoded one at a time, so damage may show only when a cursor reaches it. Thread-safe.
  */
 public final class ShardPoints implements AutoCloseable {
-  /** The position that marks a point as deleted from a segment. */
+  /** The sentinel row in the id table that marks a point as deleted from a segment. */
   private static final int DELETED = -1;
 
   /** Iterates over points, on one thread at a time. */
@@ -46,11 +46,11 @@ public final class ShardPoints implements AutoCloseable {
   private final HeapAccount heap;
   private final Arena arena = Arena.ofShared();
 
-  // In the table, the operations are numbered after the segments.
+  // The id table refers to both lists by one index: segments first, then WAL operations.
   private final List<SegmentReader> segments = new ArrayList<>();
   private final List<WalOperation> operations = new ArrayList<>();
 
-  /** The numbers of the operations that list no ids. */
+  /** The indexes of the WAL operations that have no id list and so may affect any point. */
   private final BitSet unlisted = new BitSet();
 
   private final IdTable table;
@@ -136,7 +136,7 @@ public final class ShardPoints implements AutoCloseable {
     arena.close();
   }
 
-  /** A position in the table. */
+  /** A cursor over the sorted table of point ids. */
   private final class Walk {
     private static final int END = Integer.MAX_VALUE;
 
@@ -155,7 +155,10 @@ public final class ShardPoints implements AutoCloseable {
       return point;
     }
 
-    /** Consumes the mentions of an id, and returns its final state. */
+    /**
+     * Consumes all id table entries of a point. Returns the point after WAL replay, or empty if it
+     * does not exist.
+     */
     Optional<Point> resolve(PointId id) {
       Mention newest = null;
       while (nextSource(id) < segments.size()) {
@@ -208,7 +211,7 @@ public final class ShardPoints implements AutoCloseable {
       return point;
     }
 
-    /** Returns the number of the next operation that lists this id or concerns all points. */
+    /** Returns the index of the next WAL operation that either lists this id or has no id list. */
     private int nextOperation(PointId id, int from) {
       int general = unlisted.nextSetBit(from);
       return Math.min(nextSource(id) - segments.size(), general < 0 ? END : general);

@@ -14,11 +14,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The settings of a shard without its collection. They come from its newest segment, or from the
- * file that Qdrant Edge adds, and from later entries of the WAL.
+ * Reconstructs a shard's settings when the collection's are unavailable. Starts from the newest
+ * segment or from Qdrant Edge's configuration file, then applies later WAL entries.
  */
 final class ShardSettings {
-  /** The lowest values that a server accepts. Edge does not check them. */
+  /**
+   * The minimum values that a server accepts for these settings. Qdrant Edge does not enforce them,
+   * so its files may contain lower ones.
+   */
   private static final Map<String, Long> MINIMUMS =
       Map.of("ef_construct", 4L, "full_scan_threshold", 10L, "vacuum_min_vector_number", 100L);
 
@@ -123,7 +126,7 @@ final class ShardSettings {
     return values;
   }
 
-  /** Copies those of the members that are not null. */
+  /** Copies the named members of a JSON object, skipping null ones. */
   private static Map<String, Object> pick(Tree from, String... names) {
     var picked = new LinkedHashMap<String, Object>();
     for (var name : names) {

@@ -24,7 +24,10 @@ final class StoredSchema {
   private final QdrantJson json;
   private final Map<String, VectorFormat> vectors;
 
-  /** Filters test a row through a temporary index if the real one is not loaded. */
+  /**
+   * The payload indexes, which are declared but never built. Filters therefore test each row
+   * through a temporary index.
+   */
   private final FieldIndexes indexes = FieldIndexes.empty();
 
   private record OnePoint(Point point, FieldIndexes indexes) implements FilterableSegment {
@@ -46,7 +49,8 @@ final class StoredSchema {
 
   StoredSchema(Tree config, Map<String, Tree> fields, QdrantJson json) {
     this.json = json;
-    // This names an unknown datatype or distance, which the REST parser does not.
+    // Validate the dense vectors first. Unlike the REST parser, this check reports an unknown
+    // datatype or distance by name.
     var dense = config.get("params").get("vectors");
     boolean unnamed = dense.get("size").value() instanceof Long;
     (unnamed ? List.of(dense) : dense.members().values()).forEach(DenseFormat::of);

@@ -51,13 +51,16 @@ public final class BinaryQuantizedBlock {
     return BITS + 4L * size;
   }
 
-  /** Marks vector number {@code place} of the 32-vector block at {@code offset} as unused. */
+  /** Marks the vector at index {@code place} of the 32-vector block at {@code offset} as unused. */
   public static void clear(MemorySegment block, long offset, int place) {
     block.set(FLOAT, offset + 4L * place, NOTHING);
     block.set(FLOAT, offset + TIMES + 4L * place, 0);
   }
 
-  /** Binary-quantizes {@code vector - middle}, both rotated, as vector {@code place} of a block. */
+  /**
+   * Binary-quantizes the difference between {@code vector} and the base vector {@code middle}, and
+   * stores it at index {@code place} of a block. Both inputs must already be rotated.
+   */
   public void put(MemorySegment block, long offset, int place, float[] middle, float[] vector) {
     kernels.encode(middle, vector, block, offset + BITS, place, sums);
     // Σ r², Σ |r|, base · r, base · signs, where r is the residual
@@ -80,7 +83,8 @@ public final class BinaryQuantizedBlock {
   }
 
   /**
-   * Returns which of 16 interleaved bytes holds the sign bits of a block's vector {@code place}.
+   * Returns the byte position, within each 16-byte group, of the sign bits of the vector at index
+   * {@code place} of a block.
    */
   static int lane(int place) {
     var within = place & 15;

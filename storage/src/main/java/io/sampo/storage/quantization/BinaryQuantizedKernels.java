@@ -16,8 +16,9 @@ public interface BinaryQuantizedKernels {
       BinaryQuantizedQuery query, MemorySegment block, long offset, float middle, float floor);
 
   /**
-   * Turns the query's last 32 estimates into upper bounds by adding {@code slack} standard errors.
-   * Writes them to {@code bounds} from index {@code to}, and returns the highest.
+   * Turns the 32 score estimates of the most recently scored block into upper bounds by adding
+   * {@code slack} standard errors. Writes them to {@code bounds} from index {@code to}, and returns
+   * the highest.
    */
   float bound(
       BinaryQuantizedQuery query,
@@ -28,9 +29,9 @@ public interface BinaryQuantizedKernels {
       int to);
 
   /**
-   * Writes the sign bits of the residual {@code vector - middle} as vector number {@code place} of
-   * a 32-vector block. Stores in {@code sums} the residual's squared L2 norm and L1 norm, and the
-   * dot products of {@code middle} with the residual and with its signs.
+   * Writes the sign bits of the residual {@code vector - middle} at index {@code place} of a
+   * 32-vector block. Stores in {@code sums} the residual's squared L2 norm and L1 norm, and the dot
+   * products of {@code middle} with the residual and with its signs.
    */
   void encode(
       float[] middle, float[] vector, MemorySegment block, long offset, int place, float[] sums);

@@ -13,7 +13,10 @@ public final class BinaryQuantizedQuery {
   final byte[] tables;
   final short[] sums = new short[BinaryQuantizedBlock.BLOCK];
 
-  /** Score accumulators for 32 vectors, used when so many dimensions would overflow 16 bits. */
+  /**
+   * Score accumulators for 32 vectors, used when the dimension is so high that 16-bit sums would
+   * overflow.
+   */
   final float[] longSums = new float[BinaryQuantizedBlock.BLOCK];
 
   final float[] estimates = new float[BinaryQuantizedBlock.BLOCK];

@@ -8,7 +8,10 @@ import java.lang.foreign.MemorySegment;
 ///
 /// @param memory a whole number of blocks
 public record BinaryQuantizedTable(MemorySegment memory, QuantizationTransform space) {
-  /** Returns the bytes of 32 binary-quantized {@code size}-dimension vectors and their errors. */
+  /**
+   * Returns the byte size of one block: 32 binary-quantized vectors of {@code size} dimensions,
+   * plus their standard errors.
+   */
   public static long blockBytes(int size) {
     return BinaryQuantizedBlock.bytes(size) + (long) BinaryQuantizedBlock.BLOCK * Float.BYTES;
   }

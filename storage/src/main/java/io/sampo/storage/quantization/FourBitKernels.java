@@ -12,10 +12,13 @@ interface FourBitKernels {
   int LEVELS_PER_WORD = 4;
   short MAX_LEVEL = 15;
 
-  /** Words in the widest SIMD register. */
+  /** The number of 16-bit lanes in the widest SIMD register. */
   int MAX_LANES = 32;
 
-  /** Returns the dot product of an {@linkplain #arrange arranged} query and {@code size} levels. */
+  /**
+   * Returns the dot product of an {@linkplain #arrange arranged} query and a 4-bit vector of {@code
+   * size} dimensions.
+   */
   int dot(short[] query, MemorySegment levels, long offset, int size);
 
   /**
@@ -24,7 +27,10 @@ interface FourBitKernels {
    */
   void unpack(MemorySegment levels, long offset, int size, short[] arranged);
 
-  /** Returns the length of an arranged query of {@code size} dimensions. */
+  /**
+   * Returns the array length that a query of {@code size} dimensions needs in the kernels' padded
+   * layout.
+   */
   static int arrangedLength(int size) {
     return Math.ceilDiv(size, LEVELS_PER_WORD * MAX_LANES) * LEVELS_PER_WORD * MAX_LANES;
   }

@@ -5,7 +5,7 @@ import java.util.Arrays;
 
 /**
  * Estimates the similarity of two rows from their 4-bit vectors alone. One row of each pair is
- * first loaded into a slot. Not thread-safe.
+ * first unpacked into a reusable buffer, called a slot. Not thread-safe.
  *
  * <p>With residuals {@code a} and {@code b} from the centroid, the similarity is {@code a · b}
  * (twice that for Euclid) plus one {@linkplain #rowTerms term} for each row.
@@ -48,7 +48,8 @@ public final class FourBitPairScorer {
   }
 
   /**
-   * Unpacks a row's 4-bit vector into buffer number {@code slot}, to compare other rows with it.
+   * Unpacks a row's 4-bit vector into the buffer at index {@code slot}, to compare other rows with
+   * it.
    */
   public void load(int slot, int row) {
     FourBitKernels.best().unpack(rows.memory(), levels(row), size, queries[slot]);

@@ -12,7 +12,8 @@ final class JitWarmupBinaryKernels implements BinaryQuantizedKernels {
   /** During warm-up, one block in this many goes to the SIMD kernel. */
   static final int BLOCKS_PER_PROBE = 32;
 
-  // Time limits that detect JIT compilation: interpreted SIMD kernels are far slower.
+  // A SIMD call that finishes within these limits counts as JIT-compiled. Interpreted calls are far
+  // slower.
   private static final long MAX_NANOS_PER_BLOCK = 700;
   private static final long MAX_NANOS_PER_DIMENSION = 6;
 
@@ -27,7 +28,10 @@ final class JitWarmupBinaryKernels implements BinaryQuantizedKernels {
     this.nanoTime = nanoTime;
   }
 
-  /** One kernel's warm-up state. Unsynchronized: a thread that misses an update probes again. */
+  /**
+   * One SIMD kernel's JIT warm-up state. It needs no synchronization, because a thread that reads a
+   * stale value only times the kernel again.
+   */
   private final class Probes {
     private int calls;
     private boolean isFast;
@@ -44,12 +48,12 @@ final class JitWarmupBinaryKernels implements BinaryQuantizedKernels {
     }
   }
 
-  /** Returns true once the SIMD estimate kernel has proved fast. */
+  /** Returns true once timing shows that the SIMD kernel for score estimates is JIT-compiled. */
   boolean estimatesFast() {
     return estimates.isFast;
   }
 
-  /** Returns true once both SIMD kernels of a scan have proved fast. */
+  /** Returns true once timing shows that both SIMD kernels used by scans are JIT-compiled. */
   boolean isOver() {
     return estimates.isFast && bounds.isFast;
   }

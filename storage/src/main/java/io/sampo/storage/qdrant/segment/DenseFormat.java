@@ -10,7 +10,10 @@ import io.sampo.storage.schema.VectorParams;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Dense vectors as records of a fixed size. A multivector is several records in a row. */
+/**
+ * Qdrant's storage format for dense vectors: one fixed-size record per vector. A multivector takes
+ * several consecutive records.
+ */
 public record DenseFormat(int size, Distance distance, boolean multivector, Datatype datatype)
     implements VectorFormat {
   /** Reads the settings of a dense vector, in a segment or a collection. */

@@ -15,7 +15,10 @@ public final class FormatVersion {
 
   private FormatVersion() {}
 
-  /** Rejects a format newer than 0.{@code minor}.x. Older ones are judged by their files. */
+  /**
+   * Rejects a format newer than 0.{@code minor}.x. Older versions pass this check, and are
+   * validated when their files are read.
+   */
   public static void requireAtMost(SourceFile file, String kind, int minor) {
     var bytes = file.read(0, (int) Math.min(file.size(), MAX_BYTES));
     var text = StandardCharsets.US_ASCII.decode(bytes).toString();

@@ -14,16 +14,19 @@ import org.apache.lucene.store.ByteArrayDataInput;
 import org.apache.lucene.util.compress.LZ4;
 
 /**
- * Qdrant's store for payloads and sparse vectors. Its tracker has a 32-bit count, then a pointer
- * per row: a presence flag, a page, a block and a length, of 32 bits each. A value may continue on
- * the following pages. Thread-safe.
+ * Qdrant's store for payloads and sparse vectors. Its index file, the tracker, holds a 32-bit count
+ * followed by one pointer per row. A pointer has four 32-bit fields: a presence flag, a page, a
+ * block and a length. A value may continue on the following pages. Thread-safe.
  */
 final class Gridstore {
   private static final int POINTER_BYTES = 16;
   private static final int JOURNAL_RECORD_BYTES = Integer.BYTES + POINTER_BYTES;
   private static final int HEAP_BYTES_PER_JOURNAL_RECORD = 112;
 
-  /** Heap needed per byte of a value, which is held as stored, decompressed and decoded. */
+  /**
+   * Heap bytes needed per byte of a value. The stored, decompressed and decoded forms are in memory
+   * at the same time.
+   */
   private static final int HEAP_BYTES_PER_BYTE = 4;
 
   private static final int MAX_LZ4_RATIO = 255;
@@ -35,7 +38,10 @@ final class Gridstore {
   private final long blockBytes;
   private final boolean compressed;
 
-  /** Pointers by row that a crash may have kept from reaching the tracker. */
+  /**
+   * The value pointers read from the journal, by row. After a crash they may be missing from the
+   * main pointer file (the tracker).
+   */
   private final Map<Long, SourceFile> journaled = new HashMap<>();
 
   Gridstore(SourceFolder folder, HeapAccount heap) {
@@ -58,7 +64,10 @@ final class Gridstore {
     folder.find("tracker_journal.dat").ifPresent(this::readJournal);
   }
 
-  /** An entry is a length, a CRC-32C, and rows with their pointers. A torn one ends the journal. */
+  /**
+   * Loads the journal of pointer updates, stopping at the first torn entry. Each entry holds a
+   * length, a CRC-32C and a list of (row, pointer) pairs.
+   */
   private void readJournal(SourceFile journal) {
     long end = journal.storedBytes();
     for (long at = Long.BYTES; at < end; ) {
@@ -103,7 +112,7 @@ final class Gridstore {
     return Optional.of(SourceFile.of(path, compressed ? decompress(path, stored) : stored));
   }
 
-  /** Decompresses an LZ4 block that follows its decompressed length. */
+  /** Decompresses an LZ4 block that is prefixed with its decompressed length. */
   private byte[] decompress(String path, byte[] stored) {
     var invalid = "a compressed value is invalid";
     var block = SourceFile.of(path, stored);

@@ -23,7 +23,10 @@ final class IdTracker {
 
   private IdTracker() {}
 
-  /** Returns false for an empty segment, and for one whose ids are in RocksDB. */
+  /**
+   * Returns true if the segment has an id tracker file. An empty segment has none, and neither does
+   * one that stores its ids in RocksDB.
+   */
   static boolean exists(SourceFolder segment) {
     return isSealed(segment) || segment.has(LOG);
   }
@@ -54,8 +57,9 @@ final class IdTracker {
   }
 
   /**
-   * A record is a type and an id. Types 1 and 2 link it to the row that follows, 3 and 4 delete it,
-   * and 5 and 6 delete it with a version. Even types have a UUID.
+   * Reads the log of the mutable id tracker. Each record starts with a type and a point id, which
+   * is a UUID for even types. Types 1 and 2 assign the id to the row given next. Types 3 and 4
+   * delete the id, and types 5 and 6 delete it with a version.
    */
   private static void readLog(SourceFolder segment, IdEvents events) {
     var log = orEmpty(segment, LOG);
@@ -87,7 +91,7 @@ final class IdTracker {
       }
       at = suffix + suffixBytes;
     }
-    // Qdrant flushes links before versions.
+    // Qdrant flushes this log before the versions, so it must cover every row that has a version.
     log.require(rows >= versionedRows, "it is cut short");
   }
 
@@ -105,7 +109,10 @@ final class IdTracker {
     list.require(at == list.size(), "its length differs from its count");
   }
 
-  /** Skips the block indexes of both runs. All sections are aligned to 16 bytes. */
+  /**
+   * Reads the on-disk id tracker: sorted integer ids, then sorted UUIDs. Skips the two block
+   * indexes that precede them. All sections are aligned to 16 bytes.
+   */
   private static void readSorted(SourceFile file, ObjIntConsumer<PointId> rows) {
     file.require(file.i64(0) == SORTED_MAGIC, "its header is invalid");
     long format = file.u32(8);
@@ -124,7 +131,10 @@ final class IdTracker {
     file.require(at == file.size(), "its length differs from its counts");
   }
 
-  /** Reads ascending ids, whose UUIDs are little-endian, and returns the offset after them. */
+  /**
+   * Reads a sorted run of point ids with their rows, and returns its end offset. UUIDs are
+   * little-endian in this format.
+   */
   private static long readRun(
       SourceFile file, long from, long count, boolean uuid, ObjIntConsumer<PointId> rows) {
     PointId previous = null;

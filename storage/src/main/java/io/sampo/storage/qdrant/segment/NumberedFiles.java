@@ -5,7 +5,7 @@ import io.sampo.storage.qdrant.source.SourceFolder;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The pages or chunks of a storage, which are opened on first use. Thread-safe. */
+/** The numbered page or chunk files of a Qdrant store. Each is opened on first use. Thread-safe. */
 final class NumberedFiles {
   private final SourceFolder folder;
   private final String prefix;

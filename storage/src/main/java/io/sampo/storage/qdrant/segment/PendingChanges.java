@@ -9,7 +9,8 @@ import java.util.function.Consumer;
 
 /**
  * Changes that reached a segment while it was frozen for an optimization or a snapshot. Qdrant logs
- * them beside its files, as JSON after a 32-bit length, and may then drop them from the WAL.
+ * them next to the segment's files, as JSON with a 32-bit length prefix. They may no longer be in
+ * the WAL.
  */
 record PendingChanges(SourceFolder segment, HeapAccount heap) {
   void readDeletions(IdEvents events) {

@@ -11,10 +11,16 @@ import java.util.function.LongFunction;
 /** An array of records of one size, in any of Qdrant's three layouts. Thread-safe. */
 @FunctionalInterface
 interface Records {
-  /** Returns a record, or empty if the vector was added to the segment after that row. */
+  /**
+   * Returns the record at this index, or empty if the row was written before the named vector was
+   * added to the segment.
+   */
   Optional<SourceFile> get(long index);
 
-  /** Records that follow each other in one file. It has all rows of its segment, or none. */
+  /**
+   * Opens records that are stored consecutively in one file. The file holds either all rows of the
+   * segment or none.
+   */
   static Records flat(SourceFile file, int recordBytes) {
     return index ->
         file.size() == 0
@@ -22,14 +28,20 @@ interface Records {
             : Optional.of(file.slice(index * recordBytes, recordBytes));
   }
 
-  /** Records in chunks, up to the count that was last flushed to their status file. */
+  /**
+   * Opens records that are stored in chunk files. The status file gives the number of flushed
+   * records, and any beyond that are ignored.
+   */
   static Records chunked(SourceFolder folder, int recordBytes, HeapAccount heap) {
     var slots = slots(folder, recordBytes, heap);
     long count = folder.file("status.dat").count(0);
     return index -> index < count ? Optional.of(slots.apply(index)) : Optional.empty();
   }
 
-  /** Returns the places for records in preallocated chunks, whether they are counted or not. */
+  /**
+   * Returns a lookup from a record's index to its bytes in the preallocated chunk files. The lookup
+   * does not check the index against the flushed record count.
+   */
   static LongFunction<SourceFile> slots(SourceFolder folder, int recordBytes, HeapAccount heap) {
     var file = folder.file("config.json");
     var config = Tree.json(file, heap);
@@ -42,9 +54,12 @@ interface Records {
   }
 
   /**
-   * Records inside an HNSW graph, where each starts its row's links on the lowest level. The file
-   * has a header, 8 bytes per level, 4 per row, the aligned links, and their offsets. Those come in
-   * bit-packed groups: one full offset, then the distances of the others from it.
+   * Opens vector records that are stored inline in an HNSW graph file. Each record precedes its
+   * row's links on the lowest level.
+   *
+   * <p>The file holds a header, 8 bytes per level, 4 bytes per row, the aligned links, and the
+   * links' offsets. The offsets are bit-packed in groups, each with a base offset followed by
+   * deltas from that base.
    */
   static Records inGraph(SourceFile graph, int recordBytes) {
     if (graph.i64(8) != 0xFFFF_FFFF_FFFF_FF02L) {

@@ -46,7 +46,8 @@ public final class SegmentReader {
     }
     dense.forEach((name, its) -> vectors.put(name, VectorStorage.dense(folder, name, its, heap)));
     sparse.forEach((name, its) -> vectors.put(name, VectorStorage.sparse(folder, name, its, heap)));
-    // A name is added or deleted in the collection first, so one side may have more.
+    // Qdrant adds or deletes a named vector in the collection before the segments. Either the
+    // collection or the segment may therefore have extra names, but not both.
     boolean hadMore = vectors.keySet().retainAll(formats.keySet());
     if ((hadMore && vectors.size() < formats.size())
         || vectors.entrySet().stream()
@@ -72,7 +73,7 @@ public final class SegmentReader {
     return new Point(id, values, payload);
   }
 
-  /** Converts a payload as Qdrant stores it. */
+  /** Converts a payload from Qdrant's stored JSON to CBOR. */
   public static Payload payload(SourceFile json) {
     try (var parser = Payloads.JSON.createParser(json.stream())) {
       parser.nextToken();

@@ -23,7 +23,9 @@ public record SegmentState(SourceFolder folder, long version, Tree config) {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentState.class);
   private static final int NEWEST_MINOR_VERSION = 6;
 
-  /** Lists a shard's segments, oldest change first. Each is a folder or a nested archive. */
+  /**
+   * Lists a shard's segments, least recently changed first. Each is a folder or a nested archive.
+   */
   public static List<SegmentState> list(SourceFolder shard, HeapAccount heap) {
     var parent = shard.folder("segments");
     var segments = new ArrayList<SegmentState>();
@@ -48,7 +50,10 @@ public record SegmentState(SourceFolder folder, long version, Tree config) {
     return segments;
   }
 
-  /** In a snapshot, the files are one level down, beside any backup of RocksDB. */
+  /**
+   * Reads a segment's version and settings. In a snapshot, the segment's files are in the "files"
+   * subfolder, next to the RocksDB backup if there is one.
+   */
   private static SegmentState read(SourceFolder outer, HeapAccount heap) {
     var folder = outer.has("files") ? outer.folder("files") : outer;
     folder.find("segment_manifest.json").ifPresent(file -> requireAll(folder, file, heap));
@@ -82,17 +87,17 @@ public record SegmentState(SourceFolder folder, long version, Tree config) {
     }
   }
 
-  /** Returns the settings of its dense vectors by name. */
+  /** Returns the settings of the segment's dense vectors by name. */
   public Map<String, Tree> dense() {
     return config.get("vector_data").members();
   }
 
-  /** Returns the settings of its sparse vectors by name. */
+  /** Returns the settings of the segment's sparse vectors by name. */
   public Map<String, Tree> sparse() {
     return config.get("sparse_vector_data").members();
   }
 
-  /** Returns the schemas of its payload indexes by field. */
+  /** Returns the schemas of the segment's payload indexes by field. */
   public Map<String, Tree> indexes(HeapAccount heap) {
     return Tree.jsonOrNull(folder.folder("payload_index"), "config.json", heap)
         .get("indexed_fields")

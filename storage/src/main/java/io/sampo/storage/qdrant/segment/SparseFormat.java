@@ -6,11 +6,15 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Sparse vectors as two arrays with 64-bit lengths: the bit-packed gaps between the indices, and
- * the values as float32. A sparse datatype affects only Qdrant's index.
+ * Qdrant's storage format for sparse vectors: the bit-packed deltas of the indices, then the
+ * float32 values. Each array has a 64-bit length prefix. The configured datatype affects only
+ * Qdrant's inverted index, not this format.
  */
 public record SparseFormat() implements VectorFormat {
-  /** The gaps start with a field that tells by how many bits each is wider than a byte. */
+  /**
+   * Size of the header field that precedes the bit-packed index deltas. The field holds the bits
+   * per delta minus 8.
+   */
   private static final int WIDTH_BITS = 6;
 
   @Override

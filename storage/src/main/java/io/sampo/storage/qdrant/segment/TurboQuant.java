@@ -17,12 +17,12 @@ final class TurboQuant {
     0.1284f, 0.3881f, 0.6568f, 0.9424f, 1.256f, 1.618f, 2.069f, 2.733f
   };
 
-  /** The seeds of the shuffles, last first. */
+  /** The seeds of the rotation's shuffles, in reverse order because decoding undoes them. */
   private static final long[] SEEDS = {
     1775280196666917949L, 8636605637963351413L, 654605292835415893L
   };
 
-  // Knuth's MMIX generator drives the shuffles.
+  // The multiplier of Knuth's MMIX random number generator, which the shuffles use.
   private static final long MULTIPLIER = 6364136223846793005L;
   private static final long INCREMENT = 1442695040888963407L;
 
@@ -32,7 +32,10 @@ final class TurboQuant {
     return distance == Distance.EUCLID ? 2 * Float.BYTES : Float.BYTES;
   }
 
-  /** Consumes one record, and stores the values that Qdrant returns for it. */
+  /**
+   * Decodes one record to the floats that Qdrant would return, and writes them to {@code into} from
+   * index {@code at}.
+   */
   static void decode(DenseFormat format, ByteBuffer record, float[] into, int at) {
     var codes = codes(format, record);
     double codeLength = Math.sqrt(Arrays.stream(codes).map(code -> code * code).sum());
@@ -56,7 +59,10 @@ final class TurboQuant {
     }
   }
 
-  /** Reads the coordinates, including one of padding if four-bit codes end within a byte. */
+  /**
+   * Reads the quantized coordinates. A 4-bit vector of odd dimension has one extra padding
+   * coordinate, which is included.
+   */
   private static double[] codes(DenseFormat format, ByteBuffer record) {
     int bits = format.elementBits();
     var codes = new double[bits == 4 ? format.size() + format.size() % 2 : format.size()];
@@ -78,7 +84,10 @@ final class TurboQuant {
     return code < LEVELS.length ? -LEVELS[LEVELS.length - 1 - code] : LEVELS[code - LEVELS.length];
   }
 
-  /** Undoes a Fisher-Yates shuffle by repeating it on the positions. */
+  /**
+   * Inverts a seeded Fisher-Yates shuffle. The permutation is recovered by shuffling an array of
+   * indexes with the same seed.
+   */
   private static double[] unshuffled(double[] shuffled, long seed) {
     var original = new double[shuffled.length];
     var unplaced = IntStream.range(0, shuffled.length).toArray();
@@ -92,7 +101,9 @@ final class TurboQuant {
     return original;
   }
 
-  /** Applies the orthonormal transform to blocks whose sizes are descending powers of two. */
+  /**
+   * Applies the orthonormal Hadamard transform to blocks whose sizes are descending powers of two.
+   */
   private static void hadamard(double[] values) {
     double norm = Math.sqrt(0.5);
     for (int stride = 1; 2 * stride <= values.length; stride *= 2) {

@@ -12,10 +12,13 @@ import java.util.stream.Collectors;
 
 /** How the values of one named vector are stored. Equal formats hold the same kind of vector. */
 public sealed interface VectorFormat permits DenseFormat, SparseFormat {
-  /** Decodes one stored value, whose size the caller has bounded. */
+  /** Decodes one stored vector. The caller must have checked that its size is within limits. */
   VectorValue decode(SourceFile stored);
 
-  /** Returns a written value in the shape that is stored, or empty if Qdrant rejects it. */
+  /**
+   * Converts a vector from a client's write to the shape in which Qdrant stores it. Returns empty
+   * if Qdrant would reject the vector.
+   */
   Optional<VectorValue> accept(VectorValue written);
 
   /** Returns the formats of a collection's vectors by name. */

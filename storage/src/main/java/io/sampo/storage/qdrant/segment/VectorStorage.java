@@ -18,7 +18,10 @@ import java.util.function.Supplier;
  */
 record VectorStorage(
     VectorFormat format, LongFunction<Optional<SourceFile>> stored, LongPredicate deleted) {
-  /** The first record, the number of records and the capacity of a multivector, in 32 bits each. */
+  /**
+   * Size of the entry that locates a multivector. It has three 32-bit fields: the index of the
+   * first record, the record count and the capacity.
+   */
   private static final int RANGE_BYTES = 12;
 
   Optional<VectorValue> get(int row) {
@@ -51,7 +54,8 @@ record VectorStorage(
       return new VectorStorage(format, layout.get()::get, deletedRows(folder));
     }
     var ranges = Records.chunked(folder.folder(prefix + "offsets"), RANGE_BYTES, heap);
-    // Ranges are updated in place, so after a crash they can be ahead of the count of records.
+    // Ignore the flushed record count. Qdrant updates a multivector's record range in place, so
+    // after a crash the range can point beyond that count.
     var records = Records.slots(chunks, bytes, heap);
     return new VectorStorage(
         format,
@@ -75,7 +79,10 @@ record VectorStorage(
     };
   }
 
-  /** A vector that was added after its segment was sealed has no files. */
+  /**
+   * Returns a storage without values. It represents a named vector that was added after the segment
+   * was sealed and so has no files.
+   */
   private static VectorStorage empty(VectorFormat format) {
     return new VectorStorage(format, _ -> Optional.empty(), _ -> true);
   }
@@ -111,7 +118,10 @@ record VectorStorage(
     return count == 0 ? Optional.empty() : Optional.of(SourceFile.of(range.path(), joined));
   }
 
-  /** Reads a fixed bitmap, or a growing one whose status holds its length and its current file. */
+  /**
+   * Reads the bitmap of deleted rows, which is either fixed-size or growable. A growable bitmap has
+   * a status file that gives its length and says which of two data files is current.
+   */
   private static LongPredicate deletedRows(SourceFolder storage) {
     if (storage.has("matrix.dat") && !storage.has("deleted")) {
       var fixed = storage.file("deleted.dat");

@@ -47,7 +47,10 @@ public final class ArchiveFile {
     return file.has(0, Short.BYTES) && file.bits(0, Short.SIZE) == GZIPInputStream.GZIP_MAGIC;
   }
 
-  /** Writes runs of zeros as holes, because Qdrant preallocates most of its files. */
+  /**
+   * Decompresses a gzip archive into a sparse file. Runs of zeros become holes, which saves space
+   * because Qdrant preallocates most of its files.
+   */
   private static Path decompress(SourceFile compressed, Path scratch) {
     var target = scratch.resolve("archive.tar");
     var space = FreeSpace.of(scratch);

@@ -31,7 +31,10 @@ public record DiskFolder(String path, Path location, Arena arena) implements Sou
     return false;
   }
 
-  /** Names come from the files that are read, so they must not lead out of the folder. */
+  /**
+   * Resolves a name in this folder. Rejects names that would escape the folder, because they come
+   * from untrusted files.
+   */
   private Path child(String name) {
     if (name.startsWith("/") || name.contains("\0") || ("/" + name + "/").contains("/../")) {
       throw UnreadableException.damaged(path, "it refers to a file named `" + name + "`");

@@ -4,10 +4,16 @@ import io.sampo.storage.model.Reservation;
 
 /** The heap that a reader has reserved, which is released when it closes. Thread-safe. */
 public final class HeapAccount implements AutoCloseable {
-  /** The most heap for decoding one value; enough for twice Qdrant's default request limit. */
+  /**
+   * Maximum heap for decoding one value. It allows values of twice Qdrant's default request size
+   * limit.
+   */
   private static final long MAX_VALUE_BYTES = 256L << 20;
 
-  /** Reservations grow in steps, because each takes the lock of the memory budget. */
+  /**
+   * The increment in which memory is reserved. Reserving in batches avoids taking the memory
+   * budget's lock for every allocation.
+   */
   private static final long STEP_BYTES = 64 << 10;
 
   private final Reservation memory;
@@ -28,7 +34,10 @@ public final class HeapAccount implements AutoCloseable {
     usedBytes += bytes;
   }
 
-  /** Reserves bytes to decode one value of a file. Successive values share the reservation. */
+  /**
+   * Reserves temporary memory for decoding one value. The next value reuses that memory, so only
+   * the largest request stays reserved.
+   */
   public void borrow(String path, long bytes) {
     if (bytes > MAX_VALUE_BYTES) {
       throw UnreadableException.damaged(path, "a value is too large");

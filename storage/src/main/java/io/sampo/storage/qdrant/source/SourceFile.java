@@ -30,7 +30,7 @@ public final class SourceFile {
   private final long start;
   private final long size;
 
-  /** An upper bound of the bytes that are not in holes. */
+  /** An upper bound on the file's size excluding sparse-file holes. */
   private final long storedBytes;
 
   private SourceFile(String path, Content content, long start, long size, long storedBytes) {
@@ -93,7 +93,10 @@ public final class SourceFile {
     return size;
   }
 
-  /** Returns the size without the holes that an archive declares, which can be of any length. */
+  /**
+   * Returns the size excluding sparse-file holes. An archive can declare holes of any length, so
+   * the full size can be far larger.
+   */
   public long storedBytes() {
     return storedBytes;
   }
@@ -118,7 +121,10 @@ public final class SourceFile {
     content.copy(start + offset, into, at, length);
   }
 
-  /** Copies a range, whose length the caller has bounded. */
+  /**
+   * Copies a byte range to the heap. The caller must have checked that the length is safe to
+   * allocate.
+   */
   public ByteBuffer read(long offset, int length) {
     require(has(offset, length), "it is cut short");
     var bytes = new byte[length];
@@ -138,7 +144,10 @@ public final class SourceFile {
     return read(offset, Long.BYTES).getLong();
   }
 
-  /** Reads a 64-bit number of rows or values, of which no segment has more than 2^32. */
+  /**
+   * Reads a 64-bit count of rows or values. Reports the file as damaged if the count does not fit
+   * in 32 bits, because no segment is that large.
+   */
   public long count(long offset) {
     long count = i64(offset);
     require(count >>> Integer.SIZE == 0, "a count is out of range");

@@ -3,7 +3,7 @@ package io.sampo.storage.qdrant.source;
 import java.util.List;
 import java.util.Optional;
 
-/** A folder on disk or in an archive. One that does not exist is empty. Thread-safe. */
+/** A folder on disk or in an archive. A missing folder is treated as empty. Thread-safe. */
 public interface SourceFolder {
   /** Returns the path within the source, for error messages. */
   String path();
@@ -15,7 +15,10 @@ public interface SourceFolder {
 
   Optional<SourceFile> find(String name);
 
-  /** Returns true in an archive, where incomplete files mean damage rather than a crash. */
+  /**
+   * Returns true if this folder is inside an archive. An incomplete file in an archive is corrupt,
+   * whereas one on disk may have been left by a crash.
+   */
   boolean isArchived();
 
   default SourceFile file(String name) {

@@ -29,7 +29,10 @@ public final class TarIndex {
 
   private static final int HEAP_BYTES_PER_ENTRY = 160;
 
-  /** The offset of the four extents in a sparse file's header; each further block has 21. */
+  /**
+   * The offset of the extent list in the tar header of a sparse file. The header holds four
+   * extents, and each extension block holds 21.
+   */
   private static final int EXTENTS_IN_HEADER = 386;
 
   private static final int NUMBER_BYTES = 12;
@@ -43,7 +46,7 @@ public final class TarIndex {
   private final NavigableMap<String, SourceFile> files = new TreeMap<>();
   private long position;
 
-  // Extension headers set these for the entry that follows them.
+  // Overrides for the next tar entry, set by the extension headers that precede it.
   private @Nullable String nextName;
   private @Nullable Long nextSize;
 
@@ -52,7 +55,10 @@ public final class TarIndex {
     this.heap = heap;
   }
 
-  /** Returns the root folder of an archive, whose end marker proves that it is complete. */
+  /**
+   * Indexes a tar archive and returns its root folder. Requires the end-of-archive marker, to
+   * detect truncation.
+   */
   public static SourceFolder open(SourceFile archive, HeapAccount heap) {
     return open(archive, heap, true);
   }
@@ -92,7 +98,7 @@ public final class TarIndex {
 
   private void readEnd(boolean terminated) {
     archive.require(!terminated || archive.has(position, 2 * BLOCK), "it is cut short");
-    // A zeroed range looks like the end marker, but data follows it.
+    // Check that only zeros remain. A range zeroed by corruption also looks like the end marker.
     for (; position + BLOCK <= archive.storedBytes(); position += BLOCK) {
       archive.require(isAtZeros(), "data follows the end of the archive");
     }

@@ -29,7 +29,9 @@ public record Tree(String path, String name, @Nullable Object value) {
   /** Heap needed per byte of input, for the parser's buffer and the resulting string. */
   private static final int HEAP_BYTES_PER_BYTE = 4;
 
-  /** Parses a JSON file of settings, which stay reserved. */
+  /**
+   * Parses a JSON settings file. The result's memory stays reserved until {@code heap} is closed.
+   */
   public static Tree json(SourceFile file, HeapAccount heap) {
     return retained(file, Payloads.JSON, heap);
   }
@@ -42,7 +44,10 @@ public record Tree(String path, String name, @Nullable Object value) {
         .orElseGet(() -> new Tree(folder.pathOf(name), "", null));
   }
 
-  /** Parses the first value of a file, for use until the reader closes. */
+  /**
+   * Parses the first value of a file. The result's memory stays reserved until {@code heap} is
+   * closed.
+   */
   public static Tree retained(SourceFile file, JsonFactory format, HeapAccount heap) {
     var parser = new Parser(file, heap);
     var tree = parser.parse(format);
@@ -50,7 +55,10 @@ public record Tree(String path, String name, @Nullable Object value) {
     return tree;
   }
 
-  /** Parses the first value of a file, for brief use. */
+  /**
+   * Parses the first value of a file. The caller must not retain the result, because its memory
+   * reservation is reused for the next value.
+   */
   public static Tree borrowed(SourceFile file, JsonFactory format, HeapAccount heap) {
     return new Parser(file, heap).parse(format);
   }
@@ -59,7 +67,10 @@ public record Tree(String path, String name, @Nullable Object value) {
     return value == null;
   }
 
-  /** Returns a member, which is null if it is absent or if this value is null. */
+  /**
+   * Returns a member of this object. The result wraps null if the member is absent or this value is
+   * null.
+   */
   public Tree get(String member) {
     return new Tree(path, member, isNull() ? null : as(Map.class).get(member));
   }
@@ -108,7 +119,7 @@ public record Tree(String path, String name, @Nullable Object value) {
     return value instanceof BigInteger large ? large.longValue() : integer(0, Long.MAX_VALUE);
   }
 
-  /** Reads a number, or a UUID as text or as 16 bytes. */
+  /** Reads a point id: an integer, or a UUID given as text or as 16 bytes. */
   public PointId pointId() {
     return switch (value) {
       case String text -> PointId.parseUuid(text).orElseThrow(this::invalid);
@@ -156,7 +167,9 @@ public record Tree(String path, String name, @Nullable Object value) {
       }
     }
 
-    /** Recurses as deep as the format's nesting limit allows. */
+    /**
+     * Reads the parser's current value recursively. The parser's nesting limit bounds the depth.
+     */
     private @Nullable Object read(JsonParser parser) throws IOException {
       var token = parser.currentToken();
       charge(token != null && token.isNumeric() ? HEAP_BYTES_PER_NUMBER : HEAP_BYTES_PER_OTHER);

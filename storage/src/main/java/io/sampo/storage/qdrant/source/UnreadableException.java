@@ -4,7 +4,10 @@ import io.sampo.storage.snapshot.BadSnapshotException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown for damaged input or an unknown format. The message calls the whole source "it". */
+/**
+ * Thrown for damaged input or an unknown format. In the message, "it" stands for the snapshot or
+ * folder being read.
+ */
 public final class UnreadableException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -24,7 +27,10 @@ public final class UnreadableException extends RuntimeException {
     return new UnreadableException(printable(path) + " is missing in it");
   }
 
-  /** Names a format that is not read, and the way around it. */
+  /**
+   * Creates the error for an unsupported format. The message suggests importing from a running
+   * Qdrant server instead.
+   */
   public static UnreadableException unsupported(String path, String format) {
     return new UnreadableException(
         ("%s uses %s, which this version of Sampo does not read. Load the data in Qdrant, and copy"
@@ -32,7 +38,10 @@ public final class UnreadableException extends RuntimeException {
             .formatted(subject(path), printable(format)));
   }
 
-  /** Runs a reader for a caller outside these packages, which gets a checked exception. */
+  /**
+   * Runs {@code reader} and converts an UnreadableException to the checked exception that callers
+   * outside the Qdrant reader packages expect.
+   */
   public static <T extends @Nullable Object> T checked(Supplier<T> reader)
       throws BadSnapshotException {
     try {

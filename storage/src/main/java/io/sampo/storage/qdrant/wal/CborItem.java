@@ -15,13 +15,13 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * A CBOR value in a file, whose parts are located without decoding them. An entry can hold a whole
- * upload, of which only one point at a time may be on the heap.
+ * A CBOR value in a file, whose parts are located without decoding them. A WAL entry can hold a
+ * whole upload batch, so its points are decoded one at a time to bound heap use.
  *
  * @param bytes starts with the value, and may extend beyond it
  */
 public record CborItem(SourceFile bytes, HeapAccount heap) {
-  /** The levels that an operation adds around a payload or a filter. */
+  /** Extra nesting depth allowed for the WAL operation that encloses a payload or a filter. */
   private static final int ENVELOPE_DEPTH = 8;
 
   private static final int NULL = 0xF6;
@@ -39,12 +39,15 @@ public record CborItem(SourceFile bytes, HeapAccount heap) {
                   .build())
           .build();
 
-  /** Decodes the value for brief use. */
+  /**
+   * Decodes the value. The caller must not retain the result, because its memory reservation is
+   * reused for the next value.
+   */
   Tree tree() {
     return Tree.borrowed(bytes, CBOR, heap);
   }
 
-  /** Decodes the value for use until the reader closes. */
+  /** Decodes the value, and keeps its memory reserved until the heap account is closed. */
   public Tree retainedTree() {
     return Tree.retained(bytes, CBOR, heap);
   }
@@ -57,7 +60,10 @@ public record CborItem(SourceFile bytes, HeapAccount heap) {
     return bytes.u8(0) >> 5 == MAP_TYPE;
   }
 
-  /** Returns the first member of a map without reading its value: the variant of a Rust enum. */
+  /**
+   * Returns the first member of a map without decoding its value. Qdrant serializes a Rust enum as
+   * a map whose only key names the variant.
+   */
   Map.Entry<String, CborItem> firstMember() {
     try (var scanner = open(JsonToken.START_OBJECT)) {
       bytes.require(scanner.next() == JsonToken.FIELD_NAME, "an operation is empty");
@@ -69,7 +75,7 @@ public record CborItem(SourceFile bytes, HeapAccount heap) {
     }
   }
 
-  /** Returns a member of a map, which is null if it is absent. */
+  /** Returns a member of this map, or a CBOR null item if the member is absent. */
   CborItem get(String name) {
     var absent = SourceFile.of(bytes.path(), new byte[] {(byte) NULL});
     return members().getOrDefault(name, new CborItem(absent, heap));

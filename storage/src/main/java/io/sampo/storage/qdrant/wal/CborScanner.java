@@ -9,7 +9,10 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.util.Objects;
 
-/** Steps through CBOR of any length. The parser buffers some tokens, so each is reserved. */
+/**
+ * Streams the tokens of CBOR input of any length. Reserves memory for each token, because the
+ * parser buffers some tokens in full.
+ */
 final class CborScanner implements AutoCloseable {
   private static final int HEAP_BYTES_PER_BYTE = 8;
 
@@ -34,7 +37,10 @@ final class CborScanner implements AutoCloseable {
     bytes.require(next() == container, "an operation has a value of the wrong type");
   }
 
-  /** Returns the next token. Qdrant writes no tags, and some make the parser retain strings. */
+  /**
+   * Returns the next token. Rejects CBOR tags: Qdrant never writes them, and some tags make the
+   * parser keep strings in memory.
+   */
   JsonToken next() throws IOException {
     tokenBytes = 0;
     var token = parser.nextToken();

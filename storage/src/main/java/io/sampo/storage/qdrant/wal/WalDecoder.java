@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /** Decodes one WAL entry into its effects on points. */
 public final class WalDecoder {
-  /** The entry that drops a named vector from all points. */
+  /** The type of the WAL entry that drops a named vector from all points. */
   public static final String DELETE_VECTOR_NAME = "delete_vector_name";
 
   private static final WalOperation.Edit DELETE = (_, _) -> Optional.empty();
@@ -145,7 +145,10 @@ public final class WalDecoder {
         });
   }
 
-  /** Qdrant logs a write before it checks the vectors, so the WAL also holds rejected writes. */
+  /**
+   * Returns the operation that writes these points, or an empty list if any vector is invalid.
+   * Qdrant logs a write before validating its vectors, so the WAL also holds rejected writes.
+   */
   private List<WalOperation> write(
       List<Point> points, Predicate<Optional<Point>> condition, WalOperation.Edit edit) {
     return points.stream().allMatch(point -> accepted(point).isPresent())
@@ -153,7 +156,10 @@ public final class WalDecoder {
         : List.of();
   }
 
-  /** Returns the point with the vectors that outlast the WAL, or empty if one does not fit. */
+  /**
+   * Returns the point without the named vectors that a later WAL entry drops. Returns empty if a
+   * remaining vector does not match the collection's schema.
+   */
   private Optional<Point> accepted(Point point) {
     var vectors = new LinkedHashMap<>(point.vectors());
     vectors.keySet().removeIf(this::isDeletedLater);

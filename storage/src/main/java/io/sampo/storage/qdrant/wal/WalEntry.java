@@ -3,7 +3,7 @@ package io.sampo.storage.qdrant.wal;
 /**
  * One record of the WAL.
  *
- * @param index its number, which becomes the version of the points that it changes
+ * @param index the entry's sequence number, which becomes the version of the points that it changes
  * @param type Qdrant's name of the operation
  */
 public record WalEntry(long index, String type, CborItem body) {}

@@ -79,7 +79,8 @@ public final class WalFiles {
       long length = file.i64(at);
       long end = at + Long.BYTES + Math.ceilDiv(length + Integer.BYTES, Long.BYTES) * Long.BYTES;
       if (length <= 0 || length > Integer.MAX_VALUE || end > file.storedBytes()) {
-        // Zeros follow the last record, or the remains of overwritten ones.
+        // Zeros or leftovers of overwritten records mark the normal end of the log. The start of an
+        // operation here means that an entry was truncated.
         file.require(!startsOperation(file, at + Long.BYTES), "an entry is cut short");
         return;
       }
@@ -98,15 +99,19 @@ public final class WalFiles {
     }
   }
 
-  /** Returns true at a CBOR map whose first key is a lower-case word. */
+  /**
+   * Returns true if the bytes at offset {@code at} look like the start of an operation: a CBOR map
+   * whose first key is a lower-case word.
+   */
   private static boolean startsOperation(SourceFile file, long at) {
     var start = StandardCharsets.ISO_8859_1.decode(file.read(at, Integer.BYTES));
     return Pattern.matches("[\\xA1\\xBF][\\x6B-\\x78][\\x18a-z][a-z]", start);
   }
 
   /**
-   * Starts the CRC register with the bit-reversed previous checksum. The JDK always starts with all
-   * ones, so the difference is folded into the first four bytes, which has the same effect.
+   * Computes a record's chained CRC-32C, whose initial value is the previous checksum with its bits
+   * reversed. The JDK's initial value is fixed at all ones. XORing the difference into the first
+   * four input bytes gives the same result.
    */
   private static long checksum(SourceFile record, long previous) {
     var first = record.read(0, Integer.BYTES);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The effect of a WAL entry on any one point. No operation of Qdrant looks at other points, so the
  * WAL can be replayed point by point. An empty {@code Optional} is a point that does not exist.
  *
- * @param ids the points that it lists, or {@code null} if it concerns all
+ * @param ids the points that the operation targets, or {@code null} if it may affect any point
  * @param condition tested once, on the point as it is before the operation
  */
 public record WalOperation(
@@ -19,7 +19,10 @@ public record WalOperation(
   /** Computes the new state of a point. */
   @FunctionalInterface
   public interface Edit {
-    /** Applies the edit for one position in the operation's ids, if it has any. */
+    /**
+     * Returns the point's new state. If the operation has an id list, {@code position} is the
+     * point's index in that list.
+     */
     Optional<Point> apply(Optional<Point> point, int position);
   }
 }
