@@ -20,7 +20,7 @@ public final class QuantizationTransform {
   private final boolean isCentred;
   private final float maxLength;
 
-  /** The centroid after the quantization transform: all zeros if that subtracts it. */
+  /** The centroid in the transformed space. It is all zeros if centering is on. */
   private final float[] encodedCentroid;
 
   /** The rotated centroid of the data. */

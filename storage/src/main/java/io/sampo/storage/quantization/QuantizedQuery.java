@@ -21,12 +21,16 @@ public final class QuantizedQuery {
   /** Minimum number of hits needed to judge whether quantized scores rank them reliably. */
   public static final int MIN_RANKED = 12;
 
-  /** Minimum score spread of the top hits, in quantization standard errors, for 0.95 recall. */
+  /**
+   * Minimum spread of the top hits' scores at which quantized ranking reaches 0.95 recall. The unit
+   * is the standard error of a quantized score.
+   */
   private static final float MIN_SPREAD = 8;
 
   /**
    * Minimum score spread of the top hits, in quantization standard errors, if rows have error
-   * bounds. It can be low, because several times the limit can then be rescored.
+   * bounds. The threshold is low because such a search can rescore several times as many candidates
+   * as it returns.
    */
   private static final float MIN_RESCORED_SPREAD = 1.5f;
 
@@ -59,7 +63,10 @@ public final class QuantizedQuery {
   /** The quantization step of the query. */
   private float step;
 
-  /** Correction to the integer dot product, as quantized values are not stored zero-centered. */
+  /**
+   * The offset that corrects the integer dot product. It is needed because the stored quantized
+   * values are not centered on zero.
+   */
   private long excess;
 
   public QuantizedQuery(QuantizedRows rows) {
@@ -148,7 +155,7 @@ public final class QuantizedQuery {
     double times =
         rows.memory()
             .get(QuantizedVectorEncoder.FLOAT, rows.offset(row) + QuantizedVectorEncoder.TIMES);
-    // Rounding the query shifts the estimates of rows that are close together by the same amount.
+    // The score error caused by quantizing the query. It is the same for rows close to each other.
     double shift =
         ROUNDING_ERROR
             * step

@@ -88,8 +88,8 @@ final class QuantizedVectorEncoder {
   }
 
   /**
-   * Writes two floats that bound the estimation error of the last encoded vector: the length of its
-   * residual and of its quantization error.
+   * Writes two floats that bound the score error of the most recently encoded vector: its distance
+   * from the centroid, and the norm of its quantization error.
    */
   void putErrorBounds(MemorySegment memory, long offset, float[] vector, float times) {
     int most = (1 << bits) - 1;

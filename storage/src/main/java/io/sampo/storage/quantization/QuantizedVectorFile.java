@@ -23,7 +23,7 @@ public record QuantizedVectorFile(AppendFile file, QuantizedRows rows) {
   private static final int BUFFER_BYTES = 256 << 10;
 
   /**
-   * Quantizes at least one vector into an empty file, and seals it.
+   * Writes quantized vectors to an empty file and seals the file. {@code count} must be at least 1.
    *
    * @param cancellation runs between batches, and throws to stop the work
    */

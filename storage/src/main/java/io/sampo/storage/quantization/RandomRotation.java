@@ -11,7 +11,10 @@ public final class RandomRotation {
   /** Vectors are zero-padded to a multiple of this dimension. */
   static final int STEP = 64;
 
-  /** Rounds of permutation and Hadamard transform; four mix even the largest dimension fully. */
+  /**
+   * Rounds of permutation and Hadamard transform. Four are enough to mix all coordinates, even at
+   * the maximum vector dimension.
+   */
   private static final int ROUNDS = 4;
 
   /** Smallest stride of the Hadamard transform, so that it works on whole SIMD registers. */
@@ -49,7 +52,10 @@ public final class RandomRotation {
     return (dimension + STEP - 1) / STEP * STEP;
   }
 
-  /** Advances SplitMix64, a fixed sequence because all files and peers must share the rotation. */
+  /**
+   * Advances the SplitMix64 generator. Its sequence must never change, because all files and peers
+   * must use the same rotation.
+   */
   private static long next(long state) {
     return state + 0x9E3779B97F4A7C15L;
   }

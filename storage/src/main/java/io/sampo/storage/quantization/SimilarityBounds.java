@@ -1,12 +1,14 @@
 package io.sampo.storage.quantization;
 
 /**
- * Computes a guaranteed upper bound on a row's similarity to one query. By Cauchy-Schwarz, an
- * estimate's error is at most each side's quantization error times the other's length. Not
- * thread-safe.
+ * Computes a guaranteed upper bound on a row's similarity to one query. By Cauchy-Schwarz,
+ * quantizing either vector changes the dot product by at most that vector's quantization error
+ * times the other vector's length. Not thread-safe.
  */
 public final class SimilarityBounds {
-  /** Bound on the relative float rounding error per summed term, in any order. */
+  /**
+   * Bound on the relative float rounding error per summed term. It holds for any summation order.
+   */
   private static final float ROUNDING = 0x1p-22f;
 
   private final QuantizedRows rows;

@@ -13,9 +13,11 @@ import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
- * SIMD 4-bit kernels. Vectors have a multiple of 64 dimensions, so only a 512-bit register can be
- * left half empty, and processors that have one also have masked loads. No helper method takes or
- * returns a vector, because the JIT boxes it unless it inlines the call.
+ * SIMD kernels for 4-bit quantized vectors. The dimension is a multiple of 64, so only a 512-bit
+ * register can be left half empty. Processors with such registers support masked loads.
+ *
+ * <p>No helper method takes or returns a SIMD vector, because the JIT boxes the vector unless the
+ * call is inlined.
  */
 final class VectorApiFourBitKernels implements FourBitKernels {
   private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;

@@ -11,7 +11,10 @@ import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorShape;
 import jdk.incubator.vector.VectorSpecies;
 
-/** SIMD quantization kernels, which sum products in 16-bit lanes while these cannot overflow. */
+/**
+ * SIMD quantization kernels. They accumulate products in 16-bit lanes, and widen the sums before
+ * they can overflow.
+ */
 final class VectorApiQuantizedKernels implements QuantizedKernels {
   /** SIMD width: 256 bits, or 128 on NEON and SSE, where the JVM would emulate wider vectors. */
   private static final int BITS = Math.min(256, ShortVector.SPECIES_PREFERRED.vectorBitSize());
@@ -76,7 +79,8 @@ final class VectorApiQuantizedKernels implements QuantizedKernels {
   @Override
   public void decode(
       float[] middle, float times, MemorySegment levels, long offset, float[] vector) {
-    // Each load takes eight bytes. With four lanes it would overrun the row at the last step.
+    // Each load reads eight bytes. With four float lanes, the loop stops one step early to avoid
+    // reading past the end of the row.
     int end = middle.length - (EIGHT.length() - FLOAT_LANES);
     long at = offset;
     for (int i = 0; i != end; i += FLOAT_LANES, at += FLOAT_LANES) {

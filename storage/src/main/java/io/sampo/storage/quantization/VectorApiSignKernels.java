@@ -26,7 +26,10 @@ public final class VectorApiSignKernels implements BinaryQuantizedKernels {
           ? FloatVector.SPECIES_256
           : FloatVector.SPECIES_PREFERRED;
 
-  /** Most lookup table bytes whose entries can be summed in 16 bits: 2,048 dimensions. */
+  /**
+   * Maximum total size of the lookup tables, in bytes, for which 16-bit sums cannot overflow. This
+   * corresponds to 2,048 dimensions.
+   */
   private static final int MAX_TABLES = 8192;
 
   private static final int LANES = FLOATS.length();
@@ -104,7 +107,10 @@ public final class VectorApiSignKernels implements BinaryQuantizedKernels {
         .lanewise(VectorOperators.XOR, bits);
   }
 
-  /** Sums lookup table entries in several passes, for dimensions that would overflow 16 bits. */
+  /**
+   * Sums lookup table entries in several passes. Used when the dimension is so high that one pass
+   * would overflow the 16-bit sums.
+   */
   private static void sumLong(BinaryQuantizedQuery query, MemorySegment block, long offset) {
     Arrays.fill(query.longSums, 0);
     for (int from = 0; from < query.tables.length; from += MAX_TABLES) {

@@ -35,7 +35,8 @@ public record VectorSample(List<float[]> vectors) {
 
   /**
    * Returns the mean. If outliers, such as zero vectors among sensor readings, pull the mean away
-   * from most vectors, returns the mean of the nearer half instead.
+   * from most vectors, returns the mean of the half of the sample that is closest to the center
+   * instead.
    */
   public float[] centroid() {
     var centroid = mean(vectors);

@@ -62,7 +62,10 @@ public record FieldSchema(FieldType type, boolean withParams, Params params) {
     public static final Params UNSET =
         new Params(null, null, null, null, null, null, null, null, null, null);
 
-    /** Returns a copy that indexes per element of the array at this path; {@code null} for none. */
+    /**
+     * Returns a copy that indexes each element of the array at this path separately. A null path
+     * gives an ordinary index.
+     */
     public Params within(@Nullable String array) {
       return new Params(
           onDisk, memory, enableHnsw, isTenant, prefix, lookup, range, isPrincipal, text, array);

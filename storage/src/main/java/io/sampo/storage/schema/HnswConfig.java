@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Graph index settings. A {@code null} field is unset and inherits from the base configuration.
  *
- * @param m links per inserted node, which can accumulate twice as many; 0 disables the main graph
+ * @param m links created when a node is inserted; later inserts can raise a node's total to twice
+ *     this value; 0 disables the main graph
  * @param efConstruct beam width during the build, and the default for searches
  * @param fullScanThreshold KB of vectors below which a scan is preferred
  * @param maxIndexingThreads 0 means automatic
@@ -34,7 +35,7 @@ public record HnswConfig(
   /** Minimum dimension at which {@code inline_storage} takes effect without quantization. */
   public static final int MIN_INLINE_DIMENSION = 64;
 
-  /** Creates settings without an algorithm and an effort. */
+  /** Creates settings with the build algorithm and the indexing effort preset left unset. */
   public HnswConfig(
       @Nullable Long m,
       @Nullable Long efConstruct,
@@ -72,24 +73,36 @@ public record HnswConfig(
         later(indexingEffort, base.indexingEffort));
   }
 
-  /** Returns true if {@code ef_construct} is the value of the effort, and so changes with it. */
+  /**
+   * Returns true if {@code ef_construct} equals the value of the current indexing effort preset. In
+   * that case, choosing another preset also changes {@code ef_construct}.
+   */
   boolean followsEffort() {
     return efConstruct != null
         && efConstruct == Objects.requireNonNullElse(indexingEffort, Effort.MEDIUM).efConstruct;
   }
 
-  /** Returns {@code ef_construct} after a change of the effort, if there is one. */
+  /**
+   * Returns the {@code ef_construct} to use after switching to the preset {@code effort}. Keeps the
+   * current value if it was customized or if {@code effort} is null.
+   */
   private @Nullable Long efConstructAt(@Nullable Effort effort) {
     return effort != null && followsEffort() ? Long.valueOf(effort.efConstruct) : efConstruct;
   }
 
-  /** How a graph is built: in bulk where that applies, or by one search per point. */
+  /**
+   * The graph build algorithm. AUTO uses a bulk build where possible, and HNSW always inserts
+   * points with one graph search each.
+   */
   public enum Algorithm {
     AUTO,
     HNSW
   }
 
-  /** A preset of {@code ef_construct}, which controls the quality of both build methods. */
+  /**
+   * A named preset for {@code ef_construct}. It controls graph quality in both bulk and
+   * point-by-point builds.
+   */
   public enum Effort {
     LOW(64),
     MEDIUM(100),

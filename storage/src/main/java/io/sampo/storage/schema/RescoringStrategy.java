@@ -2,16 +2,21 @@ package io.sampo.storage.schema;
 
 import org.jspecify.annotations.Nullable;
 
-/** Where a search of quantized vectors selects the candidates to rescore with the originals. */
+/**
+ * Whether a quantized search selects its candidates per segment or per shard before rescoring them
+ * with the original vectors.
+ */
 public enum RescoringStrategy {
-  /** By shard among segments whose graphs are read from disk, otherwise by segment. */
+  /** Uses BY_SHARD for segments whose graphs are read from disk, and BY_SEGMENT for the others. */
   AUTO,
   /** Each segment rescores its own best candidates. */
   BY_SEGMENT,
   /** Only the best candidates of all segments together are rescored. */
   BY_SHARD;
 
-  /** Returns a strategy as {@link CollectionConfig} holds it. */
+  /**
+   * Returns the form that {@link CollectionConfig} stores, in which AUTO is represented by null.
+   */
   public static @Nullable RescoringStrategy stored(@Nullable RescoringStrategy strategy) {
     return strategy == AUTO ? null : strategy;
   }

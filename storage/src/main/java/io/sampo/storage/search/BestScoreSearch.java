@@ -29,7 +29,7 @@ final class BestScoreSearch implements SegmentSearchStrategy {
   /**
    * Creates the search for one segment.
    *
-   * @param segment index of the view, recorded in hits
+   * @param segment index of the segment in the searched list, recorded in hits
    * @param ef graph search width for each example
    * @param fallback the full scan to fall back to
    */

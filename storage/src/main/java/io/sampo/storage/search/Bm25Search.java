@@ -43,7 +43,10 @@ final class Bm25Search {
     this.tally = tally;
   }
 
-  /** The postings of the query terms in one index part of the view at index {@code segment}. */
+  /**
+   * The postings of the query terms in one part of a segment's text index. {@code segment} is the
+   * segment's position in the searched list.
+   */
   private record Source(int segment, IndexPart part, TermPostings postings) {}
 
   List<ScoredPoint> run() {
@@ -155,7 +158,10 @@ final class Bm25Search {
     best.end();
   }
 
-  /** Offers each row once, with the best score of its documents, which arrive consecutively. */
+  /**
+   * Adds each row to the top hits once, with the best score among its documents. The documents of a
+   * row must arrive consecutively.
+   */
   private static final class BestOfRow {
     private final int segment;
     private final MatchingRows matching;

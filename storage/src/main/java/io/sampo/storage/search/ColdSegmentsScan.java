@@ -28,7 +28,10 @@ final class ColdSegmentsScan implements SegmentSearchStrategy {
   private static final int BLOCK = BinaryQuantizedBlock.BLOCK;
   private static final int ROWS_PER_TASK = 2048 * BLOCK;
 
-  /** The number of rescored candidates doubles up to this multiple while that finds better hits. */
+  /**
+   * Maximum factor by which the number of rescored candidates may grow. The number doubles for as
+   * long as the extra candidates yield better hits.
+   */
   private static final int MAX_WIDENING = 4;
 
   /** Maximum number of graph parts that one search starts to preload. */
@@ -38,14 +41,15 @@ final class ColdSegmentsScan implements SegmentSearchStrategy {
   private static final int MIN_JUDGED_HITS = 10;
 
   /**
-   * More candidates are rescored if the lower-ranked half supplied this fraction of the top hits.
+   * The fraction of the top hits that must come from the lower-ranked half of the candidates for
+   * the search to rescore more candidates.
    */
   private static final double MIN_GAIN = 0.2;
 
   /**
    * One segment to scan.
    *
-   * @param segment index of the view, recorded in hits
+   * @param segment index of the segment in the searched list, recorded in hits
    * @param width number of candidates to rescore
    * @param fallback the search to use if 1-bit codes cannot rank the nearest rows
    */
@@ -172,7 +176,10 @@ final class ColdSegmentsScan implements SegmentSearchStrategy {
     targets.values().forEach(target -> target.fallback().finish(best, tally));
   }
 
-  /** Lets a collection that clients search often return to its graphs, if memory is free. */
+  /**
+   * Starts loading parts of the HNSW graphs into the page cache, if memory is free. A collection
+   * that clients search often thus switches from scans back to graph searches.
+   */
   private void preloadGraphs() {
     int steps = query.deadline().usage() == InternalUsage.INSTANCE ? 0 : MAX_PRELOAD_STEPS;
     for (var target : targets.values()) {

@@ -21,7 +21,10 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
   /** Vector bytes per parallel task. */
   private static final int PART_BYTES = 1_500_000;
 
-  /** Candidate fraction above which a sequential scan is cheaper than random access. */
+  /**
+   * The fraction of rows that a filter must select for a sequential scan to be cheaper than random
+   * access.
+   */
   private static final double SELECTIVE = 0.5;
 
   private final NearestQuery query;
@@ -167,8 +170,8 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
   }
 
   /**
-   * Fills {@code inChunk} with the chunk-relative rows of the next candidates that share one memory
-   * mapping, and returns their count.
+   * Collects the next candidate rows that lie in the same memory-mapped chunk. Writes their indexes
+   * within that chunk to {@code inChunk}, and returns their count.
    */
   private static int sameChunk(
       DenseVectors store, int[] candidates, int from, int to, int bound, int[] inChunk) {

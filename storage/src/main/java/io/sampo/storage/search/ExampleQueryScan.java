@@ -11,7 +11,7 @@ final class ExampleQueryScan implements SegmentSearchStrategy {
   private static final int CHECK_EVERY = 1 << 8;
   private static final long PART_NANOS = 250_000;
 
-  /** Candidate fraction above which a sequential scan of all rows is used. */
+  /** All rows are scanned sequentially if the filter's candidates exceed this fraction of them. */
   private static final double SELECTIVE = 0.5;
 
   private final TopKByExamplesQuery query;

@@ -59,7 +59,10 @@ final class FacetCount {
     }
   }
 
-  /** Returns the matching rows, or {@code null} if every entry of the segment's index counts. */
+  /**
+   * Returns the live rows that match the filter, or {@code null} if all entries of the segment's
+   * payload index can be counted without checking their rows.
+   */
   private @Nullable RoaringBitmap matching(
       SegmentView view, Deadline deadline, UsageCounter tally) {
     var plan = FilterPlan.of(filter, view, deadline);

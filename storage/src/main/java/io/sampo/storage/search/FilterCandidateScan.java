@@ -31,7 +31,7 @@ final class FilterCandidateScan implements SegmentSearchStrategy {
   /**
    * Creates the scan for one segment.
    *
-   * @param segment index of the view, recorded in hits
+   * @param segment index of the segment in the searched list, recorded in hits
    * @param candidates the filter plan's candidate rows
    * @param newScorer creates a scorer for each thread
    */
@@ -99,7 +99,10 @@ final class FilterCandidateScan implements SegmentSearchStrategy {
     return rows;
   }
 
-  /** Fills {@code rows} with the next candidates within the view and returns their count. */
+  /**
+   * Fills {@code rows} with the next candidate rows that are visible to this search, and returns
+   * their count.
+   */
   private int take(PeekableIntIterator left, int most, int[] rows) {
     int count = 0;
     for (int i = 0; i < most; i++) {

@@ -66,7 +66,10 @@ public sealed interface GraphScoring {
 
   /** Scores rows by MaxSim, on a graph built from the points' mean vectors. */
   record Multivectors(MaxSimScoring scoring) implements GraphScoring {
-    /** Multiplier for ef, as links between mean vectors guide a MaxSim search less precisely. */
+    /**
+     * The factor by which ef is raised for multivector searches. The graph is built from each
+     * point's mean vector, which only approximates MaxSim, so the search needs more candidates.
+     */
     private static final int EF_FACTOR = 2;
 
     /** Rows between deadline checks. */
@@ -76,7 +79,10 @@ public sealed interface GraphScoring {
       return (int) Math.min((long) EF_FACTOR * ef, graph.linked());
     }
 
-    /** Estimates the rows scored. About half of a row's links lead to unvisited rows. */
+    /**
+     * Estimates how many rows a graph search scores. About half of a row's links lead to unvisited
+     * rows.
+     */
     private static long compared(GraphIndex graph, int ef) {
       return Math.min((long) width(graph, ef) * graph.settings().m(), graph.linked());
     }

@@ -11,7 +11,10 @@ import org.roaringbitmap.RoaringBitmap;
 
 /** Searches the graph index of one segment, on one thread. */
 public final class GraphSearch implements SegmentSearchStrategy {
-  /** Maximum entry points for a graph search confined to the rows of one payload value. */
+  /**
+   * Maximum number of entry points for a graph search that is restricted to rows with the same
+   * payload value.
+   */
   private static final int MAX_ENTRY_POINTS = 64;
 
   private final NearestQuery query;
@@ -27,7 +30,8 @@ public final class GraphSearch implements SegmentSearchStrategy {
    *
    * @param wanted the result limit
    * @param skips true to traverse non-matching rows without scoring them (ACORN)
-   * @param group the rows of one payload value that confine the search, or {@code null}
+   * @param group restricts the search to these rows, which share a payload value; may be {@code
+   *     null}
    */
   record WalkParams(
       SearchEf breadth,

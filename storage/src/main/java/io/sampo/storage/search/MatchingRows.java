@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 import org.roaringbitmap.RoaringBitmapWriter;
 
-/** The rows of a segment view that are live and match a filter. Not thread-safe. */
+/**
+ * The rows of a point-in-time view of a segment that are live and match a filter. Not thread-safe.
+ */
 final class MatchingRows {
   /** Rows between deadline checks: about 10 ms if every payload is decoded. */
   private static final int CHECK_EVERY = 1 << 12;
@@ -19,7 +21,9 @@ final class MatchingRows {
   private final @Nullable RoaringBitmap candidates;
   private final @Nullable RowPredicate test;
 
-  /** True if the view has no deleted rows, so liveness checks can be skipped. */
+  /**
+   * True if this snapshot of the segment has no deleted rows, so liveness checks can be skipped.
+   */
   private final boolean allAlive;
 
   MatchingRows(SegmentView view, FilterPlan plan, UsageCounter tally) {

@@ -22,7 +22,7 @@ record MaxSimScoring(
     IntFunction<MemorySegment> memory,
     long nanosPerRow,
     long bytesPerRow) {
-  /** Upper bound of a quantized query's heap per padded dimension. */
+  /** Maximum heap bytes that a quantized query uses per dimension, counting padding dimensions. */
   private static final long QUERY_BYTES_PER_DIMENSION = 8;
 
   static MaxSimScoring exact(NearestQuery query, MultivectorFieldStorage vectors) {

@@ -61,7 +61,10 @@ public record NearestQuery(
     return new NearestQuery(field, search, weights, minScore, deadline);
   }
 
-  /** Applies {@code max_sparse_dims}. Call it after IDF, before which BM25 terms weigh the same. */
+  /**
+   * Keeps only the {@code max_sparse_dims} highest-weighted dimensions of a sparse query. Call this
+   * after applying IDF, because all BM25 query terms have the same weight until then.
+   */
   NearestQuery pruned() {
     var count = search.params().maxSparseDims();
     return count != null && vector instanceof VectorValue.Sparse sparse

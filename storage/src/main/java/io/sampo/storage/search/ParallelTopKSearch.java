@@ -56,7 +56,10 @@ final class ParallelTopKSearch {
     return response;
   }
 
-  /** Returns the work that can be parallelized: all but the longest indivisible graph search. */
+  /**
+   * Estimates the nanoseconds of work that other threads can take over: the total cost minus that
+   * of the longest segment search that cannot be split.
+   */
   private static long sharedNanos(List<SegmentSearchStrategy> searchers) {
     long all = 0;
     long longest = 0;
@@ -68,7 +71,10 @@ final class ParallelTopKSearch {
     return all - longest;
   }
 
-  /** The shared state of a search's threads. A late thread may find no task; none waits for it. */
+  /**
+   * The state shared by the threads of one search. A thread that starts late may find no tasks
+   * left, and the search does not wait for such a thread.
+   */
   private final class Workers {
     private final List<SegmentSearchStrategy> searchers;
     private final List<SearchTask> parts;

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the payload and vectors that a request selects, and reserves their memory first. Once
- * {@link Deadline#maxContentBytes} is reached, further points come without content. One thread.
+ * {@link Deadline#maxContentBytes} is reached, further points are returned without payload and
+ * vectors. Not thread-safe.
  */
 final class PointReader {
   private static final Content NO_CONTENT = new Content(null, null);
@@ -79,7 +80,7 @@ final class PointReader {
       return NO_CONTENT;
     }
     deadline.check();
-    // A selection is copied out of the whole payload.
+    // Selecting fields copies them out of the full payload, so reserve room for both.
     long reserved = vectorBytes + (selectsWholePayload ? payloadBytes : 2 * payloadBytes);
     deadline.memory().grow(reserved);
     var content = new Content(payload(view, row), vectors(view, row));

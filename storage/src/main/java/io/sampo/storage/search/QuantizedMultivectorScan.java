@@ -42,7 +42,7 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
   /**
    * Creates the scan for one segment.
    *
-   * @param segment index of the view, recorded in hits
+   * @param segment index of the segment in the searched list, recorded in hits
    * @param nanosPerPoint estimated cost of scoring one point exactly
    */
   QuantizedMultivectorScan(

@@ -9,7 +9,7 @@ import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
  *
  * @param exact the fallback; must partition its work like {@code estimating}
  * @param wanted the result limit
- * @param segment index of the view, recorded in hits
+ * @param segment index of the segment in the searched list, recorded in hits
  */
 record QuantizedScanWithFallback(
     SegmentSearchStrategy estimating,

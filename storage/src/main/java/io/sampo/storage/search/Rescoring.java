@@ -7,7 +7,10 @@ import io.sampo.storage.segment.VectorFieldStorage;
 
 /** Oversamples candidates by quantized score and rescores them with the original vectors. */
 final class Rescoring implements SegmentSearchStrategy {
-  /** Each task rescores its own candidates, so short tasks would read most original vectors. */
+  /**
+   * Minimum rows that a parallel task scans for each candidate that it rescores. Every task
+   * rescores its own candidates, so smaller tasks would together read most original vectors.
+   */
   private static final long MIN_ROWS_PER_CANDIDATE = 32;
 
   private final SegmentSearchStrategy estimating;
@@ -21,7 +24,7 @@ final class Rescoring implements SegmentSearchStrategy {
    *
    * @param wanted number of candidates to rescore
    * @param query the preprocessed query vector
-   * @param segment index of the view, recorded in hits
+   * @param segment index of the segment in the searched list, recorded in hits
    */
   Rescoring(
       SegmentSearchStrategy estimating,

@@ -26,7 +26,7 @@ final class RowByRowScoringScan implements SegmentSearchStrategy {
   /**
    * Creates an exact scan of the original vectors.
    *
-   * @param segment index of the view, recorded in hits
+   * @param segment index of the segment in the searched list, recorded in hits
    * @param nanosPerRow estimated cost of scoring one row
    */
   RowByRowScoringScan(

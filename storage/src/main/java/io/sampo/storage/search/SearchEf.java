@@ -16,7 +16,10 @@ record SearchEf(int ef, int unscaledEf, double share) {
    */
   static final int MAX_EF = 1 << 15;
 
-  /** Standard deviations above the expected hit count from which a segment counts as skewed. */
+  /**
+   * A segment is searched again with the full ef if its count of top hits exceeds the expected
+   * count by more than this many standard deviations.
+   */
   private static final int DEVIATIONS = 3;
 
   /**
@@ -34,7 +37,10 @@ record SearchEf(int ef, int unscaledEf, double share) {
     return (int) Math.min(width, Integer.MAX_VALUE);
   }
 
-  /** Raises ef for a filter that passes the fraction {@code accepted}, up to the node count. */
+  /**
+   * Returns a copy with ef divided by {@code accepted}, the fraction of rows that pass the filter.
+   * The result is capped at {@code linked}, the graph's node count.
+   */
   SearchEf among(double accepted, int linked) {
     return new SearchEf(
         (int) Math.min(ef / accepted, linked),
