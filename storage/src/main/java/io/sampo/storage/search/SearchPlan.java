@@ -47,7 +47,7 @@ public final class SearchPlan {
   private final int slot;
   private final FilterPlan filter;
 
-  /** This segment's fraction of all points that may match. */
+  /** The fraction of the shard's potentially matching points that are in this segment. */
   private double share = 1;
 
   /**
@@ -65,8 +65,8 @@ public final class SearchPlan {
   }
 
   /**
-   * Returns a searcher for each segment that may contain hits, largest first, because its hits
-   * raise the pruning threshold for the smaller ones.
+   * Returns a searcher for each segment that may contain hits, largest segment first. Hits from
+   * large segments raise the score threshold, which prunes the search of the smaller ones.
    */
   public static List<SegmentSearchStrategy> of(List<SegmentView> views, NearestQuery given) {
     var query = given.withIdf(views).pruned();
@@ -106,7 +106,10 @@ public final class SearchPlan {
         : searchers;
   }
 
-  /** Returns the estimated number of matching rows, at least 1 in case the estimate is wrong. */
+  /**
+   * Returns the estimated number of matching rows. The result is at least 1, because an estimate of
+   * 0 may be wrong.
+   */
   private double expected() {
     return Math.max(1, filter.estimate().expected());
   }
@@ -216,8 +219,9 @@ public final class SearchPlan {
   }
 
   /**
-   * Plans a scan of the segment's in-memory 1-bit vectors if its graph would be read from disk.
-   * Returns empty if the filter needs payloads, as the scan tests thousands of rows.
+   * Plans a scan of the segment's in-memory 1-bit vectors, to avoid searching a graph that is not
+   * in the page cache. Returns empty if the scan does not apply. For example, a filter that reads
+   * payloads would be too slow, because the scan tests thousands of rows.
    */
   private Optional<ColdSegmentsScan.Target> coldTarget(SegmentSearchStrategy fallback, int limit) {
     var params = query.search().params();
@@ -280,7 +284,10 @@ public final class SearchPlan {
     return new QuantizedScanWithFallback(estimating, exact, codes, wanted, segment);
   }
 
-  /** Returns a scan of a few candidates that uses the quantized vectors stored in the graph. */
+  /**
+   * Returns a scan of a small set of filter candidates. It ranks them by the quantized vectors
+   * stored in the graph.
+   */
   private SegmentSearchStrategy scan(
       DenseFieldStorage dense, RoaringBitmap few, QuantizedRows own) {
     var codes = new LazyQuantizedQuery(own, query.dense());
@@ -345,7 +352,8 @@ public final class SearchPlan {
     long met = group == null ? view.bound() : group.getLongCardinality();
     double accepted = expected() / met;
     boolean skips = accepted < 1 && skips(accepted);
-    // Filtered-out rows are visited too, so ef grows to find as many matches as without a filter.
+    // Increase ef to find as many matches as an unfiltered search would, because the search also
+    // visits rows that the filter rejects.
     var breadth =
         SearchEf.of(given == null ? graph.settings().ef() : given, wanted, share)
             .among(skips ? 1 : accepted, graph.linked());
@@ -402,7 +410,8 @@ public final class SearchPlan {
     if (rows.costNanos() == least) {
       return rows;
     }
-    // Codes are built incrementally so that no search waits long; cheap searches build fewer.
+    // Each search quantizes only some more vectors, so that none waits long. With a selective
+    // filter, the time budget for quantizing is the cost of the exact scan.
     long worthNanos = few != null && !filter.matchesAll() ? rows.costNanos() : Long.MAX_VALUE;
     if (graph == null && !dense.codes().catchUp(view.bound(), worthNanos, query.deadline())) {
       return rows;

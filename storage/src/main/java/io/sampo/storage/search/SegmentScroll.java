@@ -16,12 +16,16 @@ import org.jspecify.annotations.Nullable;
 /** Iterates over the matching rows of several segments in id order. Not thread-safe. */
 final class SegmentScroll {
   /**
-   * Candidate fraction up to which selecting the lowest ids among all candidates is cheaper than
-   * walking the segment in id order.
+   * Maximum fraction of a segment's rows that a filter may select to count as selective. Up to this
+   * fraction, picking the lowest ids among the filter's candidates is cheaper than walking the
+   * segment in id order.
    */
   private static final double SELECTIVE = 0.1;
 
-  /** Minimum page size assumed when costing an id-order scan, which may have to sort first. */
+  /**
+   * Minimum page size used to estimate the cost of a scan in id order. Even for a small page, such
+   * a scan may first have to sort the rows.
+   */
   private static final int MIN_ASSUMED_PAGE = 256;
 
   private final Deadline deadline;

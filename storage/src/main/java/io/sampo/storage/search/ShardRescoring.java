@@ -37,7 +37,10 @@ final class ShardRescoring implements SegmentSearchStrategy {
             query.deadline().memory());
   }
 
-  /** Returns the searchers, with all that rescore replaced by one. */
+  /**
+   * Replaces all {@code Rescoring} searchers with one that pools their candidates, and returns it
+   * together with the other searchers.
+   */
   static List<SegmentSearchStrategy> pool(
       NearestQuery query, List<SegmentView> views, List<SegmentSearchStrategy> searchers) {
     var pooled = new ArrayList<Rescoring>();

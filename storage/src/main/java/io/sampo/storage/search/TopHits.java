@@ -53,7 +53,10 @@ final class TopHits {
     rows = new int[capacity];
   }
 
-  /** Creates an empty collector for the same segments and {@code most} hits of any score. */
+  /**
+   * Creates an empty collector for the same segments. It keeps up to {@code most} hits and has no
+   * minimum score.
+   */
   TopHits another(int most) {
     return new TopHits(views, most, largerIdFirst, Float.NEGATIVE_INFINITY, memory);
   }

@@ -2,7 +2,10 @@ package io.sampo.storage.search;
 
 /** A bounded list of the rows with the best estimated scores, best first. Not thread-safe. */
 final class TopRowsByEstimatedScore {
-  /** Maximum list size, as insertion takes linear time. Scans reach other rows in a second pass. */
+  /**
+   * Maximum list size, kept small because insertion takes linear time. Scans handle the rows that
+   * do not fit in a second pass.
+   */
   private static final int MAX_ROWS = 1024;
 
   private final int[] rows;

@@ -65,7 +65,7 @@ public final class DeletedRows {
     return end == 0 || end > operation;
   }
 
-  /** Marks a row deleted for readers at or after the operation number {@code operation}. */
+  /** Marks a row as deleted by {@code operation}. Readers of earlier states still see the row. */
   public void end(int row, long operation) {
     deletedBy.set(row, operation);
     batch.putLong(row);

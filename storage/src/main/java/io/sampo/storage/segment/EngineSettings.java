@@ -38,10 +38,16 @@ public record EngineSettings(
     BooleanSupplier mergesPaused,
     MemoryBudget memory) {
 
-  /** Default mapping size: few mappings for large shards, little waste for small ones. */
+  /**
+   * Default size of one memory mapping of a vector file. It balances the number of mappings in
+   * large shards against the unused space in small ones.
+   */
   public static final long DEFAULT_VECTOR_CHUNK_BYTES = 32L << 20;
 
-  /** Default seal threshold, about 40,000 points of 384 dimensions, which keeps merges short. */
+  /**
+   * Default size at which a segment is sealed, about 40,000 points of 384 dimensions. Segments of
+   * this size merge quickly.
+   */
   public static final long DEFAULT_SEAL_BYTES = 64L << 20;
 
   public EngineSettings {

@@ -97,7 +97,10 @@ public record FieldWriteTimestamps(PointStamps stamps, Map<String, VectorValue> 
     return new Stamp(new PeerId(in.getLong()), in.getInt(), in.getLong(), in.getLong());
   }
 
-  /** Decodes per-field write timestamps; {@code existence} is the last upsert's or delete's. */
+  /**
+   * Decodes per-field write timestamps. {@code existence} is the timestamp of the point's latest
+   * upsert or delete.
+   */
   public static FieldWriteTimestamps decode(
       Stamp existence, boolean alive, byte[] cells, VectorSchema schema) {
     if (cells.length == 0) {

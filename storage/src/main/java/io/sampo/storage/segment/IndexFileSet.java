@@ -14,8 +14,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The id and payload index files that a segment's manifest entry lists, their page cache modes, and
- * the files that await deletion. One thread changes the set at a time; any thread may read it.
+ * Tracks a segment's id index and payload index files: which ones the manifest lists, their page
+ * cache modes, and which ones await deletion. One thread changes the set at a time; any thread may
+ * read it.
  */
 final class IndexFileSet {
   private final Map<String, AppendFile> files = new ConcurrentHashMap<>();
@@ -23,7 +24,8 @@ final class IndexFileSet {
   private final Set<String> obsolete = ConcurrentHashMap.newKeySet();
 
   /**
-   * Names of opened files. They are not reused, as a pending flush may still delete such a file.
+   * Names of all files opened so far. A new file must not reuse one, because a pending flush may
+   * still delete the file of that name.
    */
   private final Set<String> openedNames = new HashSet<>();
 
@@ -46,7 +48,10 @@ final class IndexFileSet {
     return name;
   }
 
-  /** Maps a file that the manifest lists. Without read-ahead, parsing it reads one page. */
+  /**
+   * Memory-maps an index file that the manifest lists. Read-ahead is disabled, so that parsing the
+   * file reads only one page.
+   */
   void open(SegmentIo place, String name, FileLengthAndChecksums extent) {
     var file =
         AppendFile.openSealed(place.disk(), place.file(name), IndexFileWriter.CHUNK_BYTES, extent);
@@ -59,7 +64,10 @@ final class IndexFileSet {
     files.put(name, file);
   }
 
-  /** Takes a file out of later manifests. It stays on disk while an earlier one may list it. */
+  /**
+   * Excludes a file from future manifests. The file stays on disk as long as an earlier manifest
+   * may list it.
+   */
   void remove(String name) {
     resetMode(name);
     if (files.remove(name) != null) {
@@ -80,7 +88,7 @@ final class IndexFileSet {
     return !files.containsKey(name) || modes.get(name) == mode;
   }
 
-  /** Disables read-ahead for a file, or preloads or pins it. */
+  /** Sets a file's page cache mode: cold (no read-ahead), cached (preloaded) or pinned in RAM. */
   void setMode(String name, Memory mode, BooleanSupplier cancelled) {
     var file = files.get(name);
     if (file == null || modes.get(name) == mode) {

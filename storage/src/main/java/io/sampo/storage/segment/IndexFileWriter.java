@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Writes index files into a segment's directory. A file that fails is deleted.
+ * Writes index files into a segment's directory. If a write fails, the file is deleted.
  *
  * @param cancelled polled while writing; true causes a {@link CancellationException}
  */

@@ -10,9 +10,9 @@ import java.util.function.IntPredicate;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * One of the up to two payload indexes of a field in a segment view: that of the rows' original
- * payloads, or that of later payload updates. An entry is a row or an update, respectively. Each
- * row's current value is in exactly one of the two.
+ * One part of a field's payload index in a segment. There are up to two parts. The first indexes
+ * the original payloads, and its entries are rows. The second indexes later payload updates, and
+ * its entries are updates. Each row's current value is in exactly one part.
  */
 public record IndexPart(SegmentView view, FieldIndexes indexes, Kind kind) {
   /** Which payloads an index covers. */
@@ -39,8 +39,8 @@ public record IndexPart(SegmentView view, FieldIndexes indexes, Kind kind) {
   }
 
   /**
-   * Returns a field's indexes for a read that requires them. One that is not loaded is built
-   * temporarily, within the read's memory reservation.
+   * Returns a field's indexes for a read that cannot run without them. An index that is not loaded
+   * is built temporarily and charged to the read's memory reservation.
    */
   public static List<IndexPart> forRead(
       SegmentView view, JsonPath field, Deadline deadline, UsageCounter tally) {

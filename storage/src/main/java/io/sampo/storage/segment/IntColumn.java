@@ -6,8 +6,8 @@ import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 
 /**
- * An off-heap int per row, initially zero. One writer thread; readers see at least the values set
- * before their view was published.
+ * An off-heap array with one int per row, initially zero. One thread writes. A reader sees at least
+ * the values that were set before its point-in-time view of the segment was published.
  */
 public final class IntColumn {
   private static final int SHIFT = 12;

@@ -21,8 +21,8 @@ public final class LazyBinaryQuantizedVectors {
   private static final int MIN_BATCH = 64;
 
   /**
-   * Divisor of the search timeout that gives the time limit for quantizing: 60 ms by default. The
-   * limit matters before JIT compilation, when quantizing is many times slower.
+   * A search may spend its timeout divided by this value on quantizing, 60 ms by default. The limit
+   * matters before JIT compilation, when quantizing is many times slower.
    */
   private static final int TIMEOUT_DIVISOR = 1000;
 
@@ -40,7 +40,10 @@ public final class LazyBinaryQuantizedVectors {
     this.vectors = vectors;
   }
 
-  /** Returns at least the first {@code bound} (1 or more) vectors, binary-quantized. */
+  /**
+   * Returns a table of binary-quantized vectors that covers at least the first {@code bound}
+   * vectors. {@code bound} must be at least 1.
+   */
   public BinaryQuantizedTable upTo(int bound) {
     var codes = known;
     return codes != null && codes.count() >= bound

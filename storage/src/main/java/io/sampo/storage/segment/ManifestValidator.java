@@ -68,7 +68,10 @@ public final class ManifestValidator {
     }
   }
 
-  /** Returns true if both vector definitions have the same file layout, as all sparse ones do. */
+  /**
+   * Returns true if both vector definitions have the same file layout. All sparse vectors share one
+   * layout.
+   */
   public static boolean isStoredAlike(NewVector one, NewVector other) {
     return one instanceof NewVector.Sparse ? other instanceof NewVector.Sparse : one.equals(other);
   }

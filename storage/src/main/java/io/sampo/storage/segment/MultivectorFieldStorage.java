@@ -64,7 +64,10 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
     return (int) (store.begin(row) / strideBytes);
   }
 
-  /** Returns the first {@code bound} rows' vectors, binary-quantized. At least one must exist. */
+  /**
+   * Returns the binary-quantized vectors of the first {@code bound} rows. These rows must contain
+   * at least one vector.
+   */
   public BinaryQuantizedTable codes(int bound) {
     return codes.upTo(first(bound));
   }

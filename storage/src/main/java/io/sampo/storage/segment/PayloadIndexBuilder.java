@@ -19,13 +19,13 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Builds payload indexes on the heap, for segments that have no mapped ones. */
+/** Builds payload indexes on the heap, for segments without memory-mapped index files. */
 public final class PayloadIndexBuilder {
   private static final Logger LOG = LoggerFactory.getLogger(PayloadIndexBuilder.class);
 
   private PayloadIndexBuilder() {}
 
-  /** Casts a logged operation to the index creation that it must be. */
+  /** Returns the {@code CreateFieldIndex} in a logged operation, which must be of that type. */
   public static UpdateOperation.CreateFieldIndex creation(LoggedOperation logged) {
     if (logged.operation() instanceof UpdateOperation.CreateFieldIndex create) {
       return create;
@@ -43,15 +43,19 @@ public final class PayloadIndexBuilder {
     return schemas;
   }
 
-  /** Builds an index if it is missing. Includes deleted rows, which older views still see. */
+  /**
+   * Builds a payload index if it is missing. Deleted rows are included, because reads that began
+   * before the deletion still see them.
+   */
   public static void create(
       Segment segment, JsonPath field, FieldSchema schema, UsageCounter tally) {
     segment.indexes().create(field, schema, segment.rowCount(), row -> segment.payload(row, tally));
   }
 
   /**
-   * Builds an index at startup if it is missing. Skips deleted rows, as no view can see them,
-   * unless the index is nested: all indexes of an array must number its elements alike.
+   * Builds a payload index at startup if it is missing. Deleted rows are skipped, because no reader
+   * can see them. A nested index includes them, because all indexes on the same array must assign
+   * the same numbers to its elements.
    */
   public static void restore(
       Segment segment, JsonPath field, FieldSchema schema, UsageCounter tally) {
@@ -67,7 +71,10 @@ public final class PayloadIndexBuilder {
                     : Payload.EMPTY);
   }
 
-  /** Loads indexes from the file of an earlier release. The caller rebuilds those that fail. */
+  /**
+   * Loads payload indexes from a file written by an earlier release. The caller rebuilds any index
+   * that fails to load.
+   */
   static void readLegacy(
       Segment segment, AppendFile file, Map<JsonPath, FieldSchema> wanted, UsageCounter tally) {
     PageCacheControl.reset(file.whole());

@@ -25,7 +25,8 @@ final class PayloadIndexFileBuild {
   private static final long MAX_HEAP_BYTES = 64L << 20;
 
   /**
-   * Minimum heap per index being built. Those that do not fit need another pass over the payloads.
+   * Minimum heap per index being built. If the heap does not suffice for all indexes at once, the
+   * remaining ones are built in another pass over the payloads.
    */
   private static final long MIN_INDEX_BYTES = 4L << 20;
 
@@ -39,7 +40,8 @@ final class PayloadIndexFileBuild {
   private final UsageCounter tally;
 
   /**
-   * Receives each index as a function that writes its file, or that throws why the index failed.
+   * Receives each index as a function that writes the index file. If the build of that index
+   * failed, the function throws the failure instead.
    */
   interface Output {
     void accept(JsonPath field, FieldSchema schema, Consumer<SectionWriter> content);
@@ -74,8 +76,8 @@ final class PayloadIndexFileBuild {
   }
 
   /**
-   * Reserves heap for an index build and returns the amount. Takes a minimum even from a full
-   * memory budget, because moving indexes to files frees heap.
+   * Reserves heap for an index build and returns the reserved bytes. A minimum amount is reserved
+   * even if the memory budget is exhausted, because moving indexes to files frees heap.
    */
   private static long reserve(Reservation memory, long maxBytes) {
     for (long bytes = Math.min(MAX_HEAP_BYTES, maxBytes); bytes > MIN_INDEX_BYTES; bytes /= 2) {

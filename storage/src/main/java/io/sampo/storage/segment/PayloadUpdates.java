@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * The payloads that have replaced those with which a segment's rows were written. An updated row
- * keeps its number, and so its vectors and its place in the graph. Updates are numbered from 0 in
- * the order of writing; a merge or a {@link PayloadRewrite} folds them into a new segment.
+ * Stores the payload updates of a segment. An update replaces a row's payload without moving the
+ * row, so its vectors and graph links stay valid. Updates are numbered from 0 in write order. A
+ * merge or a {@link PayloadRewrite} folds them into a new segment.
  *
  * <p>One writer thread. Any thread may read through {@link #current}.
  */
@@ -20,7 +20,9 @@ public final class PayloadUpdates {
   /** Batch size limit. Filters on a changed field may wait while one batch is indexed. */
   private static final long BATCH_BYTES = 256L << 10;
 
-  /** Bits of a key's hash, which bounds the set of changed keys to 128 KiB. */
+  /**
+   * Number of bits in the hash of a payload key. It limits the bitmap of changed keys to 128 KiB.
+   */
   private static final int KEY_HASH_BITS = 20;
 
   private final Segment segment;
@@ -88,7 +90,7 @@ public final class PayloadUpdates {
     index();
   }
 
-  /** Indexes the payload updates now, so that the next filtered read need not. Thread-safe. */
+  /** Indexes pending payload updates, to spare the next filtered read that work. Thread-safe. */
   public void index() {
     if (current.count() > 0) {
       indexes.covering(current);
@@ -116,7 +118,10 @@ public final class PayloadUpdates {
             segment, written.count(), rows, changedKeys.clone(), addedBytes, replacedBytes);
   }
 
-  /** Returns the number of the row's newest payload update below {@code count}. One must exist. */
+  /**
+   * Returns the index of the row's newest payload update among the segment's first {@code count}
+   * updates. The row must have such an update.
+   */
   int lastOf(int row, int count) {
     int update = newest.get(row);
     VarHandle.acquireFence();

@@ -21,7 +21,10 @@ import org.roaringbitmap.RoaringBitmap;
  * {@code payload_m}) link each row only to rows of the same group.
  */
 public final class PayloadValueGrouper {
-  /** Minimum group size for a graph. Smaller groups are as fast to scan. */
+  /**
+   * Minimum number of rows for which a group gets a graph. For smaller groups, a scan is as fast as
+   * a graph search.
+   */
   static final int MIN_GROUP_ROWS = 1_000;
 
   private PayloadValueGrouper() {}
@@ -63,8 +66,9 @@ public final class PayloadValueGrouper {
   }
 
   /**
-   * Returns true if payload updates may have moved rows out of their groups in this graph. That
-   * happens if they arrive while the settings call for other groups, or for none.
+   * Returns true if payload updates may have changed the field by which this {@code payload_m}
+   * graph groups its rows. Such updates can occur while the settings group by another field or
+   * disable grouping.
    */
   public static boolean isStale(GraphIndex graph, FieldIndexes indexes, PayloadVersions payloads) {
     var field = graph.settings().group() == 0 ? null : field(indexes.schemas());
@@ -82,8 +86,8 @@ public final class PayloadValueGrouper {
   }
 
   /**
-   * Groups rows by payload value and returns the groups large enough for their own graph; none if
-   * any row has several values.
+   * Groups rows by payload value and returns the groups that are large enough for their own graph.
+   * Returns an empty list if any row has several values.
    *
    * @param rows the rows that have the vector
    */
@@ -130,8 +134,8 @@ public final class PayloadValueGrouper {
   }
 
   /**
-   * Returns the rows that have the payload value (such as a tenant id) that a filter requires, or
-   * {@code null} if it requires none that has its own {@code payload_m} graph.
+   * Returns the rows with the payload value, such as a tenant id, that the filter requires. Returns
+   * {@code null} unless the filter requires a value that has its own {@code payload_m} graph.
    *
    * @param key hash of the payload field by which the graph was grouped
    */

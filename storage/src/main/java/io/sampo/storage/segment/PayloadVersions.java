@@ -28,7 +28,7 @@ public record PayloadVersions(
     return segment.updates().log().payload(update);
   }
 
-  /** Returns the number of the row's latest payload update, or -1 if it has none. */
+  /** Returns the log index of the row's latest payload update, or -1 if it has none. */
   int updateOf(int row) {
     return count > 0 && updatedRows.contains(row) ? segment.updates().lastOf(row, count) : -1;
   }
@@ -44,7 +44,10 @@ public record PayloadVersions(
     return segment.updates().lastOf(row, count) == update ? row : -1;
   }
 
-  /** Returns false if the field has its original value in every row, so its index is current. */
+  /**
+   * Returns true if a payload update may have changed the field. If false, every row has its
+   * original value, so the field's index is up to date.
+   */
   boolean mayHaveChanged(JsonPath field) {
     return count > 0 && changedKeys.contains(PayloadUpdates.hash(field.root()));
   }

@@ -111,7 +111,7 @@ record PointIdFile(Path path, RowFile rows, Longs slots, Ints olderRows, MemoryS
     return new RowsById.Sorted(rows.rows(), byId.byteSize() == 0 ? null : byId);
   }
 
-  /** Reads the whole file and checks that it finds exactly the rows of each id. */
+  /** Reads the whole file and checks that each id maps to exactly the rows that have that id. */
   void validate() {
     var order = order();
     long distinct = 0;

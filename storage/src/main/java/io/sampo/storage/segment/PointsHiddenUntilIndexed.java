@@ -23,8 +23,9 @@ public final class PointsHiddenUntilIndexed {
   private long count;
 
   /**
-   * Returns, per vector field, the unindexed bytes above which new rows are hidden from clients, or
-   * {@link Long#MAX_VALUE} if the field needs no graph.
+   * Returns a size limit in bytes for each vector field. Once a segment's unindexed vectors exceed
+   * it, new rows are hidden from clients. The limit is {@link Long#MAX_VALUE} if the field needs no
+   * graph.
    */
   public static long[] limits(VectorIndexPolicy indexing, Layout layout) {
     var isOn =
@@ -92,8 +93,9 @@ public final class PointsHiddenUntilIndexed {
   }
 
   /**
-   * Returns, per segment, the old rows that a merge of {@code segments} must retain: clients still
-   * see them, because their newer versions in other segments are hidden until indexed.
+   * Returns, per segment, the superseded rows that a merge of {@code segments} must keep. Clients
+   * still see these rows, because their newer versions are in other segments and are hidden until
+   * indexed.
    */
   public Map<Segment, RoaringBitmap> replacedFromOutside(
       List<Segment> segments, WritableSegmentSet group) {
@@ -143,7 +145,10 @@ public final class PointsHiddenUntilIndexed {
     }
   }
 
-  /** Returns the point's newest row that is not hidden awaiting indexing, or {@code null}. */
+  /**
+   * Returns the point's newest row, skipping rows that are hidden until indexed. Returns {@code
+   * null} if there is none.
+   */
   private static @Nullable Location latestSeen(Location latest, WritableSegmentSet group) {
     var row = latest;
     while (row != null && row.isDeferred()) {

@@ -18,7 +18,10 @@ final class ReshardingRowFilterCache {
   /** Maximum rows to hash per read, about 1 ms of work. The next read continues. */
   static final int ROWS_PER_CALL = 1 << 14;
 
-  /** Room for a shard's hash ranges before and after resharding, and the target shard's. */
+  /**
+   * Maximum number of cache entries. The three entries hold the shard's hash ranges before
+   * resharding, its ranges afterwards, and the ranges of the target shard.
+   */
   private static final int MAX_ENTRIES = 3;
 
   private final IntFunction<PointId> ids;

@@ -94,8 +94,8 @@ public final class Segment {
   }
 
   /**
-   * Opens the segment of a manifest entry and verifies its growing files, but not its sealed ones.
-   * Loads no payload indexes.
+   * Opens the segment that a manifest entry describes. Verifies the checksums of files that can
+   * still be appended to, but not of sealed files. Does not load payload indexes.
    */
   public static Segment open(SegmentIo place, Manifest.SegmentEntry entry, Layout layout) {
     var disk = place.disk();
@@ -180,7 +180,7 @@ public final class Segment {
     return this;
   }
 
-  /** Opens those of the wanted payload indexes that are on disk, and leaves the others unloaded. */
+  /** Opens each payload index in {@code wanted} that has a file. The others stay unloaded. */
   public void readIndexes(Map<JsonPath, FieldSchema> wanted, UsageCounter tally) {
     indexes = FieldIndexes.empty(memory);
     // Register all indexes first, as their order selects the field for the payload_m graph.
@@ -269,8 +269,8 @@ public final class Segment {
   }
 
   /**
-   * Verifies a row and its vectors before they are copied to where they get new checksums. Payloads
-   * are verified by every read.
+   * Verifies the checksums of a row and its vectors. Call it before copying them, because the copy
+   * gets new checksums that would hide corruption. Payloads are verified on every read.
    */
   public void verify(int row) {
     if (sealed) {
@@ -330,7 +330,10 @@ public final class Segment {
     return files.values().stream().mapToLong(AppendFile::lengthBytes).sum();
   }
 
-  /** Returns the row's original payload, ignoring later payload updates, as {@link #indexes} do. */
+  /**
+   * Returns the row's original payload, without later payload updates. This is the version that
+   * {@link #indexes} covers.
+   */
   Payload payload(int row, UsageCounter tally) {
     return originalPayload(row).read(tally).payload();
   }
@@ -395,7 +398,7 @@ public final class Segment {
     }
   }
 
-  /** Returns the segment's heap to the budget. Running reads are unaffected. Idempotent. */
+  /** Releases the segment's memory reservation. Running reads are unaffected. Idempotent. */
   public void releaseMemory() {
     memory.shrink(footprintBytes.getAndSet(0));
     indexes.release();

@@ -75,7 +75,7 @@ public final class SegmentAppender {
   }
 
   /**
-   * Buffers a row with the vectors set since the previous one.
+   * Buffers a row. It gets the vectors that were set since the previous row was added.
    *
    * @param cells the encoded per-field write timestamps; empty if {@code stamp} covers all fields
    */
@@ -100,7 +100,7 @@ public final class SegmentAppender {
     Arrays.fill(flags, 0);
   }
 
-  /** Writes the batch, indexing each row and then calling {@code added} before the next row. */
+  /** Writes the batch. Then indexes the rows one by one, and calls {@code added} after each. */
   public void write(IntConsumer added) {
     if (pending.isEmpty()) {
       return;
