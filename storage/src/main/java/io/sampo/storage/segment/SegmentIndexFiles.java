@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The mapped id and payload indexes of a segment. A sealed segment serves from the indexes that it
- * has in memory until {@link #complete} has written their files.
+ * Manages the memory-mapped id index and payload indexes of a segment. A sealed segment uses its
+ * in-memory indexes until {@link #complete} has written their files.
  *
  * <p>Thread-safe. Background work is cancelled as soon as another thread waits to make a change.
  */
@@ -81,7 +81,10 @@ public final class SegmentIndexFiles {
     return ids == null ? null : parse(ids, () -> PointIdFile.open(ids, segment.rows()));
   }
 
-  /** Loads the wanted payload indexes from their files, and discards files that match none. */
+  /**
+   * Loads the payload indexes in {@code wanted} from their files. Discards the files of all other
+   * payload indexes.
+   */
   void load(Map<JsonPath, FieldSchema> wanted, UsageCounter tally) {
     var missing = new LinkedHashMap<>(wanted);
     files
@@ -220,7 +223,10 @@ public final class SegmentIndexFiles {
     files.add(SegmentFiles.IDS, file);
   }
 
-  /** Gets each index from the cheapest source: its file, its form on the heap, or the payloads. */
+  /**
+   * Loads or builds each payload index in the cheapest way. It reuses a matching file if there is
+   * one, otherwise writes out the on-heap index, and as a last resort reads the payloads.
+   */
   private void build(
       Map<JsonPath, FieldSchema> schemas,
       MemoryBudget budget,
@@ -247,7 +253,10 @@ public final class SegmentIndexFiles {
     }
   }
 
-  /** Writes and serves one index, or records its failure. Returns the bytes written. */
+  /**
+   * Writes one index file and starts using it for reads, or records the failure. Returns the number
+   * of bytes written.
+   */
   private long store(
       JsonPath field, FieldSchema schema, Consumer<SectionWriter> content, IndexFileWriter writer) {
     try {
@@ -269,7 +278,7 @@ public final class SegmentIndexFiles {
     }
   }
 
-  /** Returns true if all index files are already cold, cached or pinned as configured. */
+  /** Returns true if every index file has its configured memory mode: cold, cached or pinned. */
   public boolean hasMemoryModes(@Nullable Memory ofIds) {
     return memoryModes(ofIds).entrySet().stream()
         .allMatch(file -> files.hasMode(file.getKey(), file.getValue()));

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores one named sparse vector of a segment with its inverted index. A merged segment has the
- * index on disk; otherwise it is built lazily in memory. If it exceeds the memory budget, each
- * search collects the postings of its own dimensions.
+ * index on disk; other segments build it lazily in memory. If the index does not fit in the memory
+ * budget, each search builds temporary postings for the dimensions of its query.
  */
 public final class SparseFieldStorage extends VectorFieldStorage {
   private static final int RESERVATION_STEP_BYTES = 16 << 10;
@@ -35,7 +35,10 @@ public final class SparseFieldStorage extends VectorFieldStorage {
   private volatile Reservation memory = Reservation.UNLIMITED;
   private long reservedBytes;
 
-  /** The in-memory inverted index; {@code null} once its memory was denied or released. */
+  /**
+   * The in-memory inverted index, or {@code null} after it was released or outgrew the memory
+   * budget.
+   */
   private volatile @Nullable AppendableSparseIndex growing = new AppendableSparseIndex();
 
   /** Number of rows in the in-memory index. The volatile write publishes their postings. */
@@ -69,7 +72,10 @@ public final class SparseFieldStorage extends VectorFieldStorage {
     return ended;
   }
 
-  /** Returns an inverted index of at least {@code bound} rows and the {@code wanted} dimensions. */
+  /**
+   * Returns an inverted index that covers at least the first {@code bound} rows and the dimensions
+   * in {@code wanted}.
+   */
   public InvertedIndex upTo(int bound, int[] wanted, Deadline deadline) {
     var written = file;
     if (written != null) {

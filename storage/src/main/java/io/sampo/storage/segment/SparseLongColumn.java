@@ -6,8 +6,9 @@ import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 
 /**
- * An off-heap long per row, initially zero, that takes memory only near rows that were set. One
- * writer thread; readers see at least the values set before their view was published.
+ * A sparse off-heap array with one long per row, initially zero. Memory is allocated only for pages
+ * of rows in which a value was set. One thread writes. A reader sees at least the values that were
+ * set before its point-in-time view of the segment was published.
  */
 final class SparseLongColumn {
   /** Log2 of the rows per page: 8 values, which fill one cache line. */
@@ -15,12 +16,15 @@ final class SparseLongColumn {
 
   private static final int PAGE_MASK = (1 << PAGE_SHIFT) - 1;
 
-  /** Log2 of the values per allocation, which takes 32 KiB. */
+  /** Log2 of the number of values per allocated chunk. One chunk takes 32 KiB. */
   private static final int CHUNK_SHIFT = 12;
 
   private static final int CHUNK_MASK = (1 << CHUNK_SHIFT) - 1;
 
-  /** Per page of rows, the position of its first value plus one, or 0 if it has none. */
+  /**
+   * The page table. Each entry is 1 plus the position of the page's first value, or 0 if the page
+   * is not allocated.
+   */
   private final IntColumn pages = new IntColumn();
 
   private volatile MemorySegment[] chunks = {};
@@ -38,7 +42,7 @@ final class SparseLongColumn {
     }
     var all = chunks;
     int chunk = first >>> CHUNK_SHIFT;
-    // A reader may see a page that is being added before it sees the page's chunk.
+    // During a concurrent write, the page table may refer to a chunk that is not visible yet.
     return chunk < all.length
         ? all[chunk].getAtIndex(ValueLayout.JAVA_LONG, indexInChunk(first, row))
         : 0;

@@ -13,18 +13,24 @@ public final class UnindexedRowVisibility {
   private int deferred;
   private final RoaringBitmap former = new RoaringBitmap();
 
-  /** Cached copy of the superseded but visible rows for readers; cleared on every change. */
+  /**
+   * A cached copy, for readers, of the superseded rows that are still visible. Cleared on every
+   * change.
+   */
   private @Nullable RoaringBitmap published;
 
   /** Number of superseded rows that are still visible, published to other threads. */
   private volatile int formerCount;
 
-  /** Sets, per vector field, the bytes above which new rows are hidden until indexed. */
+  /** Sets a size limit for each vector field. Rows written beyond it are hidden until indexed. */
   public void limit(long[] bytes) {
     maxBytes = bytes.clone();
   }
 
-  /** Starts hiding new rows if the {@code rows} just written exceed the unindexed size limit. */
+  /**
+   * Starts hiding new rows from clients if the latest batch took the segment's unindexed vectors
+   * over their size limit. {@code rows} is the number of rows in that batch.
+   */
   void adding(Segment segment, int rows) {
     if (bound < Integer.MAX_VALUE) {
       return;

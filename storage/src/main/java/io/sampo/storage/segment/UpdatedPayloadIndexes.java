@@ -11,8 +11,9 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Heap indexes over a segment's payload updates, by update number. They follow the segment's own
- * indexes, but only for the fields that an update has changed. Thread-safe.
+ * On-heap payload indexes over a segment's payload updates. Their entries are positions in the
+ * update log rather than rows. They use the schemas of the segment's own indexes, and exist only
+ * for fields that an update has changed. Thread-safe.
  */
 final class UpdatedPayloadIndexes {
   private final Segment segment;
@@ -75,7 +76,7 @@ final class UpdatedPayloadIndexes {
     return unloaded;
   }
 
-  /** Returns the heap to the budget. Running reads are unaffected. */
+  /** Releases the memory reserved for these indexes. Running reads are unaffected. */
   synchronized void release() {
     released = true;
     var known = indexes;

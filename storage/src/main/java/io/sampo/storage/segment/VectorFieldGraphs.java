@@ -25,7 +25,10 @@ public final class VectorFieldGraphs {
     this.field = field;
   }
 
-  /** Returns the graph of all rows (the {@code payload_m} graph if {@code m} is 0), or null. */
+  /**
+   * Returns the main graph, or {@code null} if there is none. This is the graph of all rows, or the
+   * {@code payload_m} graph if the HNSW setting m is 0.
+   */
   @Nullable GraphIndex main() {
     return main;
   }

@@ -45,7 +45,10 @@ public abstract sealed class VectorFieldStorage
     };
   }
 
-  /** Opens a vector field's files without its index; for appending if {@code growing}. */
+  /**
+   * Opens a vector field's data files, but not its index. They are opened for appending if {@code
+   * growing} is true.
+   */
   static VectorFieldStorage open(
       SegmentIo place, VectorField field, SegmentFiles files, boolean growing) {
     return switch (field.definition()) {
@@ -61,13 +64,19 @@ public abstract sealed class VectorFieldStorage
     return field;
   }
 
-  /** Counts appended vectors; {@code missing} is the first row without one, or MAX_VALUE. */
+  /**
+   * Adds {@code vectors} to the vector count. {@code missing} is the first appended row without a
+   * vector, or {@code Integer.MAX_VALUE} if all have one.
+   */
   final void added(int vectors, int missing) {
     count.addAndGet(vectors);
     firstMissing = Math.min(firstMissing, missing);
   }
 
-  /** Counts the rows with the vector, including deleted rows and those beyond any view. */
+  /**
+   * Returns the number of rows that have the vector, including deleted rows and rows that readers
+   * cannot see yet.
+   */
   final int count() {
     return count.get();
   }
@@ -153,8 +162,9 @@ public abstract sealed class VectorFieldStorage
   public abstract Map<String, AppendFile> indexFiles();
 
   /**
-   * Opens the index. Checking a graph of an earlier release samples its vectors, and read-ahead
-   * around each sample would load most of them.
+   * Opens the index with read-ahead disabled on the vector files. A graph written by an earlier
+   * release is checked by sampling vectors, and read-ahead around each sample would load most of
+   * the vector data.
    */
   final void openIndexWithoutReadAhead(SegmentIo place, SegmentFiles files) {
     var vectors = rowFiles().values().stream().map(AppendFile::whole).toList();
@@ -181,7 +191,10 @@ public abstract sealed class VectorFieldStorage
       List<MergeSourceGraph> known,
       GraphBuildParallelLoop workers);
 
-  /** Returns the vectors' size if they could have an on-disk index but do not, otherwise 0. */
+  /**
+   * Returns the size of the vectors that await an on-disk index. Returns 0 if they already have one
+   * or cannot have one.
+   */
   public abstract long unindexedBytes(VectorIndexPolicy indexing);
 
   /** Returns true if the index must be rebuilt to match the settings. */

@@ -83,7 +83,9 @@ public record VectorIndexPolicy(CollectionConfig config, FieldIndexes payloads) 
         hnsw.indexingAlgorithm() == HnswConfig.Algorithm.HNSW);
   }
 
-  /** Returns the rescoring strategy of a field, which is automatic unless it is quantized. */
+  /**
+   * Returns the rescoring strategy of a field. Fields without quantization use the automatic one.
+   */
   public RescoringStrategy rescoring(VectorField field) {
     return config.rescoring() == null || quantization(field) == null
         ? RescoringStrategy.AUTO
@@ -108,8 +110,8 @@ public record VectorIndexPolicy(CollectionConfig config, FieldIndexes payloads) 
   }
 
   /**
-   * Returns true if the graph stores 1-bit codes inline with its links. That makes it larger than
-   * the vectors, so it needs {@code inline_storage: true}.
+   * Returns true if the graph stores 1-bit quantized vectors inline with its links. Such a graph is
+   * larger than the original vectors, so users must opt in with {@code inline_storage: true}.
    */
   private boolean isCoded(VectorField field, HnswConfig hnsw) {
     if (!field.isPlain() || !BinaryQuantizedBlock.supports(field.distance())) {
@@ -133,7 +135,10 @@ public record VectorIndexPolicy(CollectionConfig config, FieldIndexes payloads) 
         && field.size() >= MIN_SCAN_DIMENSION;
   }
 
-  /** Returns true if unindexed points are visible, and can be searched quickly by 1-bit codes. */
+  /**
+   * Returns true if graph builds may be postponed. This requires that unindexed points are visible
+   * to clients, and that every field supports a fast scan of 1-bit quantized vectors.
+   */
   public boolean mayDelayIndexing(List<VectorField> fields) {
     return !Boolean.TRUE.equals(config.optimizers().preventUnoptimized())
         && fields.stream().allMatch(VectorIndexPolicy::isScannable);
@@ -143,12 +148,15 @@ public record VectorIndexPolicy(CollectionConfig config, FieldIndexes payloads) 
     return value == null ? 0 : value;
   }
 
-  /** Returns the size of matching vectors below which a scan is used even if a graph exists. */
+  /**
+   * Returns the full-scan threshold in bytes. If the vectors that match a filter total less, they
+   * are scanned even if a graph exists.
+   */
   public long fullScanBytes(VectorField field) {
     return bytes(orZero(hnsw(field).fullScanThreshold()));
   }
 
-  /** Returns the most unindexed vector bytes that an {@code indexed_only} search still scans. */
+  /** Returns the maximum size of unindexed vectors that an {@code indexed_only} search scans. */
   long smallScanBytes(VectorField field) {
     return Math.max(fullScanBytes(field), indexingBytes());
   }

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable list of a shard's vector fields, with the number for the next new field. */
+/** An immutable list of a shard's vector fields, with the id to assign to the next new field. */
 public record VectorSchema(List<VectorField> fields, int nextNumber) {
   public VectorSchema {
     fields = List.copyOf(fields);

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sealed segments plus one appendable segment, which together hold at most one live row per id. A
- * shard has one group for points and one for tombstones. Not thread-safe.
+ * A group of sealed segments plus one appendable segment, which together hold at most one live row
+ * per id. A shard has one such group for points and one for tombstones. Not thread-safe.
  */
 public final class WritableSegmentSet {
   private final Supplier<Segment> fresh;
@@ -141,7 +141,7 @@ public final class WritableSegmentSet {
     long began = row.began();
     for (var segment : segments()) {
       for (int old = segment.ids().newest(id); old >= 0; old = segment.ids().older(old)) {
-        // An operation may write an id several times, and its rows then supersede each other.
+        // If one operation writes an id several times, each row supersedes the previous one.
         var isEarlier =
             segment.rows().operation(old) < began || (segment == row.segment() && old < row.row());
         if (isEarlier && segment.deleted().deletedBy(old) == began) {
@@ -228,7 +228,10 @@ public final class WritableSegmentSet {
     }
   }
 
-  /** Rolls the appendable segment if it has reached the seal threshold, and then returns true. */
+  /**
+   * Seals the appendable segment and starts a new one if it has reached the size threshold. Returns
+   * true if the segment was sealed.
+   */
   public boolean sealWhenLarge() {
     boolean isLarge = appender != null && appender.segment().bytes() >= sealBytes;
     if (isLarge) {

@@ -42,7 +42,7 @@ public record ComponentMemory(Kind kind, String name, Usage usage) {
     }
   }
 
-  /** Adds up the parts that have the same kind and name, and sorts the sums by both. */
+  /** Sums the usage of components with the same kind and name. Sorts by kind and name. */
   public static List<ComponentMemory> sum(Stream<ComponentMemory> parts) {
     var sums =
         new TreeMap<ComponentMemory, Usage>(

@@ -24,7 +24,7 @@ public record Deadline(
     @Nullable UsageAccount usage,
     Reservation memory,
     long maxContentBytes) {
-  /** Limit on the bytes of payloads and vectors that a read loads, meaning no limit. */
+  /** The value of {@code maxContentBytes} that lets a read load all payloads and vectors. */
   public static final long ALL_CONTENT = Long.MAX_VALUE;
 
   /** Upper limit for timeouts, so that their nanoseconds fit in a {@code long}. */

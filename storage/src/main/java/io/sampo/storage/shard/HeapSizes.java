@@ -17,7 +17,7 @@ public final class HeapSizes {
   /** Size of a hit during ranking, including its entries in the collections that merge results. */
   public static final long RANKED_HIT_BYTES = 160;
 
-  /** Size of a hit's result in one prefetch, with its share of the list. */
+  /** Heap size per hit and prefetch: the hit's result in that prefetch, plus list overhead. */
   public static final long PREFETCH_RESULT_BYTES = 64;
 
   /** Overhead around an array: its header, a wrapper and a map entry. */

@@ -67,7 +67,10 @@ public record OptimizerReport(
     record Failed(String error) implements Outcome {}
   }
 
-  /** One stage of a merge; {@code done} counts processed points unless {@code total} is 0. */
+  /**
+   * One stage of a merge. {@code done} is the number of points processed out of {@code total}. If
+   * {@code total} is 0, the stage does not report progress.
+   */
   public record Stage(Work work, Instant started, @Nullable Instant ended, long done, long total) {}
 
   /** The kind of work in a stage. */

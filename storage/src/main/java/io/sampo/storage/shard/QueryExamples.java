@@ -8,11 +8,17 @@ import java.util.List;
  * into a score. Higher scores are better for every metric.
  */
 public sealed interface QueryExamples {
-  /** Scores a point by its most similar example, negatively if that is a negative example. */
+  /**
+   * Scores a point by its most similar example. If that example is a negative one, the score is
+   * negative.
+   */
   record BestScore(List<VectorValue> positive, List<VectorValue> negative)
       implements QueryExamples {}
 
-  /** Scores by the sum of similarities to positives minus those to negatives. */
+  /**
+   * Scores a point by its total similarity to the positive examples minus its total similarity to
+   * the negative examples.
+   */
   record SumScores(List<VectorValue> positive, List<VectorValue> negative)
       implements QueryExamples {}
 

@@ -78,14 +78,15 @@ public interface ShardEngine extends AutoCloseable {
   }
 
   /**
-   * Starts the background work on id and payload indexes that is due: writing their files, and
-   * rebuilding failed ones. Call it periodically. Cheap and thread-safe.
+   * Starts pending background work on id and payload indexes: writing index files and rebuilding
+   * failed indexes. Call it periodically. Cheap and thread-safe.
    */
   default void retryIndexes() {}
 
   /**
-   * Sets the listener for damage that a scrub, a merge or a transfer finds. The shard then rejects
-   * operations, and does not reopen while the file is damaged. The listener must not block.
+   * Sets the listener that is called when a scrub, a merge or a transfer finds a corrupt file. The
+   * shard then rejects operations, and does not reopen while the file is corrupt. The listener must
+   * not block.
    */
   default void onDamage(Consumer<StorageFailure> listener) {}
 
@@ -101,9 +102,10 @@ public interface ShardEngine extends AutoCloseable {
   CompletionStage<Long> flush(byte[] replicaState);
 
   /**
-   * Hard-links the files of all applied operations into an empty directory, with {@code
-   * replicaState}. Open a shard only from a copy of them, as this one still appends to the linked
-   * files. Thread-safe; blocks writers only briefly.
+   * Creates a point-in-time copy of the shard by hard-linking its files into an empty directory. It
+   * includes all applied operations and {@code replicaState}. Copy the linked files before opening
+   * a shard from them, because this shard still appends to them. Thread-safe; blocks writers only
+   * briefly.
    */
   CompletionStage<ShardSnapshotFiles> freeze(Path folder, byte[] replicaState);
 

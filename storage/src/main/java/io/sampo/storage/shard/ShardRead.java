@@ -41,8 +41,9 @@ public sealed interface ShardRead<A> {
       implements SingleThreaded<List<PointRecord>> {}
 
   /**
-   * Fetches up to {@code limit} matching points ordered by a payload field, once per value, with
-   * ties by id. Requires a range index on {@code order.key()}.
+   * Fetches up to {@code limit} matching points ordered by a payload field. A point appears once
+   * for each of its values, and ties are broken by id. Requires a range index on {@code
+   * order.key()}.
    */
   record OrderedScrollRead(
       OrderBy order, int limit, Filter filter, PayloadSelector payload, VectorSelector vectors)
@@ -58,8 +59,9 @@ public sealed interface ShardRead<A> {
   record MatchingIds(Filter filter) implements SingleThreaded<List<PointId>> {}
 
   /**
-   * Fetches the content and write timestamps of up to {@code limit} ids after {@code after},
-   * including tombstones, in id order. Merging them all brings another replica up to date.
+   * Fetches the content and write timestamps of up to {@code limit} points in id order, including
+   * tombstones. The page starts after the id {@code after}. Another replica can catch up by merging
+   * all pages.
    *
    * @param among a filter on ids only
    */

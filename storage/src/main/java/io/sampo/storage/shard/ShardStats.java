@@ -145,7 +145,10 @@ public record ShardStats(
    */
   public record GraphStats(long vectors, int m, int efConstruct) {}
 
-  /** A payload index's statistics in a segment; {@code points} counts those with a value. */
+  /**
+   * Statistics of a payload index in one segment. {@code points} is the number of points that have
+   * an indexed value.
+   */
   public record FieldIndexStats(FieldSchema schema, long points) {}
 
   /**

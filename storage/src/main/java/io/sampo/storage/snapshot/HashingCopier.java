@@ -16,7 +16,10 @@ final class HashingCopier {
   private final byte[][] buffers = {new byte[BYTES], new byte[BYTES]};
   private int turn;
 
-  /** Copies {@code lengthBytes} and returns the number of bytes missing if the input ends early. */
+  /**
+   * Copies and hashes {@code lengthBytes} bytes. Returns 0, or the number of missing bytes if the
+   * input ends early.
+   */
   long move(InputStream in, long lengthBytes, OutputStream out, MessageDigest... digests)
       throws IOException {
     var hashed = CompletableFuture.<Void>completedFuture(null);

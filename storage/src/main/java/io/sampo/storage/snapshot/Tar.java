@@ -71,7 +71,9 @@ final class Tar {
     return new Entry(name(header), file.getSize());
   }
 
-  /** The name field of a header of any type, at most 100 bytes; the header is not validated. */
+  /**
+   * Returns the name field (at most 100 bytes) of any tar header, without validating the header.
+   */
   static String name(byte[] header) {
     return TarUtils.parseName(header, 0, TarConstants.NAMELEN);
   }

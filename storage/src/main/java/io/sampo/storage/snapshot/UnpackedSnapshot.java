@@ -17,7 +17,10 @@ import java.util.stream.Collectors;
  * it as a tar archive.
  */
 public record UnpackedSnapshot(Path folder) {
-  /** Lists each entry's length and name in archive order, and marks the folder as a snapshot. */
+  /**
+   * Name of the file that lists each entry's length and name in archive order. Its presence marks
+   * the directory as a snapshot.
+   */
   private static final String CONTENTS = "CONTENTS";
 
   private static final Disk DISK = LocalDisk.INSTANCE;
@@ -58,7 +61,10 @@ public record UnpackedSnapshot(Path folder) {
     DISK.replace(folder.resolve(CONTENTS), lines.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Deletes the snapshot, marker first, so that a crash never leaves a partial one. */
+  /**
+   * Deletes the snapshot. The marker file is deleted first, so that files left by a crash are never
+   * mistaken for a snapshot.
+   */
   public void delete() {
     DISK.delete(folder.resolve(CONTENTS));
     DISK.forceFolder(folder);
