@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A C library function, called through the foreign function API. Calls do nothing if the OS lacks
- * it. Thread-safe.
+ * A C library function, called through the foreign function API. If the OS does not provide the
+ * function, calls do nothing. Thread-safe.
  */
 public final class LibcFunction {
   public static final boolean IS_LINUX = System.getProperty("os.name").equals("Linux");

@@ -9,9 +9,10 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 
 /**
- * Linux scheduling classes that let background threads yield to requests; the JVM ignores Java
- * thread priorities. Each requests a long time slice, so that from Linux 6.12 a waking thread with
- * a normal slice can preempt it. Has no effect if the OS denies the change.
+ * Linux scheduling settings that make background threads yield to request threads. They are needed
+ * because the JVM ignores Java thread priorities. Every priority uses a long time slice, so that on
+ * Linux 6.12 and later a waking thread with a normal slice can preempt the background thread. They
+ * have no effect if the OS denies the change.
  */
 public enum ThreadPriority {
   /** A thread priority with a normal CPU share but a long time slice, so requests preempt it. */
@@ -73,7 +74,8 @@ public enum ThreadPriority {
     }
     try (var arena = Arena.ofConfined()) {
       var attributes = arena.allocate(ATTRIBUTES_BYTES, Long.BYTES);
-      // Relative to the process, which an operator may have given a priority or a policy.
+      // Start from the scheduling attributes of the process, because an operator may have set its
+      // priority or policy.
       long process = ProcessHandle.current().pid();
       if (SYSCALL.succeeds(SCHED_GETATTR, process, attributes, ATTRIBUTES_BYTES, 0L)
           && attributes.get(JAVA_INT, POLICY_AT) == SCHED_OTHER) {

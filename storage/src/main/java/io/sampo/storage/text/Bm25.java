@@ -64,7 +64,10 @@ public record Bm25(TextAnalysis analysis, double k, double b, double averageLeng
     return new VectorValue.Sparse(indices, values);
   }
 
-  /** Returns a token's sparse dimension: its MurmurHash3, which clients compute too. */
+  /**
+   * Returns a token's index in the sparse vector. The index is the token's MurmurHash3, to match
+   * the vectors that clients compute.
+   */
   private static int number(String token) {
     byte[] utf8 = token.getBytes(StandardCharsets.UTF_8);
     return Math.abs(StringHelper.murmurhash3_x86_32(utf8, 0, utf8.length, 0));

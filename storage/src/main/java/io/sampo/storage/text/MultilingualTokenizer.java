@@ -59,7 +59,10 @@ final class MultilingualTokenizer {
         };
   }
 
-  /** Returns a character's script ({@code COMMON} if it continues any word). Kana count as Han. */
+  /**
+   * Returns a character's Unicode script, or {@code COMMON} if the character can be part of a word
+   * in any script. Hiragana and Katakana count as Han.
+   */
   private static int script(int character) {
     int script = UScript.getScript(character);
     return switch (script) {
@@ -69,7 +72,7 @@ final class MultilingualTokenizer {
     };
   }
 
-  /** Splits a run of one script that has no separators. */
+  /** Splits a run of text into words. The run is in a single script and contains no separators. */
   private static void cutRun(String run, int script, WordTokenizer.Sink words) {
     WordTokenizer.Sink normalized =
         word -> {

@@ -21,8 +21,8 @@ import org.tartarus.snowball.SnowballStemmer;
  */
 public final class TextAnalysis {
   /**
-   * Maximum prefix length in characters. A word's prefixes take quadratic memory: gigabytes for
-   * 100,000 characters.
+   * Maximum length of an indexed prefix, in characters. Memory for all prefixes grows quadratically
+   * with the word's length, so a word of 100,000 characters would take gigabytes.
    */
   static final int MAX_PREFIX_LENGTH = 256;
 
@@ -49,8 +49,8 @@ public final class TextAnalysis {
   }
 
   /**
-   * Returns an identifier of the tokens that these parameters produce in this release. A stored
-   * index with another fingerprint must be rebuilt.
+   * Returns a fingerprint of how this release tokenizes text with these parameters. A stored index
+   * with a different fingerprint must be rebuilt.
    */
   public static String fingerprint(TextParams params) {
     return params.tokenizer() == Tokenizer.MULTILINGUAL

@@ -34,7 +34,8 @@ final class WordNormalizer {
   }
 
   /**
-   * Returns true if the script's marks can be dropped. In Cyrillic or Hindi they change the letter.
+   * Returns true if combining marks, such as accents, can be dropped in this script. In Cyrillic or
+   * Hindi they cannot, because a mark makes a different letter.
    */
   private static boolean hasOptionalMarks(int script) {
     return switch (script) {

@@ -5,9 +5,9 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /**
- * The {@code turbo} datatypes: blocks of 64 values, each with a float32 scale followed by 4-, 8- or
- * 16-bit integers. The value of largest magnitude maps to the lowest integer, a power of two, so
- * that re-encoding finds the same scale.
+ * The encoding of the {@code turbo} datatypes. Each block of 64 values holds a float32 scale
+ * followed by 4-, 8- or 16-bit integers. The value of largest magnitude maps to the most negative
+ * integer. That integer's magnitude is a power of two, so re-encoding finds the same scale.
  */
 final class BlockScaledEncoding implements RowEncoding {
   static final BlockScaledEncoding OF_4_BITS = new BlockScaledEncoding(4);
@@ -74,7 +74,7 @@ final class BlockScaledEncoding implements RowEncoding {
     }
   }
 
-  /** Decodes one value. Adding 0.0 turns the -0.0 of a negative scale into 0.0. */
+  /** Decodes one value. Zero times a negative scale gives -0.0, which adding 0.0 turns into 0.0. */
   private static float number(float step, int code) {
     return step * code + 0.0f;
   }
@@ -108,7 +108,7 @@ final class BlockScaledEncoding implements RowEncoding {
     }
   }
 
-  /** Leaves the query at full precision, so that only one side has a quantization error. */
+  /** Returns the query unchanged, so that only the stored vectors have a quantization error. */
   @Override
   public float[] ofQuery(float[] values) {
     return values;

@@ -50,7 +50,10 @@ public record DenseVectors(int dimension, RowEncoding encoding, int rowsPerChunk
     return encoding.bytes(dimension);
   }
 
-  /** Returns the cost of scoring one vector, as the equivalent number of float32 bytes. */
+  /**
+   * Returns the cost of scoring one vector, expressed as the size in bytes of a float32 vector that
+   * takes equally long to score.
+   */
   public long effortBytes() {
     return encoding.effortBytes(dimension);
   }

@@ -33,8 +33,8 @@ public interface DistanceKernels {
   float score(Distance distance, float[] query, MemorySegment rows, long offsetBytes);
 
   /**
-   * Scores one row against several queries of equal dimension. The last bits may differ from those
-   * of the other methods.
+   * Scores one row against several queries of equal dimension. Because of rounding, the scores may
+   * differ slightly from those of the other methods.
    */
   default void scoreAll(
       Distance distance, float[][] queries, MemorySegment rows, long offsetBytes, float[] scores) {
@@ -44,8 +44,8 @@ public interface DistanceKernels {
   }
 
   /**
-   * Scores the scattered rows {@code at[0..count)}, several at once to hide memory latency. The
-   * last bits may differ from those of the other methods.
+   * Scores the scattered rows {@code at[0..count)}, several at once to hide memory latency. Because
+   * of rounding, the scores may differ slightly from those of the other methods.
    */
   void gatherApart(
       Distance distance, float[] query, MemorySegment rows, int[] at, int count, float[] scores);

@@ -61,7 +61,8 @@ public final class DistanceMatrix {
   }
 
   /**
-   * Loads the vectors of {@code rows[0..count)} as the current block, to compare or add as columns.
+   * Loads the vectors of {@code rows[0..count)} as the current block. The block can then be
+   * compared with the matrix columns, or added as new columns.
    */
   public void load(int[] rows, int count) {
     blockSize = count;
@@ -70,7 +71,8 @@ public final class DistanceMatrix {
     }
     for (int i = 0; i < count; i++) {
       VectorApiMatrixKernels.subtract(block[i], origin, squares);
-      // Unlike reduceLanes, this gives the same sum before and after JIT compilation.
+      // Sum the lanes in a loop, because the result of reduceLanes can change after JIT
+      // compilation.
       float sum = 0;
       for (float square : squares) {
         sum += square;
@@ -126,8 +128,9 @@ public final class DistanceMatrix {
   }
 
   /**
-   * Fills {@code nearest} with the columns below {@code bound} that are closest to loaded vector
-   * {@code index}, closest first, and returns their count. Call {@link #multiply} first.
+   * Finds the columns closest to the vector at {@code index} in the loaded block, among the first
+   * {@code bound} columns. Writes their indexes to {@code nearest}, closest first, and returns
+   * their count. Call {@link #multiply} first.
    */
   public int nearest(int index, int bound, int[] nearest) {
     int end = padded(bound);

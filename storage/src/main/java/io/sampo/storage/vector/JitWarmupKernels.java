@@ -13,7 +13,8 @@ final class JitWarmupKernels implements DistanceKernels {
   /** During warm-up, one row in this many goes to the SIMD kernels. */
   private static final int ROWS_PER_PROBE = 32;
 
-  // Compiled kernels stay well below these limits, and interpreted ones far above.
+  // Time limits that detect whether a SIMD kernel is JIT-compiled. Compiled kernels stay well below
+  // them, and interpreted ones are far above.
   private static final long MAX_NANOS_PER_ROW = 200;
   private static final long MAX_NANOS_PER_DIMENSION = 4;
 

@@ -10,8 +10,9 @@ public final class MeanVector {
   private MeanVector() {}
 
   /**
-   * Returns the metric for comparing means. The dot product becomes cosine, because more vectors
-   * shorten a mean although they can only raise a MaxSim score.
+   * Returns the metric for comparing mean vectors: cosine for the dot product, otherwise the given
+   * metric. The dot product would penalize points with many vectors. Their means are shorter,
+   * although additional vectors can only raise a MaxSim score.
    */
   public static Distance distance(Distance ofVectors) {
     return ofVectors == Distance.DOT ? Distance.COSINE : ofVectors;

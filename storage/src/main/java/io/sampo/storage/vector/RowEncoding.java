@@ -35,7 +35,10 @@ public sealed interface RowEncoding permits Float32, Float16, Uint8, BlockScaled
   /** Returns the distance kernels for this encoding. */
   DistanceKernels kernels();
 
-  /** Returns the cost of scoring one vector, as the equivalent number of float32 bytes. */
+  /**
+   * Returns the cost of scoring one vector, expressed as the size in bytes of a float32 vector that
+   * takes equally long to score.
+   */
   default long effortBytes(int dimension) {
     return 3 * Float32.INSTANCE.bytes(dimension);
   }

@@ -19,7 +19,7 @@ final class SimdEmulatingScorer {
   private final int lanes;
   private final int dimension;
 
-  // Both are zero-padded to whole SIMD vectors, like a masked load.
+  // The query and the row are zero-padded to whole SIMD vectors, to emulate a masked load.
   private final float[] query;
   private final float[] row;
 
@@ -53,7 +53,8 @@ final class SimdEmulatingScorer {
   }
 
   /**
-   * Accumulates {@code count} dimensions, starting at {@code from}, into lanes from {@code into}.
+   * Adds the distance terms of {@code count} dimensions, starting at dimension {@code from}, to the
+   * accumulator lanes starting at index {@code into}.
    */
   private void add(int from, int into, int count) {
     switch (distance) {

@@ -15,11 +15,12 @@ final class VectorApiMatrixKernels {
   private static final VectorSpecies<Integer> INTS = FLOATS.withLanes(int.class);
   static final int LANES = FLOATS.length();
 
-  // Tile size of the matrix product: eight accumulators, which fit in registers on every CPU.
+  // Rows per tile of the matrix product. A tile uses eight accumulators, which fit in registers on
+  // every CPU.
   static final int TILE_ROWS = 4;
   static final int TILE_COLUMNS = 2 * LANES;
 
-  /** The low bits of a packed (distance, column) sort key, which hold the column. */
+  /** Mask that extracts the column index from the low bits of a packed (distance, column) key. */
   static final int COLUMN_MASK = DistanceMatrix.MAX_COLUMNS - 1;
 
   private static final int[] COLUMNS = IntStream.range(0, DistanceMatrix.MAX_COLUMNS).toArray();

@@ -7,7 +7,8 @@ import java.lang.foreign.MemorySegment;
  * The immutable, contiguous vectors of a sealed segment with their metric: the input to a vector
  * index. Thread-safe.
  *
- * @param memory must be off heap, as code that has seen both kinds of segment runs at half speed
+ * @param memory the vector data. It must be off heap, because the JIT-compiled kernels run at half
+ *     speed once they have read both heap and off-heap memory.
  */
 public record VectorRows(
     MemorySegment memory, int dimension, Distance distance, RowEncoding encoding) {
@@ -31,7 +32,10 @@ public record VectorRows(
     return encoding.bytes(dimension);
   }
 
-  /** Returns the cost of scoring one vector, as the equivalent number of float32 bytes. */
+  /**
+   * Returns the cost of scoring one vector, expressed as the size in bytes of a float32 vector that
+   * takes equally long to score.
+   */
   public long effortBytes() {
     return encoding.effortBytes(dimension);
   }

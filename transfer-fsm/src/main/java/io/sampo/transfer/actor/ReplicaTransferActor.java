@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Base class of the actors whose transfer is recorded in the catalog and fills one target replica.
- * The coordinator spawns one per transfer. After a coordinator failover, the new actor derives its
- * first stage from the committed state of the target.
+ * Base class of the actors that copy data to one target replica for a transfer recorded in the
+ * catalog. The coordinator spawns one actor per transfer. After a coordinator failover, the new
+ * actor derives its first stage from the committed state of the target.
  */
 public abstract sealed class ReplicaTransferActor extends TransferActor
     permits StreamRecordsActor, SnapshotActor, WalDeltaActor, ReplicatePointsActor {
@@ -36,15 +36,15 @@ public abstract sealed class ReplicaTransferActor extends TransferActor
     return switch (transfer.method()) {
       case WAL_DELTA -> new WalDeltaActor(transfer, targetState, port);
       case SNAPSHOT -> new SnapshotActor(transfer, targetState, port);
-      // Outside of a resharding, which spawns its own actors, both methods copy all points.
+      // Both methods copy all points here. Resharding spawns its own actors instead.
       case STREAM_RECORDS, RESHARDING_STREAM_RECORDS ->
           new StreamRecordsActor(transfer, targetState, port);
     };
   }
 
   /**
-   * Waits until the active replicas know of the transfer, then copies to them any writes that only
-   * the target has, which the transfer would overwrite.
+   * Waits until the active replicas know of the transfer. Then copies to them any writes that only
+   * the target has, because the transfer would overwrite those writes.
    */
   final CompletionStage<StepResult> prepare() {
     return done(
@@ -52,8 +52,9 @@ public abstract sealed class ReplicaTransferActor extends TransferActor
   }
 
   /**
-   * Replays the WAL of every active replica at the target. A write that began before its leader
-   * knew of the target is in that leader's WAL, so the target then has every acknowledged write.
+   * Makes the target replay the WAL of every active replica, so that it has every acknowledged
+   * write. The target may have missed writes that began before their leader knew of it. Each such
+   * write is in its leader's WAL.
    */
   final CompletionStage<StepResult> catchUp() {
     return prepare()
@@ -73,9 +74,10 @@ public abstract sealed class ReplicaTransferActor extends TransferActor
   }
 
   /**
-   * Returns the stage to resume at after a failover: {@code SWITCHING_WRITES} if the data is
-   * already copied (the target is Partial), else the first. Repeating that commit updates this
-   * peer's catalog.
+   * Returns the stage at which to resume after a failover. If the target is Partial, the data is
+   * already copied, and the transfer resumes at {@code SWITCHING_WRITES}. That stage commits the
+   * target's state again, which brings this peer's catalog up to date. Otherwise the transfer
+   * restarts at its first stage.
    */
   final TransferStage resumeAfterCopy() {
     return targetState == ReplicaState.PARTIAL

@@ -12,10 +12,16 @@ public final class RetryPolicy {
   /** Delay before a failed step is repeated. */
   public static final Duration DELAY = Duration.ofSeconds(1);
 
-  /** Attempts per transfer step; few, so that a Dead replica soon tries another source. */
+  /**
+   * Maximum attempts per transfer step. The limit is low, so that a Dead replica soon tries to
+   * recover from another source.
+   */
   private static final int MAX_ATTEMPTS = 4;
 
-  /** Attempts per snapshot step; enough to outlast a peer restart and keep the copied files. */
+  /**
+   * Maximum attempts per step of a snapshot transfer. The retries outlast a peer restart, so that
+   * the files already copied are not lost.
+   */
   private static final int MAX_ATTEMPTS_WITH_FILES = 30;
 
   private RetryPolicy() {}
@@ -28,14 +34,16 @@ public final class RetryPolicy {
           stage == TransferStage.COPYING || stage == TransferStage.REPLAYING_WAL
               ? MAX_ATTEMPTS_WITH_FILES
               : MAX_ATTEMPTS;
-      // Client writes may be blocked. The resharding unblocks them, then repeats its own stage.
+      // Do not retry, because client writes may be blocked. After the failure, the resharding
+      // unblocks them and repeats its own stage.
       case RESHARDING_STREAM_RECORDS -> 1;
     };
   }
 
   /**
-   * Returns how often a snapshot transfer may copy the files because the source truncated its WAL
-   * meanwhile. Each copy is faster, because the target keeps unchanged files.
+   * Returns the maximum number of times that a snapshot transfer copies the files. The copy is
+   * repeated if the source truncates its WAL before the target has replayed it. Repeated copies are
+   * faster, because the target keeps unchanged files.
    */
   static int maxFileCopies() {
     return MAX_ATTEMPTS;

@@ -18,7 +18,10 @@ final class ChunkRequestWindow {
   /** Maximum number of in-flight requests. Several keep the disk and the network busy at once. */
   private static final int MAX_IN_FLIGHT = 6;
 
-  /** A chunk request's timeout, sized for a slow link. Dead peers are detected sooner. */
+  /**
+   * Timeout of a chunk request, long enough for a slow link. Dead peers are detected before it
+   * expires.
+   */
   private static final Duration CHUNK_TIMEOUT = Duration.ofMinutes(1);
 
   private final RemoteFileDownloader remote;
@@ -28,8 +31,8 @@ final class ChunkRequestWindow {
   private final Queue<ByteBuffer> free = new ArrayDeque<>();
 
   /**
-   * Current window size. It starts at 1 and grows with each response, because requests queued on a
-   * broken link waste bandwidth when it recovers.
+   * Current limit on in-flight requests. It starts at 1 and grows with each response. This avoids
+   * queueing requests on a broken link, where they would waste bandwidth once the link recovers.
    */
   private int width = 1;
 
@@ -45,7 +48,10 @@ final class ChunkRequestWindow {
     return inFlight.isEmpty();
   }
 
-  /** Requests chunks up to the window and rate limits, and at least one if none is in flight. */
+  /**
+   * Requests as many chunks as the window size and the rate limit allow. If no request is in
+   * flight, requests at least one chunk.
+   */
   void fill(Iterator<Chunk> chunks) {
     while (chunks.hasNext()
         && inFlight.size() < width

@@ -25,7 +25,8 @@ public interface FileClient {
   CompletionStage<Optional<FileProgress>> progress(PeerId peer, ReplicaId replica, Duration limit);
 
   /**
-   * Reads a chunk of a file pinned for a transfer. The result is empty if it was released.
+   * Reads a chunk of a file that is pinned for a transfer. Returns an empty buffer if the file is
+   * no longer pinned.
    *
    * @param place the destination buffer, which may still be written to after a failure
    */

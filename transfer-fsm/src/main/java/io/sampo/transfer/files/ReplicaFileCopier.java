@@ -197,7 +197,10 @@ public final class ReplicaFileCopier {
       return begun;
     }
 
-    /** Rejects a download that does not fit, as a full disk would stop every replica's WAL. */
+    /**
+     * Rejects a download that exceeds the free disk space. A full disk would stop WAL writes for
+     * every replica on this peer.
+     */
     private void requireSpace(long bytes) {
       long free = Math.max(0, files.freeBytes() - reservedByOthers());
       if (bytes > free) {
@@ -270,7 +273,7 @@ public final class ReplicaFileCopier {
 
     private Installing adopt(ShardDownload shard) {
       progress.remove(id); // a failed installation restarts the copy
-      // Validation reads the whole shard, which may take longer than a step.
+      // Validate asynchronously: reading the whole shard may exceed the time limit of one step.
       var adopted =
           CompletableFuture.runAsync(shard::finish, executor)
               .thenCompose(_ -> files.adopt(id, incoming(), () -> files.isTransferTarget(id)));

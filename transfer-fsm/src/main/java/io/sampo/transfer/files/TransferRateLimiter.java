@@ -7,11 +7,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * A rate limiter that all file transfers of a peer share. Older transfers have priority, because
- * with equal shares all would finish late.
+ * A rate limiter shared by all file transfers of a peer. Older transfers have priority, because
+ * splitting the bandwidth equally would make every transfer finish late.
  */
 public final class TransferRateLimiter {
-  /** Maximum burst after an idle period, as time at the full rate. */
+  /**
+   * Maximum burst after an idle period. A burst may transfer as many bytes as the rate limit allows
+   * in this time.
+   */
   private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final long bytesPerSecond;

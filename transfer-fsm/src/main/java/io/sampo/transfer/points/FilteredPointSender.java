@@ -22,7 +22,8 @@ public final class FilteredPointSender {
   @FunctionalInterface
   public interface MergeClient {
     /**
-     * Upserts or deletes the points on {@code peer} unless it has newer versions; completes on ack.
+     * Upserts or deletes the points on {@code peer}, except where that peer has newer versions.
+     * Completes when the peer acknowledges the write.
      */
     CompletionStage<Void> merge(PeerId peer, ReplicaId replica, List<ReplicatedPoint> points);
   }
@@ -48,8 +49,8 @@ public final class FilteredPointSender {
   }
 
   /**
-   * Sends the matching points and all tombstones, because the target may hold an older version of a
-   * deleted point.
+   * Sends the matching points and all tombstones. Tombstones are not filtered, because the target
+   * may hold an older version of a deleted point.
    */
   private CompletionStage<Void> send(
       ReplicaId source, Target target, Filter filter, List<ReplicatedPoint> points) {

@@ -27,9 +27,10 @@ import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams the points and tombstones of a local replica: first all of them page by page, then those
- * that the WAL shows as changed since. Each carries the timestamps of its writes and deletions, so
- * merging them is idempotent and order-independent. Thread-safe.
+ * Streams the points and tombstones of a local replica. It first sends all of them page by page,
+ * then follows the WAL to send those that changed meanwhile. Each point carries the timestamps of
+ * its writes and deletions, so merging at the target is idempotent and order-independent.
+ * Thread-safe.
  */
 public final class ReplicaPointStreamer {
   /**
@@ -38,10 +39,13 @@ public final class ReplicaPointStreamer {
    */
   private static final int PAGE = 250;
 
-  /** A page of points for several target shards is sized for at most this many shards. */
+  /** Caps the page size, which grows with the number of target shards up to this many shards. */
   private static final int MAX_PARTS = 4;
 
-  /** Points read per target shard and page; below {@code PAGE}, as points spread unevenly. */
+  /**
+   * Points per target shard in a page that is split among several shards. It is lower than {@code
+   * PAGE}, because some shards receive more than an even share.
+   */
   private static final int PART = 180;
 
   /** Maximum number of pages in flight, so that targets write while this peer reads. */
@@ -119,7 +123,7 @@ public final class ReplicaPointStreamer {
         () -> open(source).data().readSync(request, Deadline.in("Transfer", READ_TIMEOUT)), reads);
   }
 
-  /** Completes when the replica has applied its whole WAL, so that reads see it. */
+  /** Completes when the replica has applied its whole WAL, so that reads see every logged write. */
   public CompletionStage<Void> settled(ReplicaId source) {
     return open(source).settled();
   }
@@ -209,7 +213,8 @@ public final class ReplicaPointStreamer {
     }
 
     /**
-     * Sends the points changed in the WAL after position {@code now}; true if it reached the end.
+     * Sends the points that changed after the WAL position in {@code now}. Completes with true if
+     * the end of the WAL was reached.
      */
     private CompletionStage<Boolean> follow(Progress now) {
       progress.put(id, now);

@@ -19,10 +19,16 @@ public interface TransferPort {
   /** Makes the target replay the operations that it lacks from the WAL of {@code source}. */
   CompletionStage<StepResult> replayWal(Transfer transfer, PeerId source);
 
-  /** Makes the target copy the next points from the source; {@code MORE} if time ran out first. */
+  /**
+   * Makes the target copy the next points from the source. Returns {@code MORE} if the step's time
+   * ran out before all points were copied.
+   */
   CompletionStage<StepResult> copyPoints(Transfer transfer);
 
-  /** Makes the target continue downloading the source's files; {@code MORE} if time ran out. */
+  /**
+   * Makes the target continue downloading the source's files. Returns {@code MORE} if the step's
+   * time ran out.
+   */
   CompletionStage<StepResult> copyFiles(Transfer transfer);
 
   /**
@@ -45,7 +51,8 @@ public interface TransferPort {
 
   /**
    * Copies the writes that only the target has, for example after a network partition, to all
-   * active replicas. The target first learns that it is not active, so it leads no further writes.
+   * active replicas. The target is first told that it is not active, so that it stops acting as the
+   * leader for new writes.
    */
   CompletionStage<Void> recoverTargetWrites(Transfer transfer);
 
