@@ -74,7 +74,9 @@ public record Heartbeat(
       // The flags are omitted if none is set, so that a normal heartbeat has the original format.
       if (opensNothing || cold) {
         out.writeBoolean(opensNothing);
-        out.writeBoolean(cold);
+      }
+      if (cold) {
+        out.writeBoolean(true);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
