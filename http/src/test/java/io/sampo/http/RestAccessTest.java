@@ -210,7 +210,7 @@ class RestAccessTest {
         UpkeepFixture.upkeep(),
         nothing(DiagnosticsApi.class),
         nothing(OverviewApi.class),
-        Optional.of(new BundledContent("static-fixture")));
+        Optional.of(new ClasspathStaticContent("static-fixture")));
   }
 
   private static HttpResponse<String> ask(

@@ -1,7 +1,7 @@
 package io.sampo.node;
 
 import io.sampo.cluster.wire.FreePortAllocator;
-import io.sampo.grpc.SampleRequests;
+import io.sampo.grpc.WarmupRequestEncoder;
 import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
 import io.sampo.node.warmup.LoopbackGrpcClient;
@@ -228,9 +228,10 @@ public final class AotTrainingRun {
     try (var grpc = new LoopbackGrpcClient(server.grpcPort(), "none")) {
       grpc.call("/qdrant.Qdrant/HealthCheck", new byte[0]);
       grpc.call("/qdrant.Collections/List", new byte[0]);
-      grpc.call("/qdrant.Points/Upsert", SampleRequests.upsert("rehearsal", 9, vector));
+      grpc.call("/qdrant.Points/Upsert", WarmupRequestEncoder.upsert("rehearsal", 9, vector));
       grpc.call(
-          "/qdrant.Points/Query", SampleRequests.query("rehearsal", "", vector, 3, true, false));
+          "/qdrant.Points/Query",
+          WarmupRequestEncoder.query("rehearsal", "", vector, 3, true, false));
     }
   }
 

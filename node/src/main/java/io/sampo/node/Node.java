@@ -210,7 +210,7 @@ final class Node {
                     opened.upkeep(),
                     opened.startDiagnostics(audit, Logging.control(settings.log())),
                     overview,
-                    FolderContent.select(service.dashboard())),
+                    FolderStaticContent.select(service.dashboard())),
                 telemetry),
             "service.http_port",
             service.httpPort());

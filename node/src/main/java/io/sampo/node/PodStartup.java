@@ -9,7 +9,7 @@ import io.sampo.node.pod.PeerDiscovery;
 import io.sampo.node.pod.Pod;
 import io.sampo.node.pod.ScaleDownDrain;
 import io.sampo.node.pod.StatefulSet;
-import io.sampo.node.pod.TcpPodNetwork;
+import io.sampo.node.pod.TcpPodProber;
 import io.sampo.storage.io.StorageException;
 import java.io.IOException;
 import java.util.Map;
@@ -48,7 +48,7 @@ record PodStartup(NodeSettings settings, Pod pod, StatefulSet set) {
   private Optional<String> discover() throws StartFailure {
     var cluster = settings.cluster();
     var network =
-        new TcpPodNetwork(pod, cluster.host(), settings.service().httpPort(), cluster.port());
+        new TcpPodProber(pod, cluster.host(), settings.service().httpPort(), cluster.port());
     var discovery = new PeerDiscovery(pod, set, network, Ticker.SYSTEM);
     try {
       return LocalNode.held(settings.storage().storagePath()).isPresent()

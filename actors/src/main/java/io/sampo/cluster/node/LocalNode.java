@@ -230,8 +230,8 @@ public final class LocalNode {
     return apis.internalPoints();
   }
 
-  public WarmupAccess warmup() {
-    return new WarmupAccess(context, data.registry(), apis.internalPoints());
+  public WarmupReplicaAccess warmup() {
+    return new WarmupReplicaAccess(context, data.registry(), apis.internalPoints());
   }
 
   public SnapshotsApi snapshots() {

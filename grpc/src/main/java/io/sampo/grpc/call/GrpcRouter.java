@@ -22,7 +22,7 @@ public final class GrpcRouter implements Function<HttpRequest, CompletionStage<H
   private final ClientSecuritySettings security;
   private final EndpointContext context;
 
-  private record RegisteredMethod(RequiredAccess access, Endpoint endpoint) {}
+  private record RegisteredMethod(RequiredAccess access, GrpcCallHandler endpoint) {}
 
   public GrpcRouter(
       List<GrpcMethod> methods, ClientSecuritySettings security, EndpointContext context) {
@@ -79,7 +79,7 @@ public final class GrpcRouter implements Function<HttpRequest, CompletionStage<H
     return CompletableFuture.completedFuture(response);
   }
 
-  private Endpoint endpoint(GrpcMethod method) {
+  private GrpcCallHandler endpoint(GrpcMethod method) {
     return switch (method) {
       case GrpcMethod.Unary<?, ?> unary -> new UnaryEndpoint<>(unary, context);
       case GrpcMethod.Streaming<?, ?> streaming -> new StreamEndpoint<>(streaming, context);

@@ -22,7 +22,7 @@ import org.apache.pekko.stream.scaladsl.Framing.FramingException;
 import org.apache.pekko.util.ByteString;
 
 /** The HTTP/2 handler of a streaming method. */
-final class StreamEndpoint<Q, A extends MessageLite> implements Endpoint {
+final class StreamEndpoint<Q, A extends MessageLite> implements GrpcCallHandler {
   /** Request size limit of the streaming methods (health, reflection), which carry only a name. */
   private static final int MAX_MESSAGE_BYTES = RequiredAccess.MAX_OPEN_REQUEST_BYTES;
 

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * The HTTP/2 handler of a unary method. It decodes the request, checks access, calls the method's
  * handler and encodes the response.
  */
-final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
+final class UnaryEndpoint<Q, A extends MessageLite> implements GrpcCallHandler {
   private static final String GZIP = "gzip";
   private static final HttpHeader GZIPPED = RawHeader.create("grpc-encoding", GZIP);
   private static final Trailer DONE =

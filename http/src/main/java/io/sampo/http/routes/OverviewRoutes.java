@@ -4,7 +4,7 @@ import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.operations.overview.OverviewApi;
 import io.sampo.http.json.JsonPageWriter;
 import io.sampo.http.json.JsonValueWriter;
-import io.sampo.http.json.response.ActivityWriter;
+import io.sampo.http.json.response.EventAndRequestHistoryWriter;
 import io.sampo.http.json.response.OverviewWriter;
 import io.sampo.http.json.response.RightsWriter;
 import java.util.List;
@@ -54,12 +54,13 @@ public final class OverviewRoutes {
             .limit(limit)
             .toList();
     return CompletableFuture.completedStage(
-        budgeted(call, out -> ActivityWriter.events(events, out)));
+        budgeted(call, out -> EventAndRequestHistoryWriter.events(events, out)));
   }
 
   private CompletionStage<RestResponse> history(RestCall call) {
     return api.history()
-        .thenApply(history -> budgeted(call, out -> ActivityWriter.history(history, out)));
+        .thenApply(
+            history -> budgeted(call, out -> EventAndRequestHistoryWriter.history(history, out)));
   }
 
   /** Returns a result whose JSON is charged to the request's memory. */

@@ -98,7 +98,7 @@ final class ImportCommand extends ClientCommand {
                         + IF_UNFINISHED);
               }
             });
-    session.result(report, ImportView.lines(report));
+    session.result(report, ImportReportFormatter.lines(report));
     if (report.equal()) {
       return CommandExit.OK;
     }

@@ -28,7 +28,7 @@ final class StatusCommand extends ClientCommand {
   @Override
   CommandExit run(Session session) throws AdminException, InterruptedException {
     var report = ClusterInspector.inspect(session.client(), collections);
-    session.result(report, new StatusView(report).lines(replicas));
+    session.result(report, new ClusterStatusFormatter(report).lines(replicas));
     return switch (report.health()) {
       case HEALTHY -> CommandExit.OK;
       case DEGRADED -> CommandExit.DEGRADED;

@@ -14,7 +14,7 @@ record CollectionImport(
     String sourceName,
     RemoteServer target,
     String name,
-    CollectionTally tally) {
+    CollectionImportCounters tally) {
   long estimatedPoints() throws ImportException, InterruptedException {
     return source.describe(sourceName).points();
   }
@@ -31,7 +31,7 @@ record CollectionImport(
    * Starts one pass over the collection's points by submitting batches to the workers. The pass is
    * complete when all workers are idle.
    */
-  void start(Pass pass, Workers workers, VerifiedPoints verified)
+  void start(ImportPassContext pass, BoundedWorkerPool workers, VerifiedChecksumCache verified)
       throws ImportException, InterruptedException {
     var wanted = source.describe(sourceName);
     if (pass.writes()) {
@@ -40,7 +40,7 @@ record CollectionImport(
     var present = target.describe(name);
     tally.startPass();
     for (var key : wanted.partitions()) {
-      new PointSync(
+      new PointSynchronizer(
               source.points(wanted, key),
               target.points(present, key),
               pass,
@@ -96,7 +96,7 @@ record CollectionImport(
   private void applyDefinition(CollectionDefinition wanted)
       throws ImportException, InterruptedException {
     var present = target.describe(name);
-    TargetCheck.requireSameShape(wanted, present);
+    TargetConflictCheck.requireSameShape(wanted, present);
     for (var change : SchemaChange.between(wanted, present)) {
       target.apply(name, change);
     }

@@ -23,12 +23,12 @@ import java.util.TreeMap;
 /** A snapshot of Qdrant or Sampo, or a storage folder of Qdrant. Its files are only read. */
 public final class FileSource extends ImportSource implements AutoCloseable {
   private final Path path;
-  private final Map<String, StoredCollection> collections = new TreeMap<>();
+  private final Map<String, OfflineCollection> collections = new TreeMap<>();
   private final Map<String, CollectionDefinition> definitions = new HashMap<>();
   private final Optional<Map<String, String>> aliases;
   private final Deque<Runnable> cleanup;
 
-  private FileSource(Path path, StoredData data, Deque<Runnable> cleanup) {
+  private FileSource(Path path, OfflineSourceContent data, Deque<Runnable> cleanup) {
     this.path = path;
     this.aliases = data.aliases();
     this.cleanup = cleanup;
@@ -48,8 +48,8 @@ public final class FileSource extends ImportSource implements AutoCloseable {
       var scratch = createScratch(temporary, cleanup).resolve("data");
       var data =
           (UnpackedSnapshot.canOpen(real) && !QdrantData.isSnapshot(real))
-              ? SampoFiles.open(real, scratch, cleanup::push)
-              : QdrantFiles.open(real, scratch, cleanup::push);
+              ? SampoSnapshotAdapter.open(real, scratch, cleanup::push)
+              : QdrantFileAdapter.open(real, scratch, cleanup::push);
       return new FileSource(real, data, cleanup);
     } catch (BadSnapshotException | IOException | RejectedException | StorageException e) {
       cleanup.forEach(Runnable::run);

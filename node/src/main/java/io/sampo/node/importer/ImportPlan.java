@@ -41,7 +41,7 @@ public record ImportPlan(
           "This is the same server or cluster as the source",
           "Name the target with --url, or copy one collection under another name with --as.");
     }
-    var check = new TargetCheck(target);
+    var check = new TargetConflictCheck(target);
     var warnings = new ArrayList<String>();
     long points = 0;
     for (var pair : names.entrySet()) {

@@ -27,7 +27,7 @@ public record Importer(ImportSource source, RemoteServer target, Poller poller, 
     for (var pair : plan.targetNames().entrySet()) {
       var collection =
           new CollectionImport(
-              source, pair.getKey(), target, pair.getValue(), new CollectionTally());
+              source, pair.getKey(), target, pair.getValue(), new CollectionImportCounters());
       boolean exists = existing.contains(collection.name());
       if (writes) {
         collection.begin(exists);
@@ -36,7 +36,7 @@ public record Importer(ImportSource source, RemoteServer target, Poller poller, 
         imports.add(collection);
       }
     }
-    int passes = runPasses(imports, maxPasses, new VerifiedPoints(plan.points()));
+    int passes = runPasses(imports, maxPasses, new VerifiedChecksumCache(plan.points()));
     var results = new ArrayList<CollectionResult>();
     // The source may have gained collections since the plan was made.
     var omitted = new TreeSet<>(plan.all() ? source.collections() : plan.targetNames().keySet());
@@ -64,18 +64,19 @@ public record Importer(ImportSource source, RemoteServer target, Poller poller, 
         results.stream().allMatch(result -> result.differences().isEmpty()), passes, results);
   }
 
-  private int runPasses(List<CollectionImport> imports, int maxPasses, VerifiedPoints verified)
+  private int runPasses(
+      List<CollectionImport> imports, int maxPasses, VerifiedChecksumCache verified)
       throws ImportException, InterruptedException {
     var pending = new ArrayList<>(imports);
     int passes = 0;
-    try (var workers = new Workers(parallelism)) {
+    try (var workers = new BoundedWorkerPool(parallelism)) {
       while (!pending.isEmpty() && passes <= maxPasses) {
         passes++;
         long points = 0;
         for (var collection : pending) {
           points += collection.estimatedPoints();
         }
-        var pass = new Pass(passes, passes <= maxPasses, points, poller);
+        var pass = new ImportPassContext(passes, passes <= maxPasses, points, poller);
         pass.advance(0);
         for (var collection : pending) {
           collection.start(pass, workers, verified);

@@ -91,8 +91,8 @@ public final class RemoteServer extends ImportSource {
   }
 
   @Override
-  RemotePoints points(CollectionDefinition collection, JsonNode shardKey) {
-    return new RemotePoints(this, collection, shardKey);
+  RemotePointsClient points(CollectionDefinition collection, JsonNode shardKey) {
+    return new RemotePointsClient(this, collection, shardKey);
   }
 
   /**

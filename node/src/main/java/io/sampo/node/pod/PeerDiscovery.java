@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * other pod has reported an empty volume. A pod that does not respond may be a member of an
  * existing cluster.
  */
-public record PeerDiscovery(Pod self, StatefulSet set, PodNetwork network, Ticker ticker) {
+public record PeerDiscovery(Pod self, StatefulSet set, PodProber network, Ticker ticker) {
   private static final Logger LOG = LoggerFactory.getLogger(PeerDiscovery.class);
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 

@@ -2,7 +2,7 @@ package io.sampo.node.warmup;
 
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.node.LocalNode;
-import io.sampo.cluster.node.WarmupAccess;
+import io.sampo.cluster.node.WarmupReplicaAccess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -152,7 +152,7 @@ public final class Warmup implements AutoCloseable {
    * Sends warm-up searches to the target until enough have run or their CPU budget is spent. An
    * unindexed target is also abandoned as soon as it changes.
    */
-  private void search(WarmupAccess.Target target) throws IOException, InterruptedException {
+  private void search(WarmupReplicaAccess.Target target) throws IOException, InterruptedException {
     var access = node.warmup();
     int samples = Math.clamp(MAX_SAMPLE_VALUES / target.dimensions(), 1, MAX_SAMPLES);
     var vectors = access.sample(target, samples).toCompletableFuture().join();

@@ -1,8 +1,8 @@
 package io.sampo.node.warmup;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import io.sampo.cluster.node.WarmupAccess;
-import io.sampo.grpc.SampleRequests;
+import io.sampo.cluster.node.WarmupReplicaAccess;
+import io.sampo.grpc.WarmupRequestEncoder;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -33,7 +33,7 @@ final class WarmupClient implements Closeable {
    */
   private static final int CONCURRENT_CALLS = 15;
 
-  private final WarmupAccess.Target target;
+  private final WarmupReplicaAccess.Target target;
   private final String apiKey;
   private final URL url;
   private final List<byte[]> restBodies = new ArrayList<>();
@@ -42,7 +42,7 @@ final class WarmupClient implements Closeable {
   private int restSearches;
   private int grpcSearches;
 
-  WarmupClient(Warmup.Servers servers, WarmupAccess.Target target, List<float[]> vectors)
+  WarmupClient(Warmup.Servers servers, WarmupReplicaAccess.Target target, List<float[]> vectors)
       throws IOException {
     this.target = target;
     apiKey = servers.apiKey();
@@ -63,7 +63,7 @@ final class WarmupClient implements Closeable {
       boolean withPayload = restBodies.size() % 2 == 0;
       restBodies.add(restBody(json, vector, withPayload));
       grpcMessages.add(
-          SampleRequests.query(
+          WarmupRequestEncoder.query(
               target.collection(), target.vector(), vector, LIMIT, withPayload, !target.indexed()));
     }
     grpc = new LoopbackGrpcClient(servers.grpcPort(), apiKey);

@@ -11,7 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests when a starting pod creates a cluster, joins one, or waits. */
-class PeerDiscoveryTest implements PodNetwork {
+class PeerDiscoveryTest implements PodProber {
   private final FakeStatefulSet set = new FakeStatefulSet();
   private final VirtualTicker ticker = new VirtualTicker();
   private Set<String> empty = Set.of("db-0", "db-1", "db-2");

@@ -9,7 +9,7 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.PayloadEdit;
 import io.sampo.storage.segment.FieldWriteTimestamps;
 import io.sampo.storage.segment.PayloadValueGrouper;
-import io.sampo.storage.segment.PointStateMerger;
+import io.sampo.storage.segment.PointConflictResolver;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.WritableSegmentSet.Location;
@@ -69,7 +69,8 @@ final class PointWriter {
 
   private Stamp latest(Location row) {
     return row.payload().hasCells()
-        ? PointStateMerger.stamps(row.segment(), row.row(), shard.schema(), shard.tally()).latest()
+        ? PointConflictResolver.stamps(row.segment(), row.row(), shard.schema(), shard.tally())
+            .latest()
         : row.segment().rows().stamp(row.row());
   }
 
@@ -98,7 +99,7 @@ final class PointWriter {
     var known =
         tombstone == null
             ? ReplicatedPoint.of(incoming.id(), PointStamps.UNKNOWN)
-            : PointStateMerger.read(
+            : PointConflictResolver.read(
                 tombstone.segment().updates().current(),
                 tombstone.row(),
                 shard.schema(),
@@ -108,7 +109,7 @@ final class PointWriter {
       return;
     }
     boolean replacesAll = stamps.alive() && stamps.isPlain();
-    var state = replacesAll ? incoming : PointStateMerger.joined(known, incoming, stamps);
+    var state = replacesAll ? incoming : PointConflictResolver.joined(known, incoming, stamps);
     if (!stamps.alive()) {
       shard.addTombstone(state, operation, tombstone);
       return;
@@ -123,7 +124,7 @@ final class PointWriter {
   /** Applies a write to an existing point. */
   private void change(Location old, ReplicatedPoint incoming, long operation) {
     var segment = old.segment();
-    var known = PointStateMerger.stamps(segment, old.row(), shard.schema(), shard.tally());
+    var known = PointConflictResolver.stamps(segment, old.row(), shard.schema(), shard.tally());
     var stamps = known.joined(incoming.stamps());
     if (stamps.equals(known)) {
       return;
@@ -136,8 +137,8 @@ final class PointWriter {
       shard.addTombstone(
           moved
               ? incoming
-              : PointStateMerger.joined(
-                  PointStateMerger.read(
+              : PointConflictResolver.joined(
+                  PointConflictResolver.read(
                       segment.updates().current(), old.row(), shard.schema(), shard.tally()),
                   incoming,
                   stamps),
@@ -147,11 +148,11 @@ final class PointWriter {
       return;
     }
     var before = old.payload().read(shard.tally()).payload();
-    var payload = PointStateMerger.payload(before, known, incoming);
+    var payload = PointConflictResolver.payload(before, known, incoming);
     var taken = new LinkedHashMap<String, VectorValue>();
     var notCopied = new HashSet<VectorField>();
     for (var field : shard.schema().fields()) {
-      if (PointStateMerger.takesVector(known, incoming.stamps(), field.name())) {
+      if (PointConflictResolver.takesVector(known, incoming.stamps(), field.name())) {
         notCopied.add(field);
         var value = incoming.vectors().get(field.name());
         if (value != null) {

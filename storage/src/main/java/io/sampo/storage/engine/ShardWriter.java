@@ -13,7 +13,7 @@ import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.FieldWriteTimestamps;
 import io.sampo.storage.segment.Manifest;
-import io.sampo.storage.segment.PointStateMerger;
+import io.sampo.storage.segment.PointConflictResolver;
 import io.sampo.storage.segment.PointsHiddenUntilIndexed;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
@@ -278,7 +278,7 @@ final class ShardWriter {
       for (int row = 0; row < segment.rowCount(); row++) {
         if (segment.deleted().deletedBy(row) == 0
             && segment.rows().hlt(row) < hlt
-            && PointStateMerger.stamps(segment, row, schema, tally).latest().hlt() < hlt) {
+            && PointConflictResolver.stamps(segment, row, schema, tally).latest().hlt() < hlt) {
           segment.deleted().end(row, operation);
           forgotten = true;
         }

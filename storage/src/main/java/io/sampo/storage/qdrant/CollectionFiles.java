@@ -3,8 +3,8 @@ package io.sampo.storage.qdrant;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.qdrant.segment.FormatVersion;
 import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.SourceFolder;
-import io.sampo.storage.qdrant.source.Tree;
 import io.sampo.storage.qdrant.source.UnreadableException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,7 +46,7 @@ record CollectionFiles(SourceFolder folder, ReadContext context, HeapAccount hea
     if (!optional(folder, "resharding_state.json").isNull()) {
       throw UnreadableException.unsupported(folder.path(), "the layout of unfinished resharding");
     }
-    var config = Tree.json(folder.file(CONFIG), heap);
+    var config = ParsedJsonValue.json(folder.file(CONFIG), heap);
     var keys = shardKeys();
     var keyOfShard = new TreeMap<Integer, ShardKey>();
     keys.forEach((key, ids) -> ids.forEach(id -> keyOfShard.put(id, key)));
@@ -68,7 +68,7 @@ record CollectionFiles(SourceFolder folder, ReadContext context, HeapAccount hea
     return folder.folder(Integer.toString(id));
   }
 
-  private static IntStream shardIds(Tree params, Set<Integer> ofKeys) {
+  private static IntStream shardIds(ParsedJsonValue params, Set<Integer> ofKeys) {
     if (params.get("sharding_method").textOr("auto").equals("custom")) {
       return ofKeys.stream().mapToInt(Integer::intValue);
     }
@@ -115,7 +115,7 @@ record CollectionFiles(SourceFolder folder, ReadContext context, HeapAccount hea
     return ordered;
   }
 
-  private static List<Integer> ids(Tree list) {
+  private static List<Integer> ids(ParsedJsonValue list) {
     return list.elements().stream()
         .map(id -> (int) id.integer(0, Integer.MAX_VALUE))
         .sorted()
@@ -149,20 +149,20 @@ record CollectionFiles(SourceFolder folder, ReadContext context, HeapAccount hea
    * Returns the payload index schemas by field. Falls back to the first local shard, because old
    * Qdrant versions record the indexes only in the segments.
    */
-  private Map<String, Tree> indexes(List<Integer> local) {
+  private Map<String, ParsedJsonValue> indexes(List<Integer> local) {
     var schema = optional(folder, "payload_index.json").get("schema");
     return schema.isNull() && !local.isEmpty()
         ? new ShardSettings(shard(local.getFirst()), heap).indexes()
         : schema.members();
   }
 
-  private static Map<String, Object> plain(Map<String, Tree> indexes) {
+  private static Map<String, Object> plain(Map<String, ParsedJsonValue> indexes) {
     var plain = new TreeMap<String, Object>();
     indexes.forEach((field, schema) -> plain.put(field, schema.as(Object.class)));
     return plain;
   }
 
-  private Tree optional(SourceFolder parent, String name) {
-    return Tree.jsonOrNull(parent, name, heap);
+  private ParsedJsonValue optional(SourceFolder parent, String name) {
+    return ParsedJsonValue.jsonOrNull(parent, name, heap);
   }
 }

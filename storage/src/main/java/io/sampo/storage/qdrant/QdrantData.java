@@ -7,9 +7,9 @@ import io.sampo.storage.model.Reservation;
 import io.sampo.storage.qdrant.source.ArchiveFile;
 import io.sampo.storage.qdrant.source.DiskFolder;
 import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.SourceFolder;
 import io.sampo.storage.qdrant.source.TarIndex;
-import io.sampo.storage.qdrant.source.Tree;
 import io.sampo.storage.qdrant.source.UnreadableException;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.io.IOException;
@@ -131,7 +131,7 @@ public final class QdrantData implements AutoCloseable {
       return Optional.of(Kind.SHARD);
     }
     if (root.has(CollectionFiles.CONFIG)) {
-      var config = Tree.json(root.file(CollectionFiles.CONFIG), heap);
+      var config = ParsedJsonValue.json(root.file(CollectionFiles.CONFIG), heap);
       if (config.get("collections_mapping").isNull()) {
         collections.add(files(root).read(""));
         return Optional.of(Kind.COLLECTION);
@@ -157,7 +157,7 @@ public final class QdrantData implements AutoCloseable {
     return read(root.folder(wraps ? names.getFirst() : "storage"));
   }
 
-  private void readFullSnapshot(SourceFolder root, Tree config) {
+  private void readFullSnapshot(SourceFolder root, ParsedJsonValue config) {
     for (var entry : new TreeMap<>(config.get("collections_mapping").members()).entrySet()) {
       var snapshot = TarIndex.open(root.file(entry.getValue().text()), heap);
       collections.add(files(snapshot).read(entry.getKey()));
@@ -172,11 +172,11 @@ public final class QdrantData implements AutoCloseable {
         collections.add(files(parent.folder(name)).read(name));
       }
     }
-    readAliases(Tree.jsonOrNull(root.folder("aliases"), "data.json", heap));
+    readAliases(ParsedJsonValue.jsonOrNull(root.folder("aliases"), "data.json", heap));
   }
 
   /** Reads the aliases, skipping those whose collection no longer exists. */
-  private void readAliases(Tree stored) {
+  private void readAliases(ParsedJsonValue stored) {
     stored.members().forEach((alias, collection) -> aliases.put(alias, collection.text()));
     aliases
         .values()

@@ -4,7 +4,7 @@ import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.qdrant.IdTable.Mention;
-import io.sampo.storage.qdrant.segment.IdEvents;
+import io.sampo.storage.qdrant.segment.PointIdHistoryListener;
 import io.sampo.storage.qdrant.segment.SegmentReader;
 import io.sampo.storage.qdrant.segment.SegmentState;
 import io.sampo.storage.qdrant.source.HeapAccount;
@@ -95,7 +95,7 @@ public final class ShardPoints implements AutoCloseable {
   }
 
   private void readSegmentIds(Consumer<Mention> mentions) {
-    record Events(int source, Consumer<Mention> mentions) implements IdEvents {
+    record Events(int source, Consumer<Mention> mentions) implements PointIdHistoryListener {
       @Override
       public void linked(PointId id, int row, long version) {
         mentions.accept(new Mention(id, source, row, version));
@@ -168,16 +168,16 @@ public final class ShardPoints implements AutoCloseable {
         }
       }
       if (newest == null) {
-        return replay(id, Optional.empty(), IdEvents.NO_VERSION);
+        return replay(id, Optional.empty(), PointIdHistoryListener.NO_VERSION);
       }
       var segment = segments.get(newest.source());
-      if (newest.version() != IdEvents.NO_VERSION) {
+      if (newest.version() != PointIdHistoryListener.NO_VERSION) {
         return replay(id, Optional.of(segment.read(id, newest.position())), newest.version());
       }
       if (nextSource(id) == END) {
         throw segment.damaged("point " + id + " has no version, and is not in the WAL");
       }
-      return replay(id, Optional.empty(), IdEvents.NO_VERSION);
+      return replay(id, Optional.empty(), PointIdHistoryListener.NO_VERSION);
     }
 
     private @Nullable Mention liveRow(PointId id, int segment) {

@@ -2,8 +2,8 @@ package io.sampo.storage.qdrant;
 
 import io.sampo.storage.qdrant.segment.SegmentState;
 import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.SourceFolder;
-import io.sampo.storage.qdrant.source.Tree;
 import io.sampo.storage.qdrant.wal.WalDecoder;
 import io.sampo.storage.qdrant.wal.WalEntry;
 import io.sampo.storage.qdrant.wal.WalFiles;
@@ -25,18 +25,18 @@ final class ShardSettings {
   private static final Map<String, Long> MINIMUMS =
       Map.of("ef_construct", 4L, "full_scan_threshold", 10L, "vacuum_min_vector_number", 100L);
 
-  private final Tree edge;
+  private final ParsedJsonValue edge;
   private final Map<String, Object> dense = new TreeMap<>();
   private final Map<String, Object> sparse = new TreeMap<>();
-  private final Map<String, Tree> indexes = new TreeMap<>();
+  private final Map<String, ParsedJsonValue> indexes = new TreeMap<>();
 
   ShardSettings(SourceFolder shard, HeapAccount heap) {
     var newest = SegmentState.list(shard, heap).getLast();
     edge =
         shard
             .find("edge_config.json")
-            .map(file -> Tree.json(file, heap))
-            .orElse(new Tree(newest.config().path(), "", null));
+            .map(file -> ParsedJsonValue.json(file, heap))
+            .orElse(new ParsedJsonValue(newest.config().path(), "", null));
     if (edge.isNull()) {
       newest.dense().forEach(this::addDense);
       newest.sparse().forEach((name, params) -> addSparse(name, params, params.get("index")));
@@ -48,12 +48,12 @@ final class ShardSettings {
     WalFiles.pending(shard, heap).forEach(this::apply);
   }
 
-  Map<String, Tree> indexes() {
+  Map<String, ParsedJsonValue> indexes() {
     return indexes;
   }
 
   /** Returns the settings of a collection that consists of this shard. */
-  Tree config() {
+  ParsedJsonValue config() {
     var params = pick(edge, "on_disk_payload");
     params.put("shard_number", 1L);
     params.put("vectors", dense.size() == 1 ? dense.getOrDefault("", dense) : dense);
@@ -66,7 +66,7 @@ final class ShardSettings {
     config.put("params", params);
     putUnlessEmpty(config, "hnsw_config", tuning(edge.get("hnsw_config")));
     putUnlessEmpty(config, "optimizer_config", tuning(edge.get("optimizers")));
-    return new Tree(edge.path(), "", config);
+    return new ParsedJsonValue(edge.path(), "", config);
   }
 
   private void apply(WalEntry entry) {
@@ -88,7 +88,7 @@ final class ShardSettings {
     }
   }
 
-  private void createVector(Tree operation) {
+  private void createVector(ParsedJsonValue operation) {
     var name = operation.get("vector_name").text();
     var config = operation.get("config");
     if (dense.containsKey(name) || sparse.containsKey(name)) {
@@ -101,21 +101,21 @@ final class ShardSettings {
     }
   }
 
-  private void addDense(String name, Tree params) {
+  private void addDense(String name, ParsedJsonValue params) {
     var vector = pick(params, "size", "distance", "datatype", "multivector_config");
     vector.putAll(pick(params, "quantization_config", "on_disk", "memory"));
     putUnlessEmpty(vector, "hnsw_config", tuning(params.get("hnsw_config")));
     dense.put(name, vector);
   }
 
-  private void addSparse(String name, Tree params, Tree index) {
+  private void addSparse(String name, ParsedJsonValue params, ParsedJsonValue index) {
     var vector = pick(params, "modifier");
     putUnlessEmpty(
         vector, "index", pick(index, "full_scan_threshold", "on_disk", "memory", "datatype"));
     sparse.put(name, vector);
   }
 
-  private static Map<String, Object> tuning(Tree section) {
+  private static Map<String, Object> tuning(ParsedJsonValue section) {
     var values = pick(section, section.members().keySet().toArray(String[]::new));
     MINIMUMS.forEach(
         (name, minimum) -> {
@@ -127,7 +127,7 @@ final class ShardSettings {
   }
 
   /** Copies the named members of a JSON object, skipping null ones. */
-  private static Map<String, Object> pick(Tree from, String... names) {
+  private static Map<String, Object> pick(ParsedJsonValue from, String... names) {
     var picked = new LinkedHashMap<String, Object>();
     for (var name : names) {
       Optional.ofNullable(from.get(name).value()).ifPresent(value -> picked.put(name, value));

@@ -8,7 +8,7 @@ import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.qdrant.segment.DenseFormat;
 import io.sampo.storage.qdrant.segment.VectorFormat;
-import io.sampo.storage.qdrant.source.Tree;
+import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.UnreadableException;
 import io.sampo.storage.shard.Deadline;
 import java.time.Duration;
@@ -47,7 +47,7 @@ final class StoredSchema {
     }
   }
 
-  StoredSchema(Tree config, Map<String, Tree> fields, QdrantJson json) {
+  StoredSchema(ParsedJsonValue config, Map<String, ParsedJsonValue> fields, QdrantJson json) {
     this.json = json;
     // Validate the dense vectors first. Unlike the REST parser, this check reports an unknown
     // datatype or distance by name.
@@ -69,7 +69,7 @@ final class StoredSchema {
   }
 
   /** Compiles a filter from the WAL. Text conditions depend on the tokenizers of the indexes. */
-  Predicate<Point> matcher(Tree source) {
+  Predicate<Point> matcher(ParsedJsonValue source) {
     var filter = parse(source, () -> json.filter(source.toMap()));
     return point ->
         FilterPlan.of(filter, new OnePoint(point, indexes), Deadline.in("replay", FILTER_TIMEOUT))
@@ -77,7 +77,7 @@ final class StoredSchema {
             .test(0);
   }
 
-  private static <T> T parse(Tree source, Supplier<T> parser) {
+  private static <T> T parse(ParsedJsonValue source, Supplier<T> parser) {
     try {
       return parser.get();
     } catch (IllegalArgumentException e) {

@@ -2,7 +2,7 @@ package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.memory.MappedPages;
-import io.sampo.storage.model.InternalUsage;
+import io.sampo.storage.model.UnreportedUsageAccount;
 import io.sampo.storage.quantization.BinaryQuantizedBlock;
 import io.sampo.storage.quantization.BinaryQuantizedKernels;
 import io.sampo.storage.quantization.BinaryQuantizedQuery;
@@ -181,7 +181,7 @@ final class ColdSegmentsScan implements SegmentSearchStrategy {
    * that clients search often thus switches from scans back to graph searches.
    */
   private void preloadGraphs() {
-    int steps = query.deadline().usage() == InternalUsage.INSTANCE ? 0 : MAX_PRELOAD_STEPS;
+    int steps = query.deadline().usage() == UnreportedUsageAccount.INSTANCE ? 0 : MAX_PRELOAD_STEPS;
     for (var target : targets.values()) {
       var preload = Objects.requireNonNull(target.vectors().graph()).preload();
       while (steps > 0 && preload.demand()) {

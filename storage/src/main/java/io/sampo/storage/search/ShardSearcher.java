@@ -17,7 +17,7 @@ import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.segment.EngineSettings;
-import io.sampo.storage.segment.PointStateMerger;
+import io.sampo.storage.segment.PointConflictResolver;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter;
 import io.sampo.storage.segment.VectorField;
@@ -295,7 +295,7 @@ public record ShardSearcher(
               (view, row) -> {
                 view.segment().verify(row);
                 if (after == null || view.segment().rows().compareId(row, after) > 0) {
-                  states.add(PointStateMerger.read(view.payloads(), row, schema, tally));
+                  states.add(PointConflictResolver.read(view.payloads(), row, schema, tally));
                 }
               })) {
         deadline.check();
@@ -319,7 +319,7 @@ public record ShardSearcher(
                   builder.add(
                       view.id(row),
                       view.payload(row, tally),
-                      PointStateMerger.vectors(segment, row, schema, tally));
+                      PointConflictResolver.vectors(segment, row, schema, tally));
                 });
       }
     }

@@ -1,6 +1,6 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.model.InternalUsage;
+import io.sampo.storage.model.UnreportedUsageAccount;
 import io.sampo.storage.model.UsageAccount;
 import io.sampo.storage.model.UsageAccount.Counter;
 import io.sampo.storage.shard.ShardStats;
@@ -32,7 +32,7 @@ public final class ShardIoUsageMeter {
 
   /** Returns a view of this meter that also charges a request's account. */
   public ShardIoUsageMeter charging(UsageAccount request) {
-    return request == InternalUsage.INSTANCE
+    return request == UnreportedUsageAccount.INSTANCE
         ? new ShardIoUsageMeter()
         : new ShardIoUsageMeter(sums, request);
   }

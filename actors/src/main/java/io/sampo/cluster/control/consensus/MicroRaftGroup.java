@@ -47,7 +47,7 @@ public final class MicroRaftGroup implements RaftGroup {
   private final Set<MicroRaftWorkaround> guards;
   private final RaftCodec codec;
   private final RaftCounters counters = new RaftCounters();
-  private final RaftViewPublisher published;
+  private final RaftStatusPublisher published;
   private final PendingRaftRequests requests = new PendingRaftRequests();
   private final AtomicInteger waitingRequests = new AtomicInteger();
   private final AtomicInteger waitingMessages = new AtomicInteger();
@@ -75,7 +75,7 @@ public final class MicroRaftGroup implements RaftGroup {
     this.codec = new RaftCodec(start.cluster(), start.self());
     this.confirmations = new ReadIndexBatcher<>(this::confirm);
     this.published =
-        new RaftViewPublisher(before(start, thread.nanoTime()), counters, environment.listener());
+        new RaftStatusPublisher(before(start, thread.nanoTime()), counters, environment.listener());
   }
 
   private static RaftMemberStatus before(RaftStartMode start, long nowNanos) {

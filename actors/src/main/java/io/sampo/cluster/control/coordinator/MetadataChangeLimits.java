@@ -86,7 +86,7 @@ final class MetadataChangeLimits {
       String olderPeer, CatalogCommand command, byte[] json) {
     var content =
         MetadataJsonValidator.isReadByEarlierBuilds(json)
-            ? NewerSettings.in(command).map(name -> "the setting `" + name + "`")
+            ? VersionGatedSettings.in(command).map(name -> "the setting `" + name + "`")
             : Optional.of("an integer above 2^63 - 1 or a very long key");
     return content.map(
         found ->

@@ -26,7 +26,7 @@ public final class ClusterEventLog {
   }
 
   public synchronized void observe(CatalogState next, List<PeerId> members) {
-    CatalogChanges.between(catalog, next, members).forEach(this::add);
+    CatalogChangeDescriber.between(catalog, next, members).forEach(this::add);
     catalog = next;
   }
 

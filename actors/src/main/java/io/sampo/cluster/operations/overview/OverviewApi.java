@@ -13,5 +13,5 @@ public interface OverviewApi {
   List<ClusterEvent> events();
 
   /** Returns the recent request statistics of all peers by time interval, oldest first. */
-  CompletionStage<ClusterResult<RequestInterval>> history();
+  CompletionStage<ClusterResult<RequestIntervalStats>> history();
 }

@@ -45,7 +45,7 @@ public final class OverviewService implements OverviewApi {
   private final Dependencies dependencies;
   private final LocalReplicaReporter local;
   private final SingleFlight<ClusterOverview> overview = new SingleFlight<>(this::collectOverview);
-  private final SingleFlight<ClusterResult<RequestInterval>> history =
+  private final SingleFlight<ClusterResult<RequestIntervalStats>> history =
       new SingleFlight<>(this::collectHistory);
 
   record ReportRequest() {}
@@ -95,11 +95,11 @@ public final class OverviewService implements OverviewApi {
   }
 
   @Override
-  public CompletionStage<ClusterResult<RequestInterval>> history() {
+  public CompletionStage<ClusterResult<RequestIntervalStats>> history() {
     return history.run();
   }
 
-  private CompletionStage<ClusterResult<RequestInterval>> collectHistory() {
+  private CompletionStage<ClusterResult<RequestIntervalStats>> collectHistory() {
     long end = dependencies.requests().currentInterval();
     return dependencies
         .queries()
@@ -110,7 +110,7 @@ public final class OverviewService implements OverviewApi {
                   Stream.concat(
                       dependencies.requests().before(end).stream(),
                       remote.byPeer().values().stream().flatMap(peer -> peer.samples().stream()));
-              return new ClusterResult<>(RequestInterval.sum(samples, end), remote.missing());
+              return new ClusterResult<>(RequestIntervalStats.sum(samples, end), remote.missing());
             },
             dependencies.executor());
   }

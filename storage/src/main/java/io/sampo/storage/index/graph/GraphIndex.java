@@ -3,7 +3,7 @@ package io.sampo.storage.index.graph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
-import io.sampo.storage.memory.GradualPreload;
+import io.sampo.storage.memory.GradualPageCachePreload;
 import io.sampo.storage.memory.MappedPages;
 import io.sampo.storage.quantization.BinaryQuantizedTable;
 import io.sampo.storage.quantization.QuantizedRows;
@@ -52,11 +52,11 @@ public final class GraphIndex {
 
   private final AtomicInteger cacheChecks = new AtomicInteger();
   private volatile boolean isCached;
-  private final GradualPreload preload;
+  private final GradualPageCachePreload preload;
 
   private GraphIndex(GraphFile.Content content) {
     this.content = content;
-    preload = new GradualPreload(content.file().whole());
+    preload = new GradualPageCachePreload(content.file().whole());
     var graph = content.graph();
     var compact = content.compact();
 
@@ -161,7 +161,7 @@ public final class GraphIndex {
   }
 
   /** Returns the loader that brings this graph into the page cache if it is searched often. */
-  public GradualPreload preload() {
+  public GradualPageCachePreload preload() {
     return preload;
   }
 

@@ -1,8 +1,8 @@
 package io.sampo.storage.qdrant.segment;
 
 import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.SourceFile;
-import io.sampo.storage.qdrant.source.Tree;
 import io.sampo.storage.qdrant.source.UnreadableException;
 import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.Distance;
@@ -17,7 +17,7 @@ import java.util.Optional;
 public record DenseFormat(int size, Distance distance, boolean multivector, Datatype datatype)
     implements VectorFormat {
   /** Reads the settings of a dense vector, in a segment or a collection. */
-  public static DenseFormat of(Tree params) {
+  public static DenseFormat of(ParsedJsonValue params) {
     var datatype = params.get("datatype");
     return new DenseFormat(
         (int) params.get("size").integer(1, VectorParams.MAX_SIZE),
@@ -26,7 +26,7 @@ public record DenseFormat(int size, Distance distance, boolean multivector, Data
         datatype.isNull() ? Datatype.FLOAT32 : constant(Datatype.class, datatype));
   }
 
-  private static <E extends Enum<E>> E constant(Class<E> type, Tree word) {
+  private static <E extends Enum<E>> E constant(Class<E> type, ParsedJsonValue word) {
     try {
       return Enum.valueOf(type, word.text().toUpperCase(Locale.ROOT));
     } catch (IllegalArgumentException _) {

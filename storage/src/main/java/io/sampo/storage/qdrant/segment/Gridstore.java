@@ -1,9 +1,9 @@
 package io.sampo.storage.qdrant.segment;
 
 import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.SourceFile;
 import io.sampo.storage.qdrant.source.SourceFolder;
-import io.sampo.storage.qdrant.source.Tree;
 import io.sampo.storage.qdrant.source.UnreadableException;
 import java.io.IOException;
 import java.util.HashMap;
@@ -33,7 +33,7 @@ final class Gridstore {
 
   private final HeapAccount heap;
   private final SourceFile tracker;
-  private final NumberedFiles pages;
+  private final StorageChunkFiles pages;
   private final long pageBytes;
   private final long blockBytes;
   private final boolean compressed;
@@ -45,7 +45,7 @@ final class Gridstore {
   private final Map<Long, SourceFile> journaled = new HashMap<>();
 
   Gridstore(SourceFolder folder, HeapAccount heap) {
-    var config = Tree.json(folder.file("config.json"), heap);
+    var config = ParsedJsonValue.json(folder.file("config.json"), heap);
     var mode = config.get("mode").textOr("mutable");
     if (!mode.equals("mutable")) {
       throw UnreadableException.unsupported(folder.path(), "the storage mode `" + mode + "`");
@@ -58,7 +58,7 @@ final class Gridstore {
     this.heap = heap;
     this.pageBytes = config.get("page_size_bytes").integer(1, Integer.MAX_VALUE);
     this.blockBytes = config.get("block_size_bytes").integer(1, pageBytes);
-    this.pages = new NumberedFiles(folder, "page_", ".dat");
+    this.pages = new StorageChunkFiles(folder, "page_", ".dat");
     this.tracker = folder.file("tracker.dat");
     tracker.require(tracker.has(Integer.BYTES, tracker.u32(0) * POINTER_BYTES), "it is cut short");
     folder.find("tracker_journal.dat").ifPresent(this::readJournal);

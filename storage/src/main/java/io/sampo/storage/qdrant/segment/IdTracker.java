@@ -35,7 +35,7 @@ final class IdTracker {
     return segment.names().stream().anyMatch(name -> name.startsWith("id_tracker."));
   }
 
-  static void read(SourceFolder segment, IdEvents events) {
+  static void read(SourceFolder segment, PointIdHistoryListener events) {
     if (!isSealed(segment)) {
       readLog(segment, events);
       return;
@@ -61,7 +61,7 @@ final class IdTracker {
    * is a UUID for even types. Types 1 and 2 assign the id to the row given next. Types 3 and 4
    * delete the id, and types 5 and 6 delete it with a version.
    */
-  private static void readLog(SourceFolder segment, IdEvents events) {
+  private static void readLog(SourceFolder segment, PointIdHistoryListener events) {
     var log = orEmpty(segment, LOG);
     var versions = orEmpty(segment, LOG_VERSIONS);
     long versionedRows = versions.size() / Long.BYTES;
@@ -85,7 +85,10 @@ final class IdTracker {
       if (type <= 2) {
         int row = row(log, suffix);
         rows = Math.max(rows, row + 1L);
-        events.linked(id, row, row < versionedRows ? version(versions, row) : IdEvents.NO_VERSION);
+        events.linked(
+            id,
+            row,
+            row < versionedRows ? version(versions, row) : PointIdHistoryListener.NO_VERSION);
       } else {
         events.deleted(id, Long.MAX_VALUE);
       }

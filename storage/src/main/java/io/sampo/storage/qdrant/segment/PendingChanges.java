@@ -2,8 +2,8 @@ package io.sampo.storage.qdrant.segment;
 
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.SourceFolder;
-import io.sampo.storage.qdrant.source.Tree;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * the WAL.
  */
 record PendingChanges(SourceFolder segment, HeapAccount heap) {
-  void readDeletions(IdEvents events) {
+  void readDeletions(PointIdHistoryListener events) {
     forEach(
         "DeletePoint",
         change ->
@@ -38,13 +38,13 @@ record PendingChanges(SourceFolder segment, HeapAccount heap) {
         });
   }
 
-  private void forEach(String type, Consumer<Tree> action) {
+  private void forEach(String type, Consumer<ParsedJsonValue> action) {
     for (var name : segment.names()) {
       if (name.startsWith("proxy_changes.") && name.endsWith(".dat")) {
         var rest = segment.file(name);
         while (rest.has(0, Integer.BYTES) && rest.has(Integer.BYTES, rest.u32(0))) {
           var entry = rest.slice(Integer.BYTES, rest.u32(0));
-          var change = Tree.borrowed(entry, Payloads.JSON, heap).get(type);
+          var change = ParsedJsonValue.borrowed(entry, Payloads.JSON, heap).get(type);
           if (!change.isNull()) {
             action.accept(change);
           }

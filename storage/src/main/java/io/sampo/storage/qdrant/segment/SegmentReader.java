@@ -56,7 +56,7 @@ public final class SegmentReader {
     }
   }
 
-  public void readIds(IdEvents events) {
+  public void readIds(PointIdHistoryListener events) {
     IdTracker.read(folder, events);
     pending.readDeletions(events);
   }

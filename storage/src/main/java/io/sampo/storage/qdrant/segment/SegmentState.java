@@ -1,10 +1,10 @@
 package io.sampo.storage.qdrant.segment;
 
 import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.SourceFile;
 import io.sampo.storage.qdrant.source.SourceFolder;
 import io.sampo.storage.qdrant.source.TarIndex;
-import io.sampo.storage.qdrant.source.Tree;
 import io.sampo.storage.qdrant.source.UnreadableException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param version the WAL index of its last change, or -1 if it was never changed
  */
-public record SegmentState(SourceFolder folder, long version, Tree config) {
+public record SegmentState(SourceFolder folder, long version, ParsedJsonValue config) {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentState.class);
   private static final int NEWEST_MINOR_VERSION = 6;
 
@@ -58,7 +58,7 @@ public record SegmentState(SourceFolder folder, long version, Tree config) {
     var folder = outer.has("files") ? outer.folder("files") : outer;
     folder.find("segment_manifest.json").ifPresent(file -> requireAll(folder, file, heap));
     FormatVersion.requireAtMost(folder.file(FormatVersion.FILE), "segment", NEWEST_MINOR_VERSION);
-    var state = Tree.json(folder.file("segment.json"), heap);
+    var state = ParsedJsonValue.json(folder.file("segment.json"), heap);
     var version = state.get("version");
     var config = state.get("config");
     if (config.isNull()) {
@@ -79,7 +79,7 @@ public record SegmentState(SourceFolder folder, long version, Tree config) {
   }
 
   private static void requireAll(SourceFolder folder, SourceFile manifest, HeapAccount heap) {
-    var names = Tree.json(manifest, heap).get("file_versions").members().keySet();
+    var names = ParsedJsonValue.json(manifest, heap).get("file_versions").members().keySet();
     if (names.stream().anyMatch(name -> folder.find(name).isEmpty())) {
       throw new UnreadableException(
           "it is a partial snapshot of Qdrant, which only Qdrant can complete. Take a snapshot of"
@@ -88,18 +88,18 @@ public record SegmentState(SourceFolder folder, long version, Tree config) {
   }
 
   /** Returns the settings of the segment's dense vectors by name. */
-  public Map<String, Tree> dense() {
+  public Map<String, ParsedJsonValue> dense() {
     return config.get("vector_data").members();
   }
 
   /** Returns the settings of the segment's sparse vectors by name. */
-  public Map<String, Tree> sparse() {
+  public Map<String, ParsedJsonValue> sparse() {
     return config.get("sparse_vector_data").members();
   }
 
   /** Returns the schemas of the segment's payload indexes by field. */
-  public Map<String, Tree> indexes(HeapAccount heap) {
-    return Tree.jsonOrNull(folder.folder("payload_index"), "config.json", heap)
+  public Map<String, ParsedJsonValue> indexes(HeapAccount heap) {
+    return ParsedJsonValue.jsonOrNull(folder.folder("payload_index"), "config.json", heap)
         .get("indexed_fields")
         .members();
   }

@@ -2,9 +2,9 @@ package io.sampo.storage.qdrant.segment;
 
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.SourceFile;
 import io.sampo.storage.qdrant.source.SourceFolder;
-import io.sampo.storage.qdrant.source.Tree;
 import io.sampo.storage.qdrant.source.UnreadableException;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -28,21 +28,23 @@ record VectorStorage(
     return deleted.test(row) ? Optional.empty() : stored.apply(row).map(format::decode);
   }
 
-  static VectorStorage dense(SourceFolder segment, String name, Tree params, HeapAccount heap) {
+  static VectorStorage dense(
+      SourceFolder segment, String name, ParsedJsonValue params, HeapAccount heap) {
     var format = DenseFormat.of(params);
     var folder = folder(segment, "vector_storage", name);
     var type = params.get("storage_type").textOr("Memory");
     var prefix = format.isTurbo() ? "tq_" : "";
     int bytes = format.recordBytes();
     var chunks = folder.folder(prefix + "vectors");
-    Supplier<Records> layout =
+    Supplier<FixedSizeRecordReader> layout =
         switch (type) {
           case "ChunkedMmap", "InRamChunkedMmap", "Empty" ->
-              () -> Records.chunked(chunks, bytes, heap);
-          case "Mmap", "InRamMmap" -> () -> Records.flat(matrix(folder, format), bytes);
+              () -> FixedSizeRecordReader.chunked(chunks, bytes, heap);
+          case "Mmap", "InRamMmap" ->
+              () -> FixedSizeRecordReader.flat(matrix(folder, format), bytes);
           case "GraphInline" ->
               () ->
-                  Records.inGraph(
+                  FixedSizeRecordReader.inGraph(
                       folder(segment, "vector_index", name).file("links_comp_vec.bin"), bytes);
           case "Memory" -> throw UnreadableException.unsupported(segment.path(), "RocksDB");
           default -> throw unknownType(segment, type);
@@ -53,17 +55,19 @@ record VectorStorage(
     if (!format.multivector()) {
       return new VectorStorage(format, layout.get()::get, deletedRows(folder));
     }
-    var ranges = Records.chunked(folder.folder(prefix + "offsets"), RANGE_BYTES, heap);
+    var ranges =
+        FixedSizeRecordReader.chunked(folder.folder(prefix + "offsets"), RANGE_BYTES, heap);
     // Ignore the flushed record count. Qdrant updates a multivector's record range in place, so
     // after a crash the range can point beyond that count.
-    var records = Records.slots(chunks, bytes, heap);
+    var records = FixedSizeRecordReader.slots(chunks, bytes, heap);
     return new VectorStorage(
         format,
         row -> ranges.get(row).flatMap(range -> joined(records, range, format, heap)),
         deletedRows(folder));
   }
 
-  static VectorStorage sparse(SourceFolder segment, String name, Tree params, HeapAccount heap) {
+  static VectorStorage sparse(
+      SourceFolder segment, String name, ParsedJsonValue params, HeapAccount heap) {
     var folder = folder(segment, "vector_storage", name);
     var type = params.get("storage_type").textOr("on_disk");
     return switch (type) {

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.SourceFile;
-import io.sampo.storage.qdrant.source.Tree;
 import io.sampo.storage.qdrant.source.UnreadableException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -43,13 +43,13 @@ public record CborItem(SourceFile bytes, HeapAccount heap) {
    * Decodes the value. The caller must not retain the result, because its memory reservation is
    * reused for the next value.
    */
-  Tree tree() {
-    return Tree.borrowed(bytes, CBOR, heap);
+  ParsedJsonValue tree() {
+    return ParsedJsonValue.borrowed(bytes, CBOR, heap);
   }
 
   /** Decodes the value, and keeps its memory reserved until the heap account is closed. */
-  public Tree retainedTree() {
-    return Tree.retained(bytes, CBOR, heap);
+  public ParsedJsonValue retainedTree() {
+    return ParsedJsonValue.retained(bytes, CBOR, heap);
   }
 
   boolean isNull() {

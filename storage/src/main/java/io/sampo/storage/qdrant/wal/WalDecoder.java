@@ -6,7 +6,7 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.PayloadEdit;
 import io.sampo.storage.qdrant.segment.VectorFormat;
-import io.sampo.storage.qdrant.source.Tree;
+import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.UnreadableException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -30,7 +30,7 @@ public final class WalDecoder {
   private final CborItem body;
   private final Map<String, VectorFormat> formats;
   private final Map<String, Long> deletedAt;
-  private final Function<Tree, Predicate<Point>> filters;
+  private final Function<ParsedJsonValue, Predicate<Point>> filters;
 
   /**
    * Creates a decoder.
@@ -43,7 +43,7 @@ public final class WalDecoder {
       WalEntry entry,
       Map<String, VectorFormat> formats,
       Map<String, Long> deletedAt,
-      Function<Tree, Predicate<Point>> filters) {
+      Function<ParsedJsonValue, Predicate<Point>> filters) {
     this.entry = entry;
     this.body = entry.body();
     this.formats = formats;
@@ -65,11 +65,11 @@ public final class WalDecoder {
   /** Returns the operations in order; none if the entry changes no point or failed in Qdrant. */
   public List<WalOperation> decode() {
     return switch (entry.type()) {
-      case "upsert_points" -> upsert(WalPoints.listOrBatch(body), _ -> true);
+      case "upsert_points" -> upsert(WalPointDecoder.listOrBatch(body), _ -> true);
       case "upsert_points_raw" -> upsert(rawPoints(body), _ -> true);
       case "upsert_points_conditional" ->
-          upsert(WalPoints.listOrBatch(body.get("points_op")), upsertCondition());
-      case "sync_points" -> sync(WalPoints.list(body.get("points")));
+          upsert(WalPointDecoder.listOrBatch(body.get("points_op")), upsertCondition());
+      case "sync_points" -> sync(WalPointDecoder.list(body.get("points")));
       case "sync_points_raw" -> sync(rawPoints(body.get("points")));
       case "delete_points" -> byIds(body.get("ids"), DELETE);
       case "delete_points_by_filter" -> byFilter(body, DELETE);
@@ -79,10 +79,13 @@ public final class WalDecoder {
       case "set_payload" -> byIdsOrFilter(setPayload());
       case "overwrite_payload" -> {
         var payload = body.get("payload");
-        yield byIdsOrFilter(editPayload(_ -> WalPoints.payload(payload.tree())));
+        yield byIdsOrFilter(editPayload(_ -> WalPointDecoder.payload(payload.tree())));
       }
       case "delete_payload" -> {
-        var keys = body.get("keys").retainedTree().elements().stream().map(Tree::jsonPath).toList();
+        var keys =
+            body.get("keys").retainedTree().elements().stream()
+                .map(ParsedJsonValue::jsonPath)
+                .toList();
         yield byIdsOrFilter(editPayload(payload -> PayloadEdit.delete(payload, keys)));
       }
       case "clear_payload" -> byIds(body.get("points"), editPayload(_ -> Payload.EMPTY));
@@ -97,7 +100,7 @@ public final class WalDecoder {
   private List<Point> rawPoints(CborItem points) {
     var current = new HashMap<>(formats);
     current.keySet().removeIf(this::isDeletedLater);
-    return WalPoints.raw(points, current);
+    return WalPointDecoder.raw(points, current);
   }
 
   private boolean isDeletedLater(String vector) {
@@ -134,7 +137,7 @@ public final class WalDecoder {
   }
 
   private List<WalOperation> updateVectors() {
-    var points = WalPoints.list(body.get("points"));
+    var points = WalPointDecoder.list(body.get("points"));
     var filter = body.get("update_filter");
     return write(
         points,
@@ -176,7 +179,8 @@ public final class WalDecoder {
   }
 
   private WalOperation.Edit deleteVectors() {
-    var names = pair().getLast().retainedTree().elements().stream().map(Tree::text).toList();
+    var names =
+        pair().getLast().retainedTree().elements().stream().map(ParsedJsonValue::text).toList();
     return (point, _) ->
         point.map(old -> editVectors(old, vectors -> names.forEach(vectors::remove)));
   }
@@ -186,9 +190,9 @@ public final class WalDecoder {
     var key = body.get("key").retainedTree();
     var path = key.isNull() ? null : key.jsonPath();
     if (path != null) {
-      PayloadEdit.checkDepth(WalPoints.payload(changes.tree()), path);
+      PayloadEdit.checkDepth(WalPointDecoder.payload(changes.tree()), path);
     }
-    return editPayload(old -> PayloadEdit.set(old, WalPoints.payload(changes.tree()), path));
+    return editPayload(old -> PayloadEdit.set(old, WalPointDecoder.payload(changes.tree()), path));
   }
 
   private static Point editVectors(Point point, Consumer<Map<String, VectorValue>> edit) {

@@ -1,9 +1,9 @@
 package io.sampo.storage.qdrant.wal;
 
 import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.SourceFile;
 import io.sampo.storage.qdrant.source.SourceFolder;
-import io.sampo.storage.qdrant.source.Tree;
 import io.sampo.storage.qdrant.source.UnreadableException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -34,7 +34,9 @@ public final class WalFiles {
     this.acknowledged =
         folder
             .find("first-index")
-            .map(file -> Tree.json(file, heap).get("ack_index").integer(0, Long.MAX_VALUE))
+            .map(
+                file ->
+                    ParsedJsonValue.json(file, heap).get("ack_index").integer(0, Long.MAX_VALUE))
             .orElse(0L);
   }
 

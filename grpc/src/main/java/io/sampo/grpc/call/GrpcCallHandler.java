@@ -1,0 +1,11 @@
+package io.sampo.grpc.call;
+
+import io.sampo.cluster.data.access.Rights;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** The HTTP handler of one gRPC method. It reports errors as responses and never throws. */
+sealed interface GrpcCallHandler permits UnaryEndpoint, StreamEndpoint {
+  CompletionStage<HttpResponse> handle(HttpRequest request, Rights rights);
+}

@@ -1,0 +1,124 @@
+package io.sampo.node.cli;
+
+import io.sampo.node.admin.ClusterReport;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/** Lays out a cluster report as text. Empty sections are left out. */
+record ClusterStatusFormatter(ClusterReport report) {
+  private static final String NONE = "-";
+
+  List<String> lines(boolean withReplicas) {
+    var lines = new ArrayList<>(List.of(headline()));
+    List<String> replicas = withReplicas ? replicas() : List.of();
+    for (var section : List.of(peers(), collections(), replicas, operations(), problems())) {
+      if (!section.isEmpty()) {
+        lines.add("");
+        lines.addAll(section);
+      }
+    }
+    return lines;
+  }
+
+  private String headline() {
+    var collections = TerminalText.count(report.collections().size(), "collection");
+    if (report.peers().isEmpty()) {
+      return "Standalone node is %s: %s".formatted(report.health().label(), collections);
+    }
+    return "Cluster is %s: %s of %s up, %s"
+        .formatted(
+            report.health().label(),
+            report.peers().stream().filter(ClusterReport.Peer::up).count(),
+            TerminalText.count(report.peers().size(), "peer"),
+            collections);
+  }
+
+  private List<String> peers() {
+    var table = new Table("PEER", "URI", "STATE", "ROLE", "REPLICAS").alignRight("REPLICAS");
+    for (var peer : report.peers()) {
+      var state = (peer.up() ? "up" : "down") + (peer.draining() ? ",draining" : "");
+      table.add(
+          peer.id(),
+          peer.uri(),
+          state,
+          Objects.requireNonNullElse(peer.role(), NONE),
+          peer.replicas());
+    }
+    return table.lines();
+  }
+
+  private List<String> collections() {
+    var table =
+        new Table("COLLECTION", "HEALTH", "POINTS", "SHARDS", "ACTIVE REPLICAS")
+            .alignRight("POINTS", "SHARDS", "ACTIVE REPLICAS");
+    for (var collection : report.collections()) {
+      table.add(
+          collection.name(),
+          collection.health().label(),
+          collection.points() == null ? NONE : TerminalText.number(collection.points()),
+          collection.layout().shardCount(),
+          collection.activeReplicas() + "/" + collection.layout().replicas().size());
+    }
+    return table.lines();
+  }
+
+  private List<String> replicas() {
+    var down =
+        report.peers().stream().filter(peer -> !peer.up()).map(ClusterReport.Peer::id).toList();
+    var table = new Table("COLLECTION", "SHARD", "KEY", "PEER", "STATE").alignRight("SHARD");
+    for (var collection : report.collections()) {
+      for (var replica : collection.layout().replicas()) {
+        table.add(
+            collection.name(),
+            replica.shardId(),
+            replica.shardKey().isMissingNode() ? NONE : replica.shardKey(),
+            replica.peerId(),
+            replica.state() + (down.contains(replica.peerId()) ? " (peer down)" : ""));
+      }
+    }
+    return table.lines();
+  }
+
+  private List<String> operations() {
+    var lines = new ArrayList<String>();
+    for (var collection : report.collections()) {
+      var resharding = collection.layout().resharding();
+      if (resharding != null) {
+        lines.add(
+            "Resharding '%s': %s shard %s"
+                .formatted(
+                    collection.name(),
+                    resharding.addsShard() ? "adding" : "removing",
+                    resharding.shardId()));
+      }
+      for (var transfer : collection.layout().transfers()) {
+        lines.add(
+            "Transferring shard %s of '%s' from %s to %s"
+                .formatted(transfer.shardId(), collection.name(), transfer.from(), transfer.to()));
+        if (!transfer.progress().isEmpty()) {
+          lines.add("  " + transfer.progress());
+        }
+      }
+    }
+    return lines;
+  }
+
+  /** Lists problems that have the same advice together, so that it is printed once. */
+  private List<String> problems() {
+    var byAdvice =
+        report.problems().stream()
+            .collect(
+                Collectors.groupingBy(
+                    ClusterReport.Problem::advice, LinkedHashMap::new, Collectors.toList()));
+    var lines = new ArrayList<String>();
+    byAdvice.forEach(
+        (advice, problems) -> {
+          problems.forEach(problem -> lines.add("! " + problem.description() + "."));
+          lines.add("  " + advice + ".");
+        });
+    return lines;
+  }
+}

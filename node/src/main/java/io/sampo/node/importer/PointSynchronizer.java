@@ -1,0 +1,260 @@
+package io.sampo.node.importer;
+
+import io.sampo.node.admin.AdminException.Kind;
+import io.sampo.node.importer.CollectionImportCounters.Mismatch;
+import io.sampo.storage.model.PointId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * One pass over the points of a shard key. The calling thread merges the sorted ids of both sides
+ * into batches, and workers compare each batch and write what differs.
+ */
+final class PointSynchronizer {
+  /**
+   * Target size of a batch. It is below both the smallest request size limit of a server and
+   * nginx's default limit.
+   */
+  private static final int BATCH_BYTES = 960 << 10;
+
+  /** The response size above which a batch is split. */
+  private static final int MAX_BATCH_RESPONSE_BYTES = 2 << 20;
+
+  /** Maximum size of one point. The heap must hold up to six copies of a point at once. */
+  private static final int MAX_POINT_BYTES =
+      (int) Math.min(Runtime.getRuntime().maxMemory() / 7, 1 << 30);
+
+  private static final int FIRST_BATCH_POINTS = 32;
+  private static final int MAX_BATCH_POINTS = 1024;
+
+  /**
+   * Maximum number of points that the target may reject. More rejections suggest a problem with the
+   * target rather than with individual points.
+   */
+  private static final int MAX_REJECTED_POINTS = 100;
+
+  private final PointReader source;
+  private final RemotePointsClient target;
+  private final ImportPassContext pass;
+  private final BoundedWorkerPool workers;
+  private final VerifiedChecksumCache verified;
+  private final CollectionImportCounters tally;
+  private final PointComparator comparator;
+  private final String scope;
+  private volatile int batchPoints = FIRST_BATCH_POINTS;
+
+  PointSynchronizer(
+      PointReader source,
+      RemotePointsClient target,
+      ImportPassContext pass,
+      BoundedWorkerPool workers,
+      VerifiedChecksumCache verified,
+      CollectionImportCounters tally) {
+    this.source = source;
+    this.target = target;
+    this.pass = pass;
+    this.workers = workers;
+    this.verified = verified;
+    this.tally = tally;
+    this.comparator = new PointComparator(target.collection().denseVectors());
+    this.scope = target.shardKey() + " " + target.collection().name();
+  }
+
+  /**
+   * Submits all batches to the workers.
+   *
+   * @param keepExtra true to ignore the points that only the target has
+   */
+  void start(boolean keepExtra) throws ImportException, InterruptedException {
+    var sourceIds = new IdCursor(source);
+    var targetIds = new IdCursor(target);
+    var order = Comparator.<PointId>nullsLast(Comparator.naturalOrder());
+    while (sourceIds.peek() != null || targetIds.peek() != null) {
+      var ids = new ArrayList<PointId>();
+      var onTarget = new HashSet<PointId>();
+      var extra = new ArrayList<PointId>();
+      while (ids.size() < batchPoints && extra.size() < MAX_BATCH_POINTS) {
+        int comparison = order.compare(sourceIds.peek(), targetIds.peek());
+        if (comparison > 0) {
+          extra.add(targetIds.take());
+        } else if (sourceIds.peek() == null) {
+          break;
+        } else {
+          ids.add(sourceIds.take());
+          if (comparison == 0) {
+            onTarget.add(targetIds.take());
+          }
+        }
+      }
+      workers.submit(
+          () -> {
+            delete(keepExtra ? List.of() : extra);
+            syncInParts(ids, onTarget);
+            pass.advance(ids.size());
+          });
+    }
+  }
+
+  private void syncInParts(List<PointId> ids, Set<PointId> onTarget)
+      throws ImportException, InterruptedException {
+    if (ids.isEmpty() || trySync(ids, onTarget, MAX_BATCH_RESPONSE_BYTES)) {
+      return;
+    }
+    if (ids.size() > 1) {
+      for (var half : halves(ids)) {
+        syncInParts(half, onTarget);
+      }
+      return;
+    }
+    workers.runExclusively(
+        () -> {
+          if (!trySync(ids, onTarget, MAX_POINT_BYTES)) {
+            throw ImportException.tooLarge(
+                "In '%s', %s is too large to read"
+                    .formatted(target.collection().name(), label(ids.getFirst())));
+          }
+        });
+  }
+
+  /**
+   * Synchronizes one batch of points. Returns false without changing anything if the points read
+   * from the source or the target exceed {@code maxBytes}.
+   */
+  private boolean trySync(List<PointId> ids, Set<PointId> onTarget, int maxBytes)
+      throws ImportException, InterruptedException {
+    List<JsonPoint> points;
+    List<JsonPoint> outdated;
+    try {
+      points = source.fetch(ids, maxBytes);
+      outdated = compare(points, onTarget, maxBytes);
+    } catch (ImportException e) {
+      if (e.kind() == Kind.TOO_LARGE) {
+        return false;
+      }
+      throw e;
+    }
+    tally.read(points.size());
+    // Size later batches to 90% of the byte limit, so that few have to be split.
+    batchPoints =
+        Math.clamp(
+            9L * BATCH_BYTES * points.size() / (10L * sizeBytes(points) + 1), 1, MAX_BATCH_POINTS);
+    var deletedMeanwhile = new HashSet<>(ids);
+    points.forEach(point -> deletedMeanwhile.remove(point.id()));
+    delete(deletedMeanwhile.stream().filter(onTarget::contains).toList());
+    if (pass.writes() && !outdated.isEmpty()) {
+      upsert(outdated);
+    }
+    return true;
+  }
+
+  /** Returns the points that are missing or different on the target. */
+  private List<JsonPoint> compare(List<JsonPoint> points, Set<PointId> onTarget, int maxBytes)
+      throws ImportException, InterruptedException {
+    var unverified =
+        points.stream()
+            .filter(
+                point ->
+                    !onTarget.contains(point.id())
+                        || !verified.contains(verified.entry(scope, point)))
+            .toList();
+    var stored = new HashMap<PointId, JsonPoint>();
+    target
+        .fetch(
+            unverified.stream().map(JsonPoint::id).filter(onTarget::contains).sorted().toList(),
+            maxBytes)
+        .forEach(point -> stored.put(point.id(), point));
+    var outdated = new ArrayList<JsonPoint>();
+    for (var point : unverified) {
+      var copy = stored.get(point.id());
+      var difference =
+          copy == null
+              ? Optional.of("is missing")
+              : comparator.difference(point, copy).map(part -> "differs in its " + part);
+      var entry = verified.entry(scope, point);
+      if (difference.isEmpty()) {
+        verified.add(entry);
+      } else {
+        verified.invalidate(entry);
+        tally.found(
+            copy == null ? Mismatch.MISSING : Mismatch.CHANGED,
+            label(point.id()),
+            difference.get());
+        outdated.add(point);
+      }
+    }
+    return outdated;
+  }
+
+  /**
+   * Writes the points to the target. A batch that is too large or is rejected is split in half and
+   * retried, so that one bad point does not block the others.
+   */
+  private void upsert(List<JsonPoint> points) throws ImportException, InterruptedException {
+    if (points.size() == 1 || sizeBytes(points) <= BATCH_BYTES) {
+      try {
+        target.upsert(points);
+        tally.wrote(points.size());
+        return;
+      } catch (ImportException e) {
+        if (!isRejection(e, points)) {
+          throw e;
+        }
+        if (points.size() == 1) {
+          skip(points.getFirst(), e);
+          return;
+        }
+      }
+    }
+    for (var half : halves(points)) {
+      upsert(half);
+    }
+  }
+
+  /**
+   * Returns true if the failure means that the target rejected the points. A disconnect during an
+   * oversized request counts too, because a server may close the connection instead of reading such
+   * a request.
+   */
+  private static boolean isRejection(ImportException failure, List<JsonPoint> points) {
+    return failure.kind() == Kind.REJECTED
+        || failure.kind() == Kind.TOO_LARGE
+        || (failure.kind() == Kind.DISCONNECTED && sizeBytes(points) > BATCH_BYTES);
+  }
+
+  private void skip(JsonPoint point, ImportException cause) throws ImportException {
+    var advice =
+        point.sizeBytes() > BATCH_BYTES
+            ? " (it has %s KiB; check service.max_request_size_mb)"
+                .formatted(point.sizeBytes() >> 10)
+            : "";
+    if (tally.rejected(label(point.id()), cause.getMessage() + advice) > MAX_REJECTED_POINTS) {
+      throw cause;
+    }
+  }
+
+  private void delete(List<PointId> ids) throws ImportException, InterruptedException {
+    ids.forEach(id -> tally.found(Mismatch.EXTRA, label(id), "is only on the target"));
+    if (pass.writes() && !ids.isEmpty()) {
+      target.delete(ids);
+      tally.deleted(ids.size());
+    }
+  }
+
+  private String label(PointId id) {
+    return "point " + id + (target.shardKey().isNull() ? "" : " of shard key " + target.shardKey());
+  }
+
+  private static int sizeBytes(List<JsonPoint> points) {
+    return points.stream().mapToInt(JsonPoint::sizeBytes).sum();
+  }
+
+  private static <T> List<List<T>> halves(List<T> items) {
+    return List.of(
+        items.subList(0, items.size() / 2), items.subList(items.size() / 2, items.size()));
+  }
+}

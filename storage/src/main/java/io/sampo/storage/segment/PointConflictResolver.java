@@ -1,0 +1,99 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.PointStamps;
+import io.sampo.storage.model.ReplicatedPoint;
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.payload.PayloadEdit;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Reads rows as replicated point states and merges two states (last writer wins per field). */
+public final class PointConflictResolver {
+  private PointConflictResolver() {}
+
+  /** Reads a row's latest last-writer-wins timestamps. Writer thread only. */
+  public static PointStamps stamps(
+      Segment segment, int row, VectorSchema schema, UsageCounter tally) {
+    var alive = !segment.layout().tombstones();
+    var existence = segment.rows().stamp(row);
+    var stored = segment.updates().current().of(row);
+    return stored.hasCells()
+        ? FieldWriteTimestamps.decode(existence, alive, stored.read(tally).cells(), schema).stamps()
+        : new PointStamps(existence, alive, null, Map.of(), Map.of());
+  }
+
+  /** Reads the full state of a row: write timestamps, payload and vectors. */
+  public static ReplicatedPoint read(
+      PayloadVersions payloads, int row, VectorSchema schema, UsageCounter tally) {
+    var segment = payloads.segment();
+    var content = payloads.of(row).read(tally);
+    var alive = !segment.layout().tombstones();
+    var cells =
+        FieldWriteTimestamps.decode(segment.rows().stamp(row), alive, content.cells(), schema);
+    return new ReplicatedPoint(
+        segment.rows().id(row),
+        cells.stamps(),
+        content.payload(),
+        alive ? vectors(segment, row, schema, tally) : cells.vectors());
+  }
+
+  /** Reads all vectors of a row that is not a tombstone. */
+  public static Map<String, VectorValue> vectors(
+      Segment segment, int row, VectorSchema schema, UsageCounter tally) {
+    // Upserts use the same map class, which keeps the write path monomorphic for the JIT.
+    if (schema.fields().size() == 1) {
+      var field = schema.fields().getFirst();
+      var slot = segment.layout().slot(field);
+      return slot >= 0 && segment.rows().hasVector(row, slot)
+          ? Map.of(field.name(), segment.vector(slot, row, tally))
+          : Map.of();
+    }
+    var values = new LinkedHashMap<String, VectorValue>();
+    for (var field : schema.fields()) {
+      var slot = segment.layout().slot(field);
+      if (slot >= 0 && segment.rows().hasVector(row, slot)) {
+        values.put(field.name(), segment.vector(slot, row, tally));
+      }
+    }
+    return values;
+  }
+
+  /**
+   * Merges two versions of a point, taking the later write of each payload key and vector.
+   *
+   * @param stamps the already merged write timestamps of both
+   */
+  public static ReplicatedPoint joined(
+      ReplicatedPoint known, ReplicatedPoint incoming, PointStamps stamps) {
+    var vectors = new LinkedHashMap<>(known.vectors());
+    vectors.keySet().removeIf(name -> takesVector(known.stamps(), incoming.stamps(), name));
+    incoming
+        .vectors()
+        .forEach(
+            (name, value) -> {
+              if (takesVector(known.stamps(), incoming.stamps(), name)) {
+                vectors.put(name, value);
+              }
+            });
+    return new ReplicatedPoint(
+        known.id(), stamps, payload(known.payload(), known.stamps(), incoming), vectors);
+  }
+
+  /** Merges two payloads, taking the later write of each key. */
+  public static Payload payload(Payload known, PointStamps stamps, ReplicatedPoint incoming) {
+    if (known.isEmpty() && incoming.payload().isEmpty()) {
+      return known;
+    }
+    return PayloadEdit.join(
+        known,
+        incoming.payload(),
+        name -> incoming.stamps().ofKey(name).isAfter(stamps.ofKey(name)));
+  }
+
+  /** Returns true if the incoming state has the later write of the named vector. */
+  public static boolean takesVector(PointStamps known, PointStamps incoming, String name) {
+    return incoming.ofVector(name).isAfter(known.ofVector(name));
+  }
+}
