@@ -42,6 +42,15 @@ class ReshardingSimTest {
   }
 
   /**
+   * In this seed, a replica accepts a point while it misses a resharding. Its full copy is aborted
+   * before it is emptied, and recovery then tries a WAL delta.
+   */
+  @Test
+  void aWalDeltaDoesNotKeepPointsOfOtherShards() {
+    assertThat(run(4675, Set.of()).reshardings()).isPositive();
+  }
+
+  /**
    * The cutover must finish within the four seconds that writes may wait, regardless of the number
    * of shards.
    */

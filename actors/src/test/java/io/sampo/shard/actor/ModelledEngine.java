@@ -134,6 +134,9 @@ final class ModelledEngine implements ShardEngine {
       if (request instanceof ShardRead.MatchingIds(var filter)) {
         return request.respond(points.matching(filter).stream().map(PointRecord::id).toList());
       }
+      if (request instanceof ShardRead.Count count) {
+        return request.respond((long) points.matching(count.filter()).size());
+      }
       if (request instanceof ShardRead.Retrieve retrieve) {
         return request.respond(
             points.matching(Filter.must(new Condition.HasId(Set.copyOf(retrieve.ids())))));

@@ -1,6 +1,7 @@
 package io.sampo.shard.replication;
 
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import java.time.Duration;
@@ -21,6 +22,11 @@ public interface ReplicaMetadataView {
 
   /** Returns a test for point ids that hash to other shards, both before and after resharding. */
   Predicate<PointId> foreign(ReplicaId id);
+
+  /** Returns a filter for the points of other shards, or empty if there was no resharding. */
+  default Optional<Filter> foreignFilter(ReplicaId id) {
+    return Optional.empty();
+  }
 
   /** Returns the peers that have a replica of this collection awaiting recovery. */
   Set<PeerId> recovering(UUID collection);

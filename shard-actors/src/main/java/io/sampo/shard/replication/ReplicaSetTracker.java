@@ -4,6 +4,7 @@ import io.sampo.shard.core.ReplicaSetRules;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.schema.CollectionParams;
@@ -81,6 +82,11 @@ public final class ReplicaSetTracker {
   /** Returns a test for point ids that hash to other shards, both before and after resharding. */
   Predicate<PointId> foreign(ReplicaId id) {
     return committed.foreign(id);
+  }
+
+  /** Returns a filter for the points of other shards, or empty if there was no resharding. */
+  Optional<Filter> foreignFilter(ReplicaId id) {
+    return committed.foreignFilter(id);
   }
 
   /** Completes when this peer has applied the metadata index, or fails after {@code limit}. */

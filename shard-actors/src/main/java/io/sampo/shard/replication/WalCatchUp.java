@@ -13,7 +13,9 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.ShardRead;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +32,7 @@ public final class WalCatchUp {
   private static final long BATCH_BYTES = 8L << 20;
 
   private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration SCAN_TIMEOUT = Duration.ofSeconds(50);
 
   private final ReplicaRegistry replicas;
   private final ReplicaSetTracker sets;
@@ -54,7 +57,7 @@ public final class WalCatchUp {
     record CaughtUp(long operations, Optional<ReplicaState> yours) implements Result {}
 
     /**
-     * The source's WAL no longer has all missing operations, or they include points of other
+     * The source's WAL no longer has all missing operations, or either replica has points of other
      * shards. A full copy is needed.
      *
      * @param yours the local replica's state as the source peer sees it
@@ -121,11 +124,33 @@ public final class WalCatchUp {
                         ? CompletableFuture.completedFuture(logFailed(failure.get()))
                         : more
                             ? fetchBatch(source, id, sum)
-                            : local
-                                .settled()
-                                .thenApply(_ -> new Result.CaughtUp(sum, offer.yours())));
+                            : finish(id, local, new Result.CaughtUp(sum, offer.yours())));
       }
     };
+  }
+
+  /**
+   * Waits until the fetched operations are applied. A recovering replica that then still has points
+   * of other shards needs a full copy. It accepted them while it was partitioned during a
+   * resharding, so no other replica's WAL deletes them.
+   */
+  private CompletionStage<Result> finish(
+      ReplicaId id, ReplicaHandle local, Result.CaughtUp caughtUp) {
+    var foreign =
+        local.state() == ReplicaState.RECOVERY ? sets.foreignFilter(id).orElse(null) : null;
+    if (foreign == null) {
+      return local.settled().thenApply(_ -> caughtUp);
+    }
+    return local
+        .settled()
+        .thenCompose(
+            _ ->
+                local
+                    .data()
+                    .stored()
+                    .read(
+                        new ShardRead.Count(foreign, true), Deadline.in("Transfer", SCAN_TIMEOUT)))
+        .thenApply(count -> count == 0 ? caughtUp : new Result.WalTruncated(caughtUp.yours()));
   }
 
   /**

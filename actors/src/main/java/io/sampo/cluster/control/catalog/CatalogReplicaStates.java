@@ -5,6 +5,7 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.CommittedShardMetadata;
 import io.sampo.shard.replication.ReplicaMetadataView;
+import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
@@ -48,28 +49,33 @@ public record CatalogReplicaStates(Catalog catalog) implements ReplicaMetadataVi
 
   @Override
   public Predicate<PointId> foreign(ReplicaId id) {
+    var ring = reshardedRing(id).orElse(null);
+    return point -> ring != null && !ring.owner(point).equals(id.shard());
+  }
+
+  @Override
+  public Optional<Filter> foreignFilter(ReplicaId id) {
+    return reshardedRing(id).map(ring -> Filter.mustNot(ring.owns(id.shard())));
+  }
+
+  private Optional<HashRing> reshardedRing(ReplicaId id) {
     return catalog
         .state()
         .collection(id.collection())
         .filter(entry -> entry.ring() != 0 && entry.shardIds().contains(id.shard()))
-        .map(entry -> foreign(entry, id.shard()))
-        .orElse(_ -> false);
+        .map(entry -> ring(entry, id.shard()));
   }
 
   /**
-   * Returns a predicate that matches the points owned by another shard. During resharding, a point
-   * that is moving to or from this shard does not match.
+   * Returns the hash ring in which the shard also owns the points that are moving to or from it.
    */
-  private static Predicate<PointId> foreign(CollectionEntry entry, ShardId shard) {
+  private static HashRing ring(CollectionEntry entry, ShardId shard) {
     var change = entry.resharding();
-    var ring =
-        new HashRing(
-            ReshardingRules.shards(entry, entry.keyOf(shard).orElse(null)).stream()
-                .filter(
-                    other ->
-                        other.equals(shard) || change == null || other.value() != change.shard())
-                .toList());
-    return point -> !ring.owner(point).equals(shard);
+    return new HashRing(
+        ReshardingRules.shards(entry, entry.keyOf(shard).orElse(null)).stream()
+            .filter(
+                other -> other.equals(shard) || change == null || other.value() != change.shard())
+            .toList());
   }
 
   @Override
