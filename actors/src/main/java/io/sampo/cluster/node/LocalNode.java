@@ -263,7 +263,7 @@ public final class LocalNode {
 
   /** Starts recording cluster events and reporting to other peers, and returns the clients' API. */
   public OverviewApi startOverview(RequestHistory requests, Supplier<PeerResources> resources) {
-    return new NodeApiFactory(context, data).overview(cluster, requests, resources);
+    return new NodeApiFactory(context, data).overview(apis, cluster, requests, resources);
   }
 
   /**

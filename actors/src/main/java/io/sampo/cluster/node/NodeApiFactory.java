@@ -8,6 +8,7 @@ import io.sampo.cluster.control.membership.StandaloneClusterApi;
 import io.sampo.cluster.data.access.AuditLog;
 import io.sampo.cluster.data.collection.NodeDataApis;
 import io.sampo.cluster.data.hosting.TemporaryEngineFactory;
+import io.sampo.cluster.operations.balance.OwnZone;
 import io.sampo.cluster.operations.diagnostics.AuditSearch;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.diagnostics.LogControl;
@@ -82,6 +83,7 @@ final class NodeApiFactory {
             data.registry(),
             plane.gateway(),
             plane.peers(),
+            new OwnZone(catalog, self),
             plane.replicas(),
             data.replication(),
             data.host(),
@@ -146,7 +148,10 @@ final class NodeApiFactory {
   }
 
   OverviewApi overview(
-      ClusterApi cluster, RequestHistory requests, Supplier<PeerResources> resources) {
+      NodeDataApis apis,
+      ClusterApi cluster,
+      RequestHistory requests,
+      Supplier<PeerResources> resources) {
     var events = new ClusterEventLog(catalog.state(), plane.peers().known(), settings.clock());
     catalog.listen(state -> events.observe(state, plane.peers().known()));
     plane.observePeers(events::observe);
@@ -162,6 +167,7 @@ final class NodeApiFactory {
             events,
             requests,
             resources,
+            apis.readLatencies(),
             settings.nanoTime(),
             executors.management()));
   }

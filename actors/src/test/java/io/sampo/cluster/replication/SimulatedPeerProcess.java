@@ -211,6 +211,7 @@ final class SimulatedPeerProcess {
             line.replicas(),
             sets,
             lacks(SafetyMechanism.HANDOVER) ? endless() : view,
+            _ -> false,
             replication.writeCoordinator(),
             replication.deactivation(),
             new ReshardingWriteFence(catalog),

@@ -1,6 +1,7 @@
 package io.sampo.storage.model;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param usage the account to charge for I/O, or {@code null}
  * @param memory the request's reservation, for scratch space and the response
  * @param local restricts a retrieve, scroll, count or query to one local replica, or {@code null}
+ * @param missing collects the unavailable shards; if {@code null}, such a shard fails the read
  */
 public record ReadOptions(
     @Nullable Consistency consistency,
@@ -21,7 +23,8 @@ public record ReadOptions(
     @Nullable Set<String> readable,
     @Nullable UsageAccount usage,
     Reservation memory,
-    @Nullable LocalShard local) {
+    @Nullable LocalShard local,
+    @Nullable MissingShards missing) {
   /** The REST and gRPC header that carries the affinity value. */
   public static final String AFFINITY_HEADER = "x-qdrant-route-affinity";
 
@@ -38,24 +41,34 @@ public record ReadOptions(
       @Nullable Duration timeout,
       @Nullable String affinity,
       @Nullable Set<String> readable) {
-    this(consistency, timeout, affinity, readable, null, Reservation.UNLIMITED, null);
+    this(consistency, timeout, affinity, readable, null, Reservation.UNLIMITED, null, null);
   }
 
   /** Returns a copy that charges I/O to {@code account}, or this if it is {@code null}. */
   public ReadOptions chargedTo(@Nullable UsageAccount account) {
     return account == null
         ? this
-        : new ReadOptions(consistency, timeout, affinity, readable, account.open(), memory, local);
+        : new ReadOptions(
+            consistency, timeout, affinity, readable, account.open(), memory, local, missing);
   }
 
   /** Returns a copy that reserves memory from {@code reservation}. */
   public ReadOptions reserving(Reservation reservation) {
-    return new ReadOptions(consistency, timeout, affinity, readable, usage, reservation, local);
+    return new ReadOptions(
+        consistency, timeout, affinity, readable, usage, reservation, local, missing);
   }
 
   /** Returns a copy that reads only this peer's replica of a shard. */
   public ReadOptions restrictedTo(LocalShard shard) {
-    return new ReadOptions(consistency, timeout, affinity, readable, usage, memory, shard);
+    return new ReadOptions(consistency, timeout, affinity, readable, usage, memory, shard, missing);
+  }
+
+  /** Returns a copy that skips unavailable shards, or fails on them if the argument is null. */
+  public ReadOptions partial(@Nullable MissingShards collector) {
+    return Objects.equals(collector, missing)
+        ? this
+        : new ReadOptions(
+            consistency, timeout, affinity, readable, usage, memory, local, collector);
   }
 
   /** Throws {@code Forbidden} if the client may not read the collection that a query refers to. */

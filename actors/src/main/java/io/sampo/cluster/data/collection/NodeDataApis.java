@@ -9,6 +9,7 @@ import io.sampo.cluster.data.collection.change.CatalogCollectionsApi;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
 import io.sampo.cluster.data.collection.change.CollectionInfoCollector;
 import io.sampo.cluster.data.collection.change.ReshardingRequestHandler;
+import io.sampo.cluster.data.collection.routing.PeerReadLatency;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.cluster.data.collection.routing.ReshardingWriteFence;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
@@ -29,10 +30,12 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.points.ReplicaPointStreamer;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -46,7 +49,8 @@ public record NodeDataApis(
     PointsApi points,
     PointsApi internalPoints,
     InternalWriteService updates,
-    ShardRestoreWriter restoration) {
+    ShardRestoreWriter restoration,
+    Supplier<List<PeerReadLatency>> readLatencies) {
 
   /**
    * The collaborators and settings of the client APIs.
@@ -62,6 +66,7 @@ public record NodeDataApis(
       ReplicaRegistry replicas,
       MetadataGateway gateway,
       ClusterMembershipView peers,
+      Predicate<PeerId> inOwnZone,
       RemoteShardClient others,
       ReplicationComponents replication,
       ActorRef<ReplicaHost.Command> host,
@@ -89,6 +94,7 @@ public record NodeDataApis(
                 dependencies.others(),
                 dependencies.replication().sets(),
                 dependencies.peers(),
+                dependencies.inOwnZone(),
                 dependencies.replication().writeCoordinator(),
                 dependencies.replication().deactivation(),
                 new ReshardingWriteFence(dependencies.catalog()),
@@ -159,6 +165,7 @@ public record NodeDataApis(
                 dependencies.nanoTime())),
         points,
         updates,
-        new ShardRestoreWriter(collections, routes));
+        new ShardRestoreWriter(collections, routes),
+        routes::readLatencies);
   }
 }

@@ -1,6 +1,7 @@
 package io.sampo.cluster.operations.overview;
 
 import io.sampo.cluster.control.membership.ClusterStatus;
+import io.sampo.cluster.data.collection.routing.PeerReadLatency;
 import io.sampo.storage.model.PeerId;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ public record ClusterOverview(
    * @param registration empty on a standalone node
    * @param zone empty text if none is set
    * @param resources empty if the peer did not respond
+   * @param reads empty if no other peer has read from it recently
    */
   public record Peer(
       PeerId id,
@@ -29,5 +31,6 @@ public record ClusterOverview(
       boolean up,
       boolean draining,
       boolean listener,
-      Optional<PeerResources> resources) {}
+      Optional<PeerResources> resources,
+      Optional<PeerReadLatency> reads) {}
 }

@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.control.membership.TransferProgress;
+import io.sampo.cluster.data.collection.routing.PeerReadLatency;
 import io.sampo.cluster.operations.balance.BalancerState;
 import io.sampo.cluster.operations.diagnostics.ClusterResult;
 import io.sampo.cluster.operations.diagnostics.PeerQueries;
@@ -66,6 +67,7 @@ public final class OverviewService implements OverviewApi {
       ClusterEventLog events,
       RequestHistory requests,
       Supplier<PeerResources> resources,
+      Supplier<List<PeerReadLatency>> readLatencies,
       LongSupplier nanoTime,
       Executor executor) {}
 
@@ -116,7 +118,8 @@ public final class OverviewService implements OverviewApi {
   }
 
   private PeerReport localReport() {
-    return new PeerReport(dependencies.resources().get(), local.report());
+    return new PeerReport(
+        dependencies.resources().get(), local.report(), dependencies.readLatencies().get());
   }
 
   private CompletionStage<ClusterOverview> collectOverview() {
@@ -147,6 +150,9 @@ public final class OverviewService implements OverviewApi {
     var status = dependencies.cluster().status();
     var alive = Set.copyOf(dependencies.peers().alive());
     var balancer = BalancerState.of(catalog.keys());
+    var reads =
+        PeerReadLatency.combine(
+            reports.values().stream().flatMap(report -> report.reads().stream()));
     var peers =
         dependencies.peers().known().stream()
             .sorted(ReplicaSet.BY_ID)
@@ -159,7 +165,8 @@ public final class OverviewService implements OverviewApi {
                         alive.contains(peer),
                         balancer.draining().contains(peer),
                         balancer.traits(peer).listener(),
-                        Optional.ofNullable(reports.get(peer)).map(PeerReport::resources)))
+                        Optional.ofNullable(reports.get(peer)).map(PeerReport::resources),
+                        Optional.ofNullable(reads.get(peer.value()))))
             .toList();
     return new ClusterOverview(
         dependencies.self(),

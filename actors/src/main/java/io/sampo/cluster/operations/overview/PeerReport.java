@@ -1,6 +1,8 @@
 package io.sampo.cluster.operations.overview;
 
+import io.sampo.cluster.data.collection.routing.PeerReadLatency;
 import io.sampo.storage.shard.ShardSummary;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -10,8 +12,12 @@ import org.jspecify.annotations.Nullable;
  * One peer's part of the overview. Component names are wire format.
  *
  * @param replicas the open and the damaged replicas, by collection and shard
+ * @param reads the latencies of this peer's reads from other peers
  */
-record PeerReport(PeerResources resources, Map<UUID, Map<Integer, Replica>> replicas) {
+record PeerReport(
+    PeerResources resources,
+    Map<UUID, Map<Integer, Replica>> replicas,
+    List<PeerReadLatency> reads) {
   /**
    * The statistics of a replica.
    *

@@ -41,7 +41,9 @@ class CollectionSummarizerTest {
     }
     var unknown = PeerResources.Capacity.UNKNOWN;
     return new PeerReport(
-        new PeerResources(1, 0, unknown, unknown, unknown, 0, 0), Map.of(COLLECTION_ID, replicas));
+        new PeerResources(1, 0, unknown, unknown, unknown, 0, 0),
+        Map.of(COLLECTION_ID, replicas),
+        List.of());
   }
 
   private static ShardSummary total(Set<PeerId> alive, Map<PeerId, PeerReport> reports) {

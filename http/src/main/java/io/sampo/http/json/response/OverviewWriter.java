@@ -6,6 +6,7 @@ import io.sampo.cluster.control.membership.ClusterStatus;
 import io.sampo.cluster.control.membership.TransferProgress;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.access.Rights;
+import io.sampo.cluster.data.collection.routing.PeerReadLatency;
 import io.sampo.cluster.operations.overview.ClusterOverview;
 import io.sampo.cluster.operations.overview.CollectionOverview;
 import io.sampo.cluster.operations.overview.PeerResources;
@@ -50,7 +51,9 @@ public final class OverviewWriter {
         .field("zone", peer.zone().isEmpty() ? null : peer.zone())
         .field("up", peer.up())
         .field("draining", peer.draining())
-        .field("listener", peer.listener());
+        .field("listener", peer.listener())
+        .field("read_latency_sec", peer.reads().map(reads -> reads.nanos() / 1e9).orElse(null))
+        .field("slow", peer.reads().filter(PeerReadLatency::slow).isPresent());
     if (peer.resources().isPresent()) {
       fields.object("resources", to -> resources(peer.resources().orElseThrow(), to));
     } else {

@@ -44,7 +44,12 @@ public record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetri
         collection,
         () -> {
           options.checkLookup(collection);
-          return find(InputVectorResolver.lookedUp(routes, collection), request, options, deadline);
+          // Never partial: a response names the missing shards of the queried collection only.
+          return find(
+              InputVectorResolver.lookedUp(routes, collection),
+              request,
+              options.partial(null),
+              deadline);
         });
   }
 

@@ -145,7 +145,7 @@ public final class HedgedRead<T> {
   }
 
   /** Returns true if another replica might succeed after this error. */
-  private static boolean isRetryable(Rejection rejection) {
+  static boolean isRetryable(Rejection rejection) {
     return switch (rejection) {
       case Rejection.Timeout _,
           Rejection.ShardUnavailable _,

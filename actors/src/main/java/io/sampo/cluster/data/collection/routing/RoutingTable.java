@@ -7,6 +7,7 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -64,6 +65,12 @@ public final class RoutingTable {
   /** Returns the shard's router. There is one instance per shard. */
   public ShardRouter router(ReplicaId replica) {
     return routers.computeIfAbsent(replica, id -> new ShardRouter(id, dependencies));
+  }
+
+  /** Returns the latency of each peer that this one has recently read from. */
+  public List<PeerReadLatency> readLatencies() {
+    var ofShards = routers.values().stream().flatMap(router -> router.latencies().stream());
+    return List.copyOf(PeerReadLatency.combine(ofShards).values());
   }
 
   private void evictDeleted(CatalogState state) {

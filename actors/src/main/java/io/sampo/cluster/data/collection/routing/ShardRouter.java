@@ -20,15 +20,14 @@ import io.sampo.storage.shard.LocalShardView;
 import io.sampo.storage.shard.ReadWatermark;
 import io.sampo.storage.shard.ShardView;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,12 +40,14 @@ public final class ShardRouter {
    * The collaborators shared by all routers of a peer.
    *
    * @param here looks up a local replica, including damaged ones
+   * @param inOwnZone tells whether a peer has the same zone as this one
    */
   public record Dependencies(
       Function<ReplicaId, Optional<ReplicaHandle>> here,
       RemoteShardClient others,
       ReplicaSetTracker sets,
       ClusterMembershipView peers,
+      Predicate<PeerId> inOwnZone,
       WriteCoordinator lead,
       ReplicaDeactivator deactivation,
       ReshardingWriteFence gate,
@@ -57,11 +58,14 @@ public final class ShardRouter {
 
   private final ReplicaId id;
   private final Dependencies dependencies;
-  private final AtomicInteger turn = new AtomicInteger();
+  private final ReplicaSelector selector;
 
   public ShardRouter(ReplicaId id, Dependencies dependencies) {
     this.id = id;
     this.dependencies = dependencies;
+    selector =
+        new ReplicaSelector(
+            peer -> dependencies.others().view(peer, id), dependencies.scheduler()::nanoTime);
   }
 
   /** Returns a view for reading the shard from any one replica. Fails if none serves reads. */
@@ -99,7 +103,7 @@ public final class ShardRouter {
                     own.filter(replica -> replica.damage().isEmpty()).map(StartingReplicaView::new))
             .ifPresent(views::add);
       } else {
-        views.add(dependencies.others().view(peer, id));
+        views.add(selector.view(peer));
       }
     }
     if (views.isEmpty()) {
@@ -126,11 +130,25 @@ public final class ShardRouter {
         views, new ReadQuorum(Math.min(need.responses(), views.size()), need.majority()), spread);
   }
 
-  /** Returns a view for a client's read, which retries briefly during failover. */
+  /**
+   * Returns a view for a client's read, which retries briefly during failover. If the options allow
+   * partial results, an unavailable shard appears empty.
+   */
   public ShardView retryingView(ReadOptions options) {
     if (options.local() != null) {
       return localView();
     }
+    var missing = options.missing();
+    if (missing == null || dependencies.peers().isRemoved()) {
+      return requiredView(options);
+    }
+    return readers().isEmpty()
+        ? OptionalShardView.skip(id.shard(), missing)
+        : OptionalShardView.open(
+            id.shard(), () -> requiredView(options), missing, dependencies.scheduler());
+  }
+
+  private ShardView requiredView(ReadOptions options) {
     var serving =
         dependencies.sets().of(id).states().values().stream().anyMatch(ReplicaState::servesReads);
     if (!serving) {
@@ -184,25 +202,43 @@ public final class ShardRouter {
   }
 
   /**
-   * Orders replicas round-robin, with peers that are warming up or busy with recovery last. Reads
-   * with the same affinity key always get the same order.
+   * Orders replicas by latency and zone. Reads with the same affinity key always get the same
+   * order.
    */
   private List<PeerId> order(ReplicaSet set, @Nullable String affinity) {
     var peers = new ArrayList<>(set.states().keySet());
     if (affinity != null) {
       peers.sort(Comparator.comparingInt(peer -> (peer + "/" + affinity).hashCode()));
-    } else if (!peers.isEmpty()) {
-      Collections.rotate(peers, Math.floorMod(turn.getAndIncrement(), peers.size()));
-      var cold = peers.stream().filter(dependencies.peers()::isCold).toList();
-      peers.sort(Comparator.comparing(cold::contains));
-      peers.sort(Comparator.comparing(dependencies.sets().recovering(id)::contains));
+    } else {
+      var remote = readers(set).stream().filter(peer -> !peer.equals(set.self())).toList();
+      peers.removeAll(remote);
+      peers.addAll(0, selector.order(remote, this::tier));
     }
     return peers;
   }
 
+  private ReplicaSelector.Tier tier(PeerId peer) {
+    if (dependencies.sets().recovering(id).contains(peer)) {
+      return ReplicaSelector.Tier.RECOVERING;
+    }
+    if (dependencies.peers().isCold(peer)) {
+      return ReplicaSelector.Tier.WARMING_UP;
+    }
+    return dependencies.inOwnZone().test(peer)
+        ? ReplicaSelector.Tier.OWN_ZONE
+        : ReplicaSelector.Tier.OTHER_ZONE;
+  }
+
+  List<PeerReadLatency> latencies() {
+    return selector.latencies();
+  }
+
   /** Returns the live peers whose replicas serve reads. */
   public List<PeerId> readers() {
-    var set = dependencies.sets().of(id);
+    return readers(dependencies.sets().of(id));
+  }
+
+  private List<PeerId> readers(ReplicaSet set) {
     return set.states().entrySet().stream()
         .filter(replica -> replica.getValue().servesReads())
         .map(Map.Entry::getKey)

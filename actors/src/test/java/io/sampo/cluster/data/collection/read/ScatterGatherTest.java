@@ -77,6 +77,7 @@ class ScatterGatherTest {
             RemoteShardClient.none(),
             sets,
             peers,
+            _ -> false,
             new WriteCoordinator(sets, deactivation, SystemScheduler.INSTANCE),
             deactivation,
             new ReshardingWriteFence(catalog),

@@ -18,6 +18,7 @@ import io.sampo.shard.replication.ReplicaDeactivator;
 import io.sampo.shard.replication.ReplicaSetTracker;
 import io.sampo.shard.replication.WriteCoordinator;
 import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.MissingShards;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ReadOptions.Consistency;
@@ -79,6 +80,8 @@ class ShardRouterTest {
   private final List<PeerId> handedTo = new ArrayList<>();
   private final List<PeerId> viewed = new CopyOnWriteArrayList<>();
   private final Set<Object> cold = new HashSet<>();
+  private final Set<PeerId> ownZone = new HashSet<>();
+  private final Set<Object> alive = new HashSet<>(Set.of(SELF));
   private final ShardRouter router = router();
 
   private ShardRouter router() {
@@ -89,9 +92,11 @@ class ShardRouterTest {
                 getClass().getClassLoader(),
                 new Class<?>[] {ClusterMembershipView.class},
                 (_, method, arguments) ->
-                    method.getName().equals("isCold")
-                        ? cold.contains(arguments[0])
-                        : method.invoke(alone, arguments));
+                    switch (method.getName()) {
+                      case "isCold" -> cold.contains(arguments[0]);
+                      case "isAlive" -> alive.contains(arguments[0]);
+                      default -> method.invoke(alone, arguments);
+                    });
     var deactivation =
         new ReplicaDeactivator(
             sets,
@@ -108,6 +113,7 @@ class ShardRouterTest {
             new StubRemoteReplicas(),
             sets,
             peers,
+            ownZone::contains,
             new WriteCoordinator(sets, deactivation, SystemScheduler.INSTANCE),
             deactivation,
             new ReshardingWriteFence(catalog),
@@ -169,28 +175,53 @@ class ShardRouterTest {
     assertThat(router.view()).isSameAs(here);
   }
 
+  /** Returns the peers that two reads go to. Both are rejected, so latency plays no part. */
+  private List<Long> twoReads() {
+    alive.addAll(List.of(new PeerId(2), new PeerId(3)));
+    there = rejecting(new Rejection.BadInput("not measured"));
+    viewed.clear();
+    assertThat(patientCount()).isCompletedExceptionally();
+    assertThat(patientCount()).isCompletedExceptionally();
+    return viewed.stream().map(PeerId::value).toList();
+  }
+
   @Test
-  void aPeerThatWarmsUpIsReadLast() {
+  void aPeerInTheOwnZoneIsReadFirstUnlessItWarmsUp() {
     catalog.publish(state(2, Map.of(0, Map.of(2L, ACTIVE, 3L, ACTIVE))));
-    cold.add(new PeerId(2));
-    router.view();
-    router.view();
-    assertThat(viewed).extracting(PeerId::value).containsExactly(3L, 2L, 3L, 2L);
+    ownZone.add(new PeerId(3));
+    assertThat(twoReads()).containsExactly(3L, 3L);
+
+    cold.add(new PeerId(3));
+    assertThat(twoReads()).containsExactly(2L, 2L);
   }
 
   @Test
   void aPeerRecoveringAnotherShardIsReadLast() {
     var serving = Map.of(2L, ACTIVE, 3L, ACTIVE);
     catalog.publish(state(2, Map.of(0, serving, 1, Map.of(2L, DEAD, 3L, ACTIVE))));
-    router.view();
-    router.view();
-    assertThat(viewed).extracting(PeerId::value).containsExactly(3L, 2L, 3L, 2L);
+    assertThat(twoReads()).containsExactly(3L, 3L);
 
-    viewed.clear();
     catalog.publish(state(3, Map.of(0, serving, 1, serving)));
-    router.view();
-    router.view();
-    assertThat(viewed).extracting(PeerId::value).containsExactly(2L, 3L, 3L, 2L);
+    assertThat(twoReads()).containsExactlyInAnyOrder(2L, 3L);
+  }
+
+  @Test
+  void aPartialReadDoesNotWaitForPeersThatAreDown() {
+    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
+    var missing = MissingShards.create();
+
+    assertThat(patientCount(ReadOptions.DEFAULT.partial(missing))).isCompletedWithValue(0L);
+    assertThat(missing.ids()).containsExactly(0);
+    assertThat(viewed).isEmpty();
+  }
+
+  @Test
+  void aPartialReadSkipsAShardThatCannotMeetItsConsistency() {
+    catalog.publish(state(2, ACTIVE, ACTIVE, DEAD));
+    var missing = MissingShards.create();
+
+    assertThat(patientCount(OF_ALL.partial(missing))).isCompletedWithValue(0L);
+    assertThat(missing.ids()).containsExactly(0);
   }
 
   @Test
