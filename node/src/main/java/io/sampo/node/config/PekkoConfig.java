@@ -78,6 +78,9 @@ public final class PekkoConfig {
           "/system/singletonManagercoordinator",
           "/system/singletonManagercoordinator/coordinator");
 
+  /** Enough threads that parsing a few large requests does not delay all others. */
+  private static final int MIN_DISPATCHER_THREADS = 4;
+
   private static final String SERIALIZERS = "pekko.actor.serializers";
   private static final String BINDINGS = "pekko.actor.serialization-bindings";
 
@@ -120,7 +123,13 @@ public final class PekkoConfig {
 
   /** Returns the configuration of the data plane's actor system, which uses no remoting. */
   public static Config data(NodeSettings settings) {
-    return compose(local(settings), BASE);
+    var own = local(settings);
+    // Connections and their HTTP streams share one pool, so a request rarely changes threads.
+    var dispatcher = "pekko.actor.default-dispatcher";
+    own.put("pekko.io.tcp.worker-dispatcher", dispatcher);
+    own.put(dispatcher + ".executor", LazyWakeupPool.Configurator.class.getName());
+    own.put(dispatcher + ".fork-join-executor.parallelism-min", MIN_DISPATCHER_THREADS);
+    return compose(own, BASE);
   }
 
   /**
