@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lowers the priority of the JIT compiler threads. On a small machine, they can use half of the CPU
- * time whenever the workload changes.
+ * Lets request threads preempt the JIT compiler threads. The compilers keep a normal CPU share,
+ * because with less, a saturated server runs unoptimized code for much longer.
  */
 final class JitThreadPriority {
   private static final Logger LOG = LoggerFactory.getLogger(JitThreadPriority.class);
@@ -36,9 +36,7 @@ final class JitThreadPriority {
     try {
       var name = Files.readString(thread.resolve("comm"));
       long id = Long.parseLong(String.valueOf(thread.getFileName()));
-      if (name.startsWith("C2 Compiler")) {
-        ThreadPriority.COMPILER.assign(id);
-      } else if (name.startsWith("C1 Compiler")) {
+      if (name.startsWith("C2 Compiler") || name.startsWith("C1 Compiler")) {
         ThreadPriority.BULK.assign(id);
       }
     } catch (IOException e) {

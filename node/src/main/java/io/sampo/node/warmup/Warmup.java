@@ -174,15 +174,22 @@ public final class Warmup implements AutoCloseable {
     }
   }
 
-  private void round(WarmupClient client, boolean indexed) throws IOException {
+  private void round(WarmupClient client, boolean indexed)
+      throws IOException, InterruptedException {
     var cpuBefore = ForegroundCpuClock.now();
     long end = System.nanoTime() + ROUND.toNanos();
     double grpcShare = clients.grpcShare();
     int sent = 0;
     while (System.nanoTime() - end < 0 && clients.searches() == countedClientSearches) {
+      long start = System.nanoTime();
       sent += client.search(grpcShare);
       if (progress.indexedSearches() + sent >= SEARCHES_BEFORE_READY) {
         ready.complete(null);
+      }
+      if (ready.isDone()) {
+        // Leave half of the time to the JIT compiler. A long pause would not help, because the
+        // compiler drops queued methods that are no longer called.
+        var _ = closed.await(System.nanoTime() - start, TimeUnit.NANOSECONDS);
       }
     }
     progress = progress.plus(sent, indexed, ForegroundCpuClock.now().minus(cpuBefore));

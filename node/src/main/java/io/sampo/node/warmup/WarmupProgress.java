@@ -16,7 +16,7 @@ record WarmupProgress(long searches, long indexedSearches, Duration cpu) {
    * The total number of warm-up searches. This is enough for the JIT to optimize code that runs
    * only once per request.
    */
-  static final long SEARCHES = 14_000;
+  static final long SEARCHES = 20_000;
 
   /**
    * The number of warm-up searches that must run on a fully built index. Few are needed, because
@@ -28,10 +28,10 @@ record WarmupProgress(long searches, long indexedSearches, Duration cpu) {
    * The CPU time after which the warm-up stops. It is below the documented 20 s, because JIT
    * compilations that are still queued also use CPU.
    */
-  static final Duration MAX_CPU = Duration.ofSeconds(17);
+  static final Duration MAX_CPU = Duration.ofSeconds(19);
 
   /** The part of the CPU time that may be spent while most vectors are unindexed. */
-  static final Duration MAX_CPU_WITHOUT_INDEX = Duration.ofSeconds(12);
+  static final Duration MAX_CPU_WITHOUT_INDEX = Duration.ofSeconds(17);
 
   WarmupProgress plus(long more, boolean indexed, Duration cost) {
     return new WarmupProgress(

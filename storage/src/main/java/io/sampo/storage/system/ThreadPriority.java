@@ -18,9 +18,6 @@ public enum ThreadPriority {
   /** A thread priority with a normal CPU share but a long time slice, so requests preempt it. */
   BULK(0),
 
-  /** A third of a normal thread's CPU share; less would prolong JIT warm-up on a busy server. */
-  COMPILER(5),
-
   /** A tenth of a normal thread's CPU share. */
   BACKGROUND(10);
 
