@@ -139,6 +139,7 @@ public final class GrpcServer {
     return settings
         .withEnableHttp2(true)
         .withMaxConnections(MAX_CONNECTIONS)
+        .withBacklog(MAX_CONNECTIONS) // a client that finds the queue full retries a second later
         .withParserSettings(
             settings.getParserSettings().withMaxHeaderValueLength(MAX_HEADER_VALUE_BYTES))
         .withSocketOptions(List.of(new TcpKeepAlive()))

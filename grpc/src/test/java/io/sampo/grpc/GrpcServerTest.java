@@ -201,8 +201,8 @@ class GrpcServerTest {
     var call = channel.newCall(method, CallOptions.DEFAULT);
     var requests = ClientCalls.asyncBidiStreamingCall(call, into(statuses));
     requests.onNext(io.grpc.health.v1.HealthCheckRequest.getDefaultInstance());
-    assertHealthCheckSucceeds(); // a round trip, so that the message arrives before the end of the
-    // request
+    // A round trip, so that the message arrives before the end of the request.
+    assertHealthCheckSucceeds();
     requests.onCompleted();
 
     assertThat(statuses.poll(20, TimeUnit.SECONDS)).isNotNull();
@@ -220,20 +220,57 @@ class GrpcServerTest {
         .isEqualTo(io.grpc.health.v1.HealthCheckResponse.ServingStatus.SERVING);
   }
 
-  @Test
-  void streamsAcceptAFewKibAfterDecompression() {
+  @ParameterizedTest
+  @ValueSource(strings = {"identity", "gzip"})
+  void streamsAcceptAFewKibAfterDecompression(String encoding) {
     var request =
         io.grpc.health.v1.HealthCheckRequest.newBuilder().setService("x".repeat(100_000)).build();
-    // A reset in the middle of a request can cost the connection, so other tests must not share it.
-    var own = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
-    var health = io.grpc.health.v1.HealthGrpc.newBlockingStub(own);
+    var health = io.grpc.health.v1.HealthGrpc.newBlockingStub(channel).withCompression(encoding);
 
-    assertThatThrownBy(() -> health.withCompression("gzip").watch(request).next())
-        .hasMessageContainingAll("RESOURCE_EXHAUSTED", "4096 bytes");
-    // The server resets a stream that is still sending, and the reset may arrive before the status.
     assertThatThrownBy(() -> health.watch(request).next())
-        .hasMessageMatching("(RESOURCE_EXHAUSTED|CANCELLED).*");
-    own.shutdownNow();
+        .hasMessageContainingAll("RESOURCE_EXHAUSTED", "4096 bytes");
+  }
+
+  /** The requests are larger than a stream's flow control window, and together the connection's. */
+  @ParameterizedTest
+  @CsvSource({
+    "grpc.health.v1.Health/Watch, RESOURCE_EXHAUSTED",
+    "grpc.health.v1.Health/Check, RESOURCE_EXHAUSTED",
+    "grpc.reflection.v1.ServerReflection/ServerReflectionInfo, RESOURCE_EXHAUSTED",
+    "qdrant.Points/Guess, UNIMPLEMENTED"
+  })
+  void clientThatIsStillSendingReceivesTheStatus(String name, Status.Code expected) {
+    var method = PointsGrpc.getCountMethod().toBuilder().setFullMethodName(name).build();
+    var request = Points.CountPoints.newBuilder().setCollectionName("x".repeat(1 << 20)).build();
+    var options = CallOptions.DEFAULT.withDeadlineAfter(Duration.ofMinutes(1));
+    for (int i = 0; i < 12; i++) {
+      var failure = failure(() -> ClientCalls.blockingUnaryCall(channel, method, options, request));
+      assertThat(failure.getStatus().getCode()).as(failure.getMessage()).isEqualTo(expected);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "grpc.health.v1.Health/Watch, RESOURCE_EXHAUSTED",
+    "qdrant.Points/Guess, UNIMPLEMENTED"
+  })
+  void clientThatNeverEndsItsRequestReceivesTheStatus(String name, Status.Code expected) {
+    var method =
+        PointsGrpc.getCountMethod().toBuilder()
+            .setFullMethodName(name)
+            .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+            .build();
+    var call =
+        ClientCalls.blockingBidiStreamingCall(
+            channel, method, CallOptions.DEFAULT.withDeadlineAfter(Duration.ofMinutes(1)));
+
+    assertThatThrownBy(
+            () -> {
+              call.write(
+                  Points.CountPoints.newBuilder().setCollectionName("x".repeat(5000)).build());
+              call.read();
+            })
+        .hasMessageStartingWith(expected.name());
   }
 
   @Test

@@ -22,8 +22,13 @@ final class BodyBuffer {
   private byte[] bytes;
   private int size;
 
-  /** The error if the memory budget ran out. The rest of the body is then read and dropped. */
-  private @Nullable RejectedException rejection;
+  /**
+   * The error if the body is too large or memory ran out. The rest is then read and dropped, so
+   * that a client that is still sending sees the response.
+   */
+  private @Nullable RuntimeException rejection;
+
+  private long droppedBytes;
 
   /** Creates a buffer with capacity {@code reservedBytes}, which {@code memory} already covers. */
   BodyBuffer(int reservedBytes, int maxBytes, Reservation memory) {
@@ -38,15 +43,20 @@ final class BodyBuffer {
 
   BodyBuffer append(ByteString part) {
     int length = part.length();
+    if (rejection != null) {
+      droppedBytes += length;
+      if (droppedBytes > RequestBodyReader.MAX_DISCARDED_BYTES) {
+        throw rejection;
+      }
+      return this;
+    }
     try {
       reserve(length);
-    } catch (RejectedException e) {
+      part.asByteBuffer().get(bytes, size, length);
+    } catch (RejectedException | RequestErrorException e) {
       rejection = e;
       bytes = new byte[0];
       memory.shrink(Long.MAX_VALUE);
-    }
-    if (rejection == null) {
-      part.asByteBuffer().get(bytes, size, length);
     }
     size += length;
     return this;
@@ -74,7 +84,7 @@ final class BodyBuffer {
     if (size + (long) length > maxBytes) {
       throw overflow();
     }
-    if (rejection == null && size + length > bytes.length) {
+    if (size + length > bytes.length) {
       int doubled = (int) Math.min(maxBytes, Math.max(FIRST_BYTES, 2L * bytes.length));
       int capacity = Math.max(size + length, doubled);
       resize(capacity);

@@ -18,7 +18,7 @@ import org.apache.pekko.stream.javadsl.Sink;
  */
 final class RequestBodyReader {
   /** Largest unneeded body that is drained. For a larger one, the connection is closed instead. */
-  private static final long MAX_DISCARDED_BYTES = 256L << 20;
+  static final long MAX_DISCARDED_BYTES = 256L << 20;
 
   private final int maxBytes;
   private final Duration idleTimeout;

@@ -136,6 +136,7 @@ public final class RestServer {
         .withDefaultHostHeader(Host.create("localhost"))
         .withServerHeader(Optional.empty())
         .withPipeliningLimit(PIPELINED_REQUESTS)
+        .withBacklog(MAX_CONNECTIONS) // a client that finds the queue full retries a second later
         .withMaxConnections(MAX_CONNECTIONS);
   }
 }

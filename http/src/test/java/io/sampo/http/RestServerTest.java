@@ -258,11 +258,27 @@ class RestServerTest {
       var out = socket.getOutputStream();
       out.write(
           ("PUT /collections/c/points HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n"
-                  + "20000\r\n"
-                  + " ".repeat(0x20000)
+                  + Integer.toHexString(MAX_BODY_BYTES + 1)
+                  + "\r\n"
+                  + " ".repeat(MAX_BODY_BYTES + 1)
                   + "\r\n")
               .getBytes(UTF_8));
       out.flush();
+      assertThat(firstLine(socket.getInputStream())).contains(" 400 ");
+    }
+  }
+
+  /** The body is larger than the socket buffers, and the client reads only after sending it. */
+  @Test
+  void clientThatIsStillSendingChunksReceivesTheError() throws Exception {
+    try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
+      var head =
+          "PUT /collections/c/points HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n";
+      var chunk = "4000\r\n" + " ".repeat(0x4000) + "\r\n";
+
+      socket.getOutputStream().write((head + chunk.repeat(1200) + "0\r\n\r\n").getBytes(UTF_8));
+
       assertThat(firstLine(socket.getInputStream())).contains(" 400 ");
     }
   }

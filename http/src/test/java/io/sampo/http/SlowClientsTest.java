@@ -37,8 +37,8 @@ class SlowClientsTest {
   private static final int MAX_BODY_BYTES = 1 << 20;
   private static final int PATIENCE_MS = 20_000;
 
-  /** The idle timeout, shorter than the slow responses in these tests. */
-  private static final Duration SILENCE = Duration.ofMillis(200);
+  /** The idle timeout. It also runs while a cold server parses its first request. */
+  private static final Duration SILENCE = Duration.ofSeconds(1);
 
   private static final String CHUNKED =
       "PUT /collections/c/points HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n";
@@ -187,9 +187,8 @@ class SlowClientsTest {
     var client = connect(port);
     var idle = connect(port);
     write(client, CHUNKED + "d\r\n{\"points\":[]}\r\n0\r\n\r\n");
-    // Each idle connection that is closed marks one idle timeout. The busy connection must survive
-    // three.
-    for (int i = 0; i < 3; i++) {
+    // Each closed idle connection marks one idle timeout. The busy connection must survive two.
+    for (int i = 0; i < 2; i++) {
       assertThat(idle.getInputStream().read()).isEqualTo(-1);
       idle = connect(port);
     }

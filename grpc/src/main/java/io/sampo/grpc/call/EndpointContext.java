@@ -5,7 +5,6 @@ import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.grpc.error.GrpcStatusMapper;
 import io.sampo.storage.memory.MemoryBudget;
 import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -95,8 +94,8 @@ public record EndpointContext(
     return Integer.parseInt(errorResponse.getHeader(STATUS).orElseThrow().value());
   }
 
-  static CompletionStage<HttpResponse> notGrpc() {
-    return CompletableFuture.completedFuture(
-        HttpResponse.create().withStatus(StatusCodes.UNSUPPORTED_MEDIA_TYPE));
+  CompletionStage<HttpResponse> notGrpc(HttpRequest request) {
+    return RequestDrain.discard(request, this)
+        .thenApply(_ -> HttpResponse.create().withStatus(StatusCodes.UNSUPPORTED_MEDIA_TYPE));
   }
 }

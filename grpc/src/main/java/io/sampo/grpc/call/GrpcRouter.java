@@ -8,7 +8,6 @@ import io.sampo.cluster.data.access.Rights;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.grpc.GrpcServiceException;
@@ -41,10 +40,7 @@ public final class GrpcRouter implements Function<HttpRequest, CompletionStage<H
     String path = request.getUri().path();
     var method = methods.get(path);
     if (method != null && method.access() == RequiredAccess.OPEN) {
-      return method
-          .endpoint()
-          .handle(request, Rights.ALL)
-          .exceptionally(EndpointContext::errorResponse);
+      return dispatch(method, request, Rights.ALL);
     }
     return security
         .authenticate(
@@ -61,11 +57,17 @@ public final class GrpcRouter implements Function<HttpRequest, CompletionStage<H
                   case AuthResult.Authenticated(var rights) ->
                       method == null
                           ? fail(request, Status.UNIMPLEMENTED, "there is no method " + path)
-                          : method
-                              .endpoint()
-                              .handle(request, rights)
-                              .exceptionally(EndpointContext::errorResponse);
+                          : dispatch(method, request, rights);
                 });
+  }
+
+  /** Calls the endpoint, which fails without reading a request whose encoding is unsupported. */
+  private CompletionStage<HttpResponse> dispatch(
+      RegisteredMethod method, HttpRequest request, Rights rights) {
+    return method
+        .endpoint()
+        .handle(request, rights)
+        .exceptionallyCompose(failure -> fail(request, failure));
   }
 
   private CompletionStage<HttpResponse> fail(HttpRequest request, Status status, String text) {
@@ -73,10 +75,9 @@ public final class GrpcRouter implements Function<HttpRequest, CompletionStage<H
   }
 
   private CompletionStage<HttpResponse> fail(HttpRequest request, Throwable failure) {
-    request.discardEntityBytes(context.system());
     var response = EndpointContext.errorResponse(failure);
     context.audit(request, EndpointContext.status(response), null);
-    return CompletableFuture.completedFuture(response);
+    return RequestDrain.discard(request, context).thenApply(_ -> response);
   }
 
   private GrpcCallHandler endpoint(GrpcMethod method) {

@@ -16,6 +16,7 @@ import org.apache.pekko.grpc.Trailers;
 import org.apache.pekko.grpc.javadsl.GrpcMarshalling;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.javadsl.Framing;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.scaladsl.Framing.FramingException;
@@ -41,22 +42,35 @@ final class StreamEndpoint<Q, A extends MessageLite> implements GrpcCallHandler 
             (reader, writer) ->
                 CompletableFuture.completedFuture(
                     GrpcMarshalling.marshalStream(
-                        method.handler().apply(messages(request, reader)),
+                        responses(request, reader),
                         new ResponseSerializer<>(),
                         writer,
                         context.system(),
                         _ -> failure -> new Trailers(GrpcStatusMapper.of(failure).status()))))
-        .orElseGet(EndpointContext::notGrpc);
+        .orElseGet(() -> context.notGrpc(request));
+  }
+
+  /** Runs the method. A failure is delayed until the rest of the request has been discarded. */
+  private Source<A, NotUsed> responses(HttpRequest request, GrpcProtocolReader reader) {
+    var drain = new RequestDrain();
+    var body = drain.attachTo(RequestDrain.boundedBody(request, context));
+    return method
+        .handler()
+        .apply(messages(body, reader))
+        .recoverWithRetries(
+            1,
+            new PFBuilder<Throwable, Source<A, NotUsed>>()
+                .matchAny(
+                    failure ->
+                        Source.completionStage(drain.whenDrained())
+                            .flatMapConcat(_ -> Source.<A>failed(failure)))
+                .build());
   }
 
   /** Decodes the request stream. Pekko gRPC's reader is not used because it has no size limit. */
-  private Source<Q, NotUsed> messages(HttpRequest request, GrpcProtocolReader reader) {
+  private Source<Q, NotUsed> messages(Source<ByteString, NotUsed> body, GrpcProtocolReader reader) {
     boolean gzip = reader.messageEncoding().name().equals("gzip");
-    return request
-        .entity()
-        .withoutSizeLimit()
-        .getDataBytes()
-        .via(Framing.lengthField(Integer.BYTES, 1, MAX_MESSAGE_BYTES, ByteOrder.BIG_ENDIAN))
+    return body.via(Framing.lengthField(Integer.BYTES, 1, MAX_MESSAGE_BYTES, ByteOrder.BIG_ENDIAN))
         .mapError(FramingException.class, _ -> GrpcFrameCodec.tooLarge(MAX_MESSAGE_BYTES))
         .map(
             frame ->
@@ -65,8 +79,7 @@ final class StreamEndpoint<Q, A extends MessageLite> implements GrpcCallHandler 
                     gzip,
                     MAX_MESSAGE_BYTES,
                     new AllocationCharger(Reservation.UNLIMITED)))
-        .map(message -> method.parser().parseFrom(GrpcFrameCodec.reader(message)))
-        .mapMaterializedValue(_ -> NotUsed.getInstance());
+        .map(message -> method.parser().parseFrom(GrpcFrameCodec.reader(message)));
   }
 
   private record ResponseSerializer<A extends MessageLite>() implements ProtobufSerializer<A> {

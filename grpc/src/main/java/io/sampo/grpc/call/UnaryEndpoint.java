@@ -45,12 +45,6 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements GrpcCallHandler {
   private static final Trailer DONE =
       Trailer.create().addHeader(RawHeader.create(EndpointContext.STATUS, "0"));
 
-  /**
-   * An oversized request is drained up to this multiple of the size limit, so that the client
-   * receives the error instead of a stream reset.
-   */
-  private static final int MAX_DRAIN_FACTOR = 4;
-
   /** How long a client may stall in mid-request before the call fails and frees its memory. */
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
@@ -73,7 +67,7 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements GrpcCallHandler {
   public CompletionStage<HttpResponse> handle(HttpRequest request, Rights rights) {
     return GrpcMarshalling.<HttpResponse>negotiated(
             request, (reader, writer) -> handle(request, rights, reader, writer))
-        .orElseGet(EndpointContext::notGrpc);
+        .orElseGet(() -> context.notGrpc(request));
   }
 
   private CompletionStage<HttpResponse> handle(
@@ -172,10 +166,7 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements GrpcCallHandler {
     if (request.entity() instanceof HttpEntity.Strict strict) {
       return receiver.accept(strict.getData()).thenApply(FrameReceiver::frame);
     }
-    return request
-        .entity()
-        .withSizeLimit((long) MAX_DRAIN_FACTOR * context.maxMessageBytes())
-        .getDataBytes()
+    return RequestDrain.boundedBody(request, context)
         .idleTimeout(IDLE_TIMEOUT)
         .runWith(Sink.foldAsync(receiver, FrameReceiver::accept), context.materializer())
         .thenApply(FrameReceiver::frame);

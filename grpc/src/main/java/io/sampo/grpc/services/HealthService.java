@@ -70,12 +70,8 @@ public final class HealthService {
 
   /** Sends the status at once, and again whenever it changes. */
   private Source<HealthCheckResponse, NotUsed> watch(Source<HealthCheckRequest, NotUsed> requests) {
-    // Wait for the end of the request stream. Cancelling the stream earlier makes Pekko reset it,
-    // and also fails the whole connection if a status message is already queued.
     return requests
-        .grouped(2)
         .take(1)
-        .map(List::getFirst)
         .flatMapConcat(
             request ->
                 isKnown(request) ? changes() : Source.single(status(ServingStatus.SERVICE_UNKNOWN)))
