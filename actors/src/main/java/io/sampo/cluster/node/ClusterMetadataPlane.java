@@ -9,6 +9,7 @@ import io.sampo.cluster.control.coordinator.CoordinatorRelay;
 import io.sampo.cluster.control.coordinator.CoordinatorRequest;
 import io.sampo.cluster.control.coordinator.MetadataGateway;
 import io.sampo.cluster.control.coordinator.PeerProtocolCheck;
+import io.sampo.cluster.control.coordinator.ScheduledWork;
 import io.sampo.cluster.control.formation.ControlPlane;
 import io.sampo.cluster.control.formation.Heartbeat;
 import io.sampo.cluster.control.formation.HeartbeatSender;
@@ -95,6 +96,7 @@ final class ClusterMetadataPlane implements MetadataPlane {
   private final RecoveryAndBalancerWiring care;
   private volatile boolean removed;
   private volatile boolean cold;
+  private volatile ScheduledWork scheduled = ScheduledWork.NONE;
 
   /**
    * Starts heartbeats, membership and the coordinator's Pekko cluster on a running Raft group.
@@ -256,6 +258,11 @@ final class ClusterMetadataPlane implements MetadataPlane {
   }
 
   @Override
+  public void supervise(ScheduledWork work, Executor executor) {
+    scheduled = work;
+  }
+
+  @Override
   public PeerQueries queries(PeerId self, Executor executor) {
     return new NetworkPeerQueries(network, metadata, peers, self, executor);
   }
@@ -396,6 +403,7 @@ final class ClusterMetadataPlane implements MetadataPlane {
             peers,
             care.recoveries(),
             care::balance,
+            () -> scheduled,
             readers,
             settings)
         .start(system);

@@ -4,6 +4,7 @@ import io.sampo.cluster.control.coordinator.CollectionSupervisor;
 import io.sampo.cluster.control.coordinator.Coordinator;
 import io.sampo.cluster.control.coordinator.MetadataGateway;
 import io.sampo.cluster.control.coordinator.PeerProtocolCheck;
+import io.sampo.cluster.control.coordinator.ScheduledWork;
 import io.sampo.cluster.control.coordinator.SupervisorShardRegion;
 import io.sampo.cluster.control.journal.RaftJournalExtension;
 import io.sampo.cluster.control.journal.RaftProposalClient;
@@ -37,6 +38,7 @@ record ControlClusterActors(
     ClusterMembershipView peers,
     RecoveryScheduler.Dependencies recoveries,
     Supplier<CompletionStage<Void>> balance,
+    Supplier<ScheduledWork> scheduled,
     PeerProtocolCheck readers,
     LocalNode.Settings settings) {
   /** How long an idle collection supervisor lives; enough to outlast a coordinator failover. */
@@ -53,6 +55,7 @@ record ControlClusterActors(
                 metadata.catalog(),
                 recoveries,
                 new PeerReshardingClient(others, metadata.catalog(), gateway, peers),
+                scheduled,
                 SUPERVISOR_IDLE_TIMEOUT));
     var singletons = ClusterSingleton.get(system);
     singletons.init(SingletonActor.of(BalancerActor.create(balance), "balancer"));

@@ -2,6 +2,7 @@ package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.control.coordinator.ScheduledWork;
 import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.control.membership.CollectionClusterReporter;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
@@ -82,6 +83,9 @@ interface MetadataPlane {
   default PeerQueries queries(PeerId self, Executor executor) {
     return PeerQueries.STANDALONE;
   }
+
+  /** Starts running the work whenever it is due, until {@code executor} is shut down. */
+  void supervise(ScheduledWork work, Executor executor);
 
   /** Returns access to the files of remote replicas, or empty on a standalone node. */
   Optional<RemoteFileDownloader> files();

@@ -16,6 +16,7 @@ import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
-/** Runs diagnostic queries over the peer network; {@code executor} encodes and decodes them. */
+/** Runs queries over the peer network; {@code executor} encodes and decodes them. */
 record NetworkPeerQueries(
     PeerNetwork network,
     ClusterStateHolder metadata,
@@ -75,6 +76,23 @@ record NetworkPeerQueries(
                     responses,
                     others.stream().filter(peer -> !responses.containsKey(peer)).toList()),
             executor);
+  }
+
+  @Override
+  public boolean canAsk(PeerId peer) {
+    return addressOf(peer).isPresent();
+  }
+
+  @Override
+  public <Q, A> CompletionStage<A> ask(
+      PeerId peer, PeerQueries.Type<Q, A> type, Q request, Duration timeout) {
+    return addressOf(peer)
+        .map(address -> network.ask(address, type.service(), encode(request), timeout))
+        .orElseGet(
+            () ->
+                CompletableFuture.failedStage(
+                    new ConnectException("it is down or runs an earlier version")))
+        .thenApplyAsync(bytes -> decode(bytes, type.response()), executor);
   }
 
   /** Returns the peer's address if it is alive and its release serves these queries. */

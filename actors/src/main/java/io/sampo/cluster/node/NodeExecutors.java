@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * The node's thread pools, separated by workload so that none starves another: reads and searches,
  * management requests, applying updates, flushes, optimization, optimization on idle cores, short
- * chores, opening shards, joins, waiting for other peers, snapshot copies and resharding.
+ * chores, opening shards, joins, waiting for other peers, snapshot copies, backup files and
+ * resharding.
  */
 record NodeExecutors(
     ThreadPoolExecutor reads,
@@ -27,6 +28,7 @@ record NodeExecutors(
     ExecutorService joins,
     ExecutorService gathers,
     ExecutorService copies,
+    ExecutorService backups,
     ExecutorService moves) {
 
   /** The limit on flush threads; the disk gains little from more concurrent fsyncs. */
@@ -70,6 +72,7 @@ record NodeExecutors(
         pool("joins", 1),
         Executors.newVirtualThreadPerTaskExecutor(),
         pool("copies", COPY_THREADS, ThreadPriority.BULK),
+        pool("backups", COPY_THREADS, ThreadPriority.BULK),
         pool("moves", Math.max(1, readThreads / 2), ThreadPriority.BULK));
   }
 
@@ -108,6 +111,7 @@ record NodeExecutors(
         List.of(
             moves,
             copies,
+            backups,
             gathers,
             joins,
             opens,

@@ -6,6 +6,7 @@ import io.sampo.cluster.control.coordinator.CoordinatorClient;
 import io.sampo.cluster.control.coordinator.CoordinatorRequest;
 import io.sampo.cluster.control.coordinator.MetadataGateway;
 import io.sampo.cluster.control.coordinator.PeerProtocolCheck;
+import io.sampo.cluster.control.coordinator.ScheduledWork;
 import io.sampo.cluster.control.journal.RaftJournalExtension;
 import io.sampo.cluster.control.journal.RaftLeaderClient;
 import io.sampo.cluster.control.journal.RaftProposalClient;
@@ -44,6 +45,7 @@ record StandaloneMetadataPlane(
     CompletionStage<Void> recovered)
     implements MetadataPlane {
   private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration SCHEDULE_POLL = Duration.ofSeconds(1);
 
   static StandaloneMetadataPlane start(
       ActorSystem<?> system,
@@ -106,6 +108,15 @@ record StandaloneMetadataPlane(
                     .execute(() -> check(group, done));
               }
             });
+  }
+
+  /** A standalone node has no supervisors, so a timer starts the work. */
+  @Override
+  public void supervise(ScheduledWork work, Executor executor) {
+    SystemScheduler.INSTANCE.repeat(
+        SCHEDULE_POLL,
+        executor,
+        () -> work.dueCollections(metadata.catalog().state()).forEach(work::startDue));
   }
 
   @Override

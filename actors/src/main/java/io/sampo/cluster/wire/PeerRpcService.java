@@ -32,7 +32,9 @@ public enum PeerRpcService {
   /** A request for a peer's resource usage and replica sizes. */
   OVERVIEW(14, Lane.BULK),
   /** A request for a peer's recent request rates and latencies. */
-  REQUEST_HISTORY(15, Lane.BULK);
+  REQUEST_HISTORY(15, Lane.BULK),
+  /** A request for a peer's part in a backup or restore. */
+  BACKUP(16, Lane.BULK);
 
   /** A class of traffic with its own connection, so that large messages never delay small ones. */
   enum Lane {
@@ -78,7 +80,8 @@ public enum PeerRpcService {
           MEMORY_REPORT,
           AUDIT_SEARCH,
           OVERVIEW,
-          REQUEST_HISTORY ->
+          REQUEST_HISTORY,
+          BACKUP ->
           false;
     };
   }

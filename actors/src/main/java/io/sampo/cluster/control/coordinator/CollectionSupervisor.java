@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -19,9 +20,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * The Cluster Sharding entity that runs the long workflows of one collection: resharding and the
- * recovery of Dead replicas. It reads its peer's copy of the catalog and proposes changes like any
- * client, so it has no durable state. It passivates when the coordinator stops waking it.
+ * The Cluster Sharding entity that runs the long workflows of one collection: resharding, scheduled
+ * backups and the recovery of Dead replicas. It reads its peer's copy of the catalog and proposes
+ * changes like any client, so it has no durable state. It passivates when the coordinator stops
+ * waking it.
  */
 public final class CollectionSupervisor {
   /** How often the catalog and the recovery backoffs are checked between wake-ups. */
@@ -54,6 +56,7 @@ public final class CollectionSupervisor {
       Catalog catalog,
       RecoveryScheduler.Dependencies recoveries,
       ReshardingPort reshardings,
+      Supplier<ScheduledWork> scheduled,
       Duration idleTimeout) {}
 
   private final ActorContext<Command> context;
@@ -126,6 +129,7 @@ public final class CollectionSupervisor {
   private void runWorkflows() {
     var entry = dependencies.catalog().state().collection(collection);
     entry.ifPresent(recoveries::check);
+    dependencies.scheduled().get().startDue(collection);
     var resharding = entry.flatMap(this::runResharding);
     context.getChildren().stream()
         .filter(child -> !resharding.equals(Optional.of(child.path().name())))

@@ -71,8 +71,9 @@ final class CollectionSupervisorWaker {
   void follow(CatalogState state) {
     long now = nanoTime.getAsLong();
     var busy = new HashMap<UUID, Contact>();
+    var due = region.dependencies().scheduled().get().dueCollections(state);
     for (var entry : state.collections().values()) {
-      if (CollectionSupervisor.hasWork(entry)) {
+      if (CollectionSupervisor.hasWork(entry) || due.contains(entry.uuid())) {
         var known = contacts.get(entry.uuid());
         var contact = known == null ? new Contact(entry) : known;
         busy.put(entry.uuid(), contact);

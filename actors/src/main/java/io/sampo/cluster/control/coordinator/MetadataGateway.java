@@ -3,6 +3,7 @@ package io.sampo.cluster.control.coordinator;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.Scheduler;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -95,6 +97,11 @@ public final class MetadataGateway {
     return execute(
         new CatalogCommand.DeclareDead(replica.collection(), replica.shard(), peer, from, claimant),
         limit);
+  }
+
+  /** Describes a peer that runs an earlier release or has not been reached yet, if there is one. */
+  public Optional<String> olderPeer() {
+    return readers.unsupportedBy(PeerProtocolVersions.CURRENT);
   }
 
   /** One command in flight, with its retries. */

@@ -2,6 +2,7 @@ package io.sampo.cluster.data.transfer;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.PerKeyTaskQueue;
@@ -87,13 +88,24 @@ public final class ReplicaCheckpointStore {
   private CompletionStage<ShardSnapshotFiles> freezeNow(ReplicaId id, long transfer) {
     return replicas
         .find(id)
-        .filter(replica -> replica.state().mayBeSource())
+        .filter(
+            replica -> transfer < FIRST_HOLD ? replica.state().mayBeSource() : isCurrent(replica))
         .map(replica -> replica.freeze(place(transfer)))
         .orElseThrow(
             () ->
                 new RejectedException(
                     new Rejection.ShardUnavailable(
                         "no complete replica of shard " + id.shard() + " is here")));
+  }
+
+  /**
+   * Returns true if the replica is known to have every acknowledged write. An Active one may not,
+   * just after its peer has restarted or was paused.
+   */
+  public static boolean isCurrent(ReplicaHandle replica) {
+    var state = replica.state();
+    return state.isActive()
+        && (state.servesReads() ? replica.view().isPresent() : replica.isCaughtUp());
   }
 
   private byte[] register(long transfer, ShardSnapshotFiles files) {
@@ -165,6 +177,11 @@ public final class ReplicaCheckpointStore {
   }
 
   private Path place(long transfer) {
+    return place(folder, transfer);
+  }
+
+  /** Returns the directory within {@code folder} of the copy with the id {@code transfer}. */
+  public static Path place(Path folder, long transfer) {
     return folder.resolve("transfer-" + transfer);
   }
 }

@@ -2,6 +2,8 @@ package io.sampo.cluster.operations.diagnostics;
 
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -9,13 +11,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Sends a read-only request to all other peers and collects the responses that arrive in time. */
+/** Sends JSON requests to one other peer or to all. */
 public interface PeerQueries {
   /** The implementation for a standalone node, which has no other peers to query. */
   PeerQueries STANDALONE =
       new PeerQueries() {
         @Override
         public <Q, A> void serve(Type<Q, A> type, Function<Q, CompletionStage<A>> handler) {}
+
+        @Override
+        public boolean canAsk(PeerId peer) {
+          return false;
+        }
+
+        @Override
+        public <Q, A> CompletionStage<A> ask(
+            PeerId peer, Type<Q, A> type, Q request, Duration timeout) {
+          return CompletableFuture.failedStage(new RejectedException(new Rejection.Standalone()));
+        }
 
         @Override
         public <Q, A> CompletionStage<Responses<A>> askOthers(
@@ -32,6 +45,12 @@ public interface PeerQueries {
 
   /** Registers this peer's handler for a kind of query. */
   <Q, A> void serve(Type<Q, A> type, Function<Q, CompletionStage<A>> handler);
+
+  /** Returns true if the peer is alive and its release serves these queries. */
+  boolean canAsk(PeerId peer);
+
+  /** Queries one other peer. */
+  <Q, A> CompletionStage<A> ask(PeerId peer, Type<Q, A> type, Q request, Duration timeout);
 
   /** Queries all other peers. The stage never fails. */
   <Q, A> CompletionStage<Responses<A>> askOthers(Type<Q, A> type, Q request, Duration timeout);

@@ -204,7 +204,8 @@ class CollectionSupervisorTest {
       region =
           new SupervisorShardRegion(
               system,
-              new CollectionSupervisor.Dependencies(catalog, recovery, resharding, idleTimeout));
+              new CollectionSupervisor.Dependencies(
+                  catalog, recovery, resharding, () -> ScheduledWork.NONE, idleTimeout));
       coordinator =
           system.systemActorOf(
               Behaviors.setup(
