@@ -1,35 +1,34 @@
 package io.sampo.bench;
 
+import io.sampo.contract.SampoProcess;
 import io.sampo.peers.LocalCluster;
-import io.sampo.peers.Peer;
 import io.sampo.peers.RequestOutcome;
 import io.sampo.truth.DataSet;
 import io.sampo.truth.GrpcProtocolClient;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /**
  * Doubles and then halves a collection's shard count under two readers and a writer. Uses three
- * peers and one replica per shard.
+ * peers and one replica per shard. If the property {@code sampo.baseline} names the launcher of the
+ * released build, that is measured too.
  */
 final class ReshardingBench {
   private static final int PEERS = 3;
   private static final int SHARDS = 4;
-
-  /** Number of rounds. The first one still includes JIT compilation. */
-  private static final int ROUNDS = 2;
-
-  private static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final Duration LIMIT = Duration.ofMinutes(20);
   private static final Duration BEFORE = Duration.ofSeconds(10);
 
   private final LocalCluster cluster;
   private final BenchCollection collection;
   private final DataSet data;
+
+  /** The time of a resharding, and the CPU time of all peers, until nothing is left to index. */
+  private record Cost(String change, double seconds, double cpuSeconds) {}
 
   private ReshardingBench(LocalCluster cluster, BenchCollection collection, DataSet data) {
     this.cluster = cluster;
@@ -38,95 +37,105 @@ final class ReshardingBench {
   }
 
   static void run(DataSet data, Path folder) throws IOException {
-    try (var cluster = LocalCluster.direct(folder, PEERS)) {
+    var costs = measure(data, folder.resolve("current"), SampoProcess.launcher().orElseThrow());
+    var baseline = System.getProperty("sampo.baseline");
+    if (baseline != null) {
+      var released = measure(data, folder.resolve("released"), Path.of(baseline));
+      for (int i = 0; i < costs.size(); i++) {
+        var cost = costs.get(i);
+        System.out.printf(
+            "%s: %.2f of the released build's CPU and %.2f of its time (limit 0.35)%n",
+            cost.change(),
+            cost.cpuSeconds() / released.get(i).cpuSeconds(),
+            cost.seconds() / released.get(i).seconds());
+      }
+    }
+  }
+
+  private static List<Cost> measure(DataSet data, Path folder, Path launcher) throws IOException {
+    System.out.println(launcher);
+    try (var cluster = LocalCluster.direct(Files.createDirectories(folder), PEERS)) {
+      cluster.peers().forEach(peer -> peer.process().launcher(launcher));
       cluster.start();
       var collection = BenchCollection.create(cluster, data, SHARDS, 1);
       collection.store(data, data.size());
       var bench = new ReshardingBench(cluster, collection, data);
       collection.awaitGreen();
-      bench.underLoad("warming", () -> Waits.sleep(BEFORE));
-      for (int round = 1; round <= ROUNDS; round++) {
-        bench.compare("up", SHARDS, 2 * SHARDS);
-        bench.compare("down", 2 * SHARDS, SHARDS);
-      }
+      bench.idle("warming");
+      return List.of(bench.measure(SHARDS, 2 * SHARDS), bench.measure(2 * SHARDS, SHARDS));
     }
   }
 
-  /** Compares reads during resharding with reads just before it. */
-  private void compare(String direction, int from, int to) {
-    collection.awaitGreen();
-    var before = underLoad("before", () -> Waits.sleep(BEFORE));
-    var during = underLoad(direction, () -> reshard(direction, from, to));
-    System.out.printf(
-        "read p99 is %.2f times that of before (limit 2)%n",
-        (double) during.maxReads() / before.maxReads());
+  private Cost measure(int from, int to) {
+    var before = idle("before");
+    try (var load = startLoad()) {
+      long start = System.nanoTime();
+      double cpuBefore = cpuSeconds();
+      reshard(from, to);
+      double ended = (System.nanoTime() - start) / 1e9;
+      collection.awaitGreen();
+      var cost =
+          new Cost(
+              from + " to " + to + " shards",
+              (System.nanoTime() - start) / 1e9,
+              cpuSeconds() - cpuBefore);
+      var during = load.end();
+      collection.checkCount(data.size());
+      System.out.printf(
+          "%s: ended after %.1f s, green after %.1f s and %.1f CPU-s; %s%n",
+          cost.change(), ended, cost.seconds(), cost.cpuSeconds(), during);
+      System.out.printf(
+          "read p99 is %.2f times that of before (limit 2)%n",
+          (double) during.maxReads() / before.maxReads());
+      return cost;
+    }
   }
 
-  private ClusterLoad.Result underLoad(String what, Runnable work) {
-    try (var load =
-        ClusterLoad.start(
-            collection, data, cluster.peers().subList(0, 2), GrpcProtocolClient::searchIndexed)) {
-      work.run();
+  /** Runs the clients without a resharding. */
+  private ClusterLoad.Result idle(String what) {
+    try (var load = startLoad()) {
+      double cpuBefore = cpuSeconds();
+      Waits.sleep(BEFORE);
       var result = load.end();
-      System.out.println(what + ": " + result);
-      collection.checkCount(data.size());
+      System.out.printf("%s: %.1f CPU-s; %s%n", what, cpuSeconds() - cpuBefore, result);
       return result;
     }
   }
 
-  /** Reshards from {@code from} to {@code to} shards, one shard at a time. */
-  private void reshard(String direction, int from, int to) {
-    long start = System.nanoTime();
-    double movingBefore = secondsMoving();
-    double moved = 0;
-    for (int shards = from; shards != to; shards += Integer.signum(to - from)) {
-      moved += (double) data.size() / Math.max(shards, shards + Integer.signum(to - from));
-      var response =
-          cluster
-              .peer(0)
-              .send(
-                  "POST",
-                  "/collections/" + collection.name() + "/cluster",
-                  Optional.of(
-                      "{\"start_resharding\": {\"direction\": \"%s\"}}".formatted(direction)),
-                  LIMIT);
+  private ClusterLoad startLoad() {
+    return ClusterLoad.start(
+        collection, data, cluster.peers().subList(0, 2), GrpcProtocolClient::searchIndexed);
+  }
+
+  private double cpuSeconds() {
+    return ClusterBench.cpu(cluster).stream()
+        .mapToDouble(cpu -> cpu.secondsSince(Duration.ZERO))
+        .sum();
+  }
+
+  /** The released build ignores {@code shard_number}, and needs one request per shard. */
+  private void reshard(int from, int to) {
+    var path = "/collections/" + collection.name() + "/cluster";
+    var body =
+        "{\"start_resharding\": {\"direction\": \"%s\", \"shard_number\": %d}}"
+            .formatted(to > from ? "up" : "down", to);
+    for (int step = 0; step < Math.abs(to - from); step++) {
+      var response = cluster.peer(0).send("POST", path, Optional.of(body), LIMIT);
       if (!response.isOk()) {
         throw new IllegalStateException(response.toString());
       }
-      TransferBench.await(() -> cluster.peers().stream().allMatch(this::isOver));
-    }
-    double moving = secondsMoving() - movingBefore;
-    System.out.printf(
-        "%d to %d shards in %.1f s; %,.0f points moved in %.1f s of these, %,.0f a second%n",
-        from, to, (System.nanoTime() - start) / 1e9, moved, moving, moved / moving);
-  }
-
-  /** Returns the total time of point migration stages so far, from the coordinators' logs. */
-  private double secondsMoving() {
-    var stage =
-        Pattern.compile(
-            "^(\\S+Z) .*resharding of %s: (\\w+)$".formatted(collection.name()), Pattern.MULTILINE);
-    var begun = new TreeMap<Instant, String>();
-    for (var peer : cluster.peers()) {
-      stage
-          .matcher(peer.process().output())
-          .results()
-          .forEach(line -> begun.put(Instant.parse(line.group(1)), line.group(2)));
-    }
-    double seconds = 0;
-    for (var one : begun.entrySet()) {
-      var next = begun.higherKey(one.getKey());
-      if (one.getValue().equals("MigratingPoints") && next != null) {
-        seconds += Duration.between(one.getKey(), next).toMillis() / 1e3;
+      if (cluster.await("the end of the resharding", LIMIT, () -> finalShardCount(path)) == to) {
+        return;
       }
     }
-    return seconds;
+    throw new IllegalStateException("a resharding was aborted");
   }
 
-  private boolean isOver(Peer peer) {
-    return peer.get("/collections/" + collection.name() + "/cluster")
-            instanceof RequestOutcome.Responded given
-        && given.status() == 200
-        && !given.text().contains("resharding_operations");
+  private Optional<Integer> finalShardCount(String path) {
+    return cluster.peer(0).get(path) instanceof RequestOutcome.Responded given
+            && given.status() == 200
+            && !given.result().has("resharding_operations")
+        ? Optional.of(given.result().path("shard_count").asInt())
+        : Optional.empty();
   }
 }

@@ -23,6 +23,7 @@ import io.sampo.transfer.files.LocalReplicaFiles;
 import io.sampo.transfer.files.ReplicaFileCopier;
 import io.sampo.transfer.files.TransferRateLimiter;
 import io.sampo.transfer.points.FilteredPointSender;
+import io.sampo.transfer.points.PointStreamPacer;
 import io.sampo.transfer.points.ReplicaPointStreamer;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -65,7 +66,12 @@ record PeerRequestHandlers(
         new ReplicaFileCopier(new PeerFileClient(others), files, throttle, nanoTime, gathers);
     catalog.listen(_ -> fileCopy.deleteObsoleteDownloads());
     replicas.onOpened(fileCopy::deleteObsoleteDownloads);
-    var feed = new ReplicaPointStreamer(replicas, nanoTime, executors.moves());
+    var feed =
+        new ReplicaPointStreamer(
+            replicas,
+            nanoTime,
+            executors.moves(),
+            new PointStreamPacer(throttle, SystemScheduler.INSTANCE));
     ShardServer.start(
         network,
         replicas,

@@ -114,7 +114,7 @@ class ActorChaosTest {
 
   private void reshard() {
     var asked = peers.getFirst();
-    var start = new ReshardingChange.Start(report(asked).shardCount() < 3, null, null, null);
+    var start = new ReshardingChange.Start(report(asked).shardCount() < 3, null, null, null, null);
     get(asked.node().collections().reshard("c", start, LIMIT));
   }
 

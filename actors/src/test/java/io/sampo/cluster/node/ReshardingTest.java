@@ -106,8 +106,8 @@ class ReshardingTest {
     }
   }
 
-  private void reshard(TestNode asked, boolean up, @Nullable ShardKey key) {
-    ask(asked, new ReshardingChange.Start(up, null, null, key));
+  private void reshard(TestNode asked, int shards, @Nullable ShardKey key) {
+    ask(asked, ReshardingChange.Start.to(shards, key));
     ask(asked, new ReshardingChange.Await(ReshardingChange.Step.FINISHED, null));
   }
 
@@ -117,7 +117,7 @@ class ReshardingTest {
 
   /** Starts a resharding, tries to abort it, and waits for its end. The abort may come too late. */
   private void giveUp(TestNode asked, boolean up) {
-    ask(asked, new ReshardingChange.Start(up, null, null, null));
+    ask(asked, new ReshardingChange.Start(up, null, null, null, null));
     try {
       ask(asked, new ReshardingChange.Abort());
     } catch (CompletionException e) {
@@ -148,16 +148,12 @@ class ReshardingTest {
     create(2, 2, null);
     try (var load = new Load(null)) {
       load.goOn(30);
-      reshard(peers.get(0), true, null);
-      reshard(peers.get(1), true, null);
+      reshard(peers.get(1), 4, null);
       assertThat(shards()).isEqualTo(4);
       giveUp(holder(0), false);
-      while (shards() < 4) {
-        reshard(peers.get(0), true, null);
-      }
+      reshard(peers.get(0), 5, null);
       load.goOn(30);
-      reshard(peers.get(2), false, null);
-      reshard(peers.get(0), false, null);
+      reshard(peers.get(2), 2, null);
       assertThat(shards()).isEqualTo(2);
       load.goOn(30);
     }
@@ -181,12 +177,12 @@ class ReshardingTest {
     var asked = peers.getFirst();
 
     // The stopped peer may still count as alive, and must not get the new shard.
-    ask(asked, new ReshardingChange.Start(true, null, asked.id(), null));
+    ask(asked, new ReshardingChange.Start(true, null, null, asked.id(), null));
     awaitStates(ACTIVE, ACTIVE, ACTIVE, RESHARDING);
     ask(asked, new ReshardingChange.Abort());
     awaitStates(ACTIVE, ACTIVE, ACTIVE);
 
-    ask(asked, new ReshardingChange.Start(false, null, null, null));
+    ask(asked, new ReshardingChange.Start(false, null, null, null, null));
     awaitStates(RESHARDING_SCALE_DOWN, RESHARDING_SCALE_DOWN, ACTIVE);
     ask(asked, new ReshardingChange.Abort());
     awaitStates(ACTIVE, ACTIVE, ACTIVE);
@@ -238,10 +234,10 @@ class ReshardingTest {
     }
     try (var load = new Load(new ShardKeySelector(List.of(key), null))) {
       load.goOn(60);
-      reshard(peers.getFirst(), true, key);
-      assertThat(shards()).isEqualTo(3);
+      reshard(peers.getFirst(), 3, key);
+      assertThat(shards()).isEqualTo(4);
       load.goOn(60);
-      reshard(peers.getFirst(), false, key);
+      reshard(peers.getFirst(), 1, key);
       assertThat(shards()).isEqualTo(2);
     }
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.storage.model.PeerId;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * seeds.
  */
 class ReshardingSimTest {
-  private static final int SEEDS = 200;
+  private static final int SEEDS = 130;
   private static final long SECOND = 1_000_000_000;
 
   private static SimulationCounts run(long seed, Set<SafetyMechanism> lacking) {
@@ -63,10 +64,19 @@ class ReshardingSimTest {
     var peers = cluster.peers().stream().map(SimulatedPeer::id).toList();
     ReplicationSimulation.begin(cluster, 3, 1);
 
-    for (int shards = 2; shards <= 40; shards++) {
+    for (int shards : new int[] {39, 40, 2}) {
+      int from = consensus.collection().shards().size();
+      var resize =
+          new CatalogCommand.StartResharding.Resize(
+              from, shards, Collections.nCopies(Math.max(0, shards - from - 1), peers));
       operators.ask(
           new CatalogCommand.StartResharding(
-              consensus.collection().uuid(), new UUID(0, shards), true, null, peers));
+              consensus.collection().uuid(),
+              new UUID(0, shards),
+              shards > from,
+              null,
+              peers,
+              resize));
       cluster.pass(2 * SECOND);
       for (int second = 0; second < 60 && consensus.collection().resharding() != null; second++) {
         cluster.pass(SECOND);

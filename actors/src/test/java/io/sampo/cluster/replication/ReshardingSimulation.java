@@ -2,8 +2,10 @@ package io.sampo.cluster.replication;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogEvent;
+import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.placement.HashRing;
 import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointRecord;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,11 +14,12 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One seeded run: shards are added and removed, replicas move and faults occur while clients write
- * and read. Invariants, in addition to those of {@link ConvergenceCheck}:
+ * One seeded run: the collection is resharded to random counts, replicas move and faults occur
+ * while clients write and read. Invariants, in addition to those of {@link ConvergenceCheck}:
  *
  * <ul>
  *   <li>ReshardKeepsAll: in every stage, a read returns each point once, with its last acknowledged
@@ -29,7 +32,8 @@ final class ReshardingSimulation {
   private static final long SECOND = 1_000_000_000;
   private static final long FAULTS = 15 * SECOND;
   private static final long CALM = 5 * SECOND;
-  private static final int MAX_SHARDS = 4;
+  private static final int MAX_SHARDS = 6;
+  private static final int MAX_STEPWISE_SHARDS = 4;
 
   private final SplittableRandom random;
   private final SimulatedCluster cluster;
@@ -37,11 +41,16 @@ final class ReshardingSimulation {
   private final PointHistory history;
   private final CollectionClients clients;
   private final ClusterFaultInjector faults;
+
+  /** True in a quarter of the runs, which reshard by direction instead of to a count. */
+  private final boolean stepwise;
+
   private int reshardings;
 
   /** Sets up a run. See {@link ReplicationSimulation#ReplicationSimulation} for the parameters. */
   ReshardingSimulation(long seed, Set<SafetyMechanism> lacking, @Nullable Consumer<String> lines) {
     random = new SplittableRandom(seed);
+    stepwise = seed % 4 == 3;
     int size = random.nextInt(4) == 0 ? 5 : 3;
     cluster =
         new SimulatedCluster(
@@ -101,16 +110,26 @@ final class ReshardingSimulation {
 
   private void reshard() {
     var entry = cluster.consensus().collection();
+    int from = entry.shards().size();
+    var first = randomPeers(entry);
+    var resize = stepwise ? null : randomResize(entry);
+    boolean up =
+        resize == null ? from <= random.nextInt(1, MAX_STEPWISE_SHARDS) : resize.to() > from;
+    operators.ask(
+        new CatalogCommand.StartResharding(entry.uuid(), new UUID(0, 1), up, null, first, resize));
+  }
+
+  private CatalogCommand.StartResharding.Resize randomResize(CollectionEntry entry) {
+    int from = entry.shards().size();
+    int to = random.nextInt(1, MAX_SHARDS + 1);
+    return new CatalogCommand.StartResharding.Resize(
+        from, to, IntStream.range(from + 1, to).mapToObj(_ -> randomPeers(entry)).toList());
+  }
+
+  private List<PeerId> randomPeers(CollectionEntry entry) {
     var peers = new ArrayList<>(cluster.peers().stream().map(SimulatedPeer::id).toList());
     Collections.shuffle(peers, random);
-    boolean up = entry.shards().size() <= random.nextInt(1, MAX_SHARDS);
-    operators.ask(
-        new CatalogCommand.StartResharding(
-            entry.uuid(),
-            new UUID(0, 1),
-            up,
-            null,
-            peers.subList(0, entry.config().params().replicationFactor())));
+    return peers.subList(0, entry.config().params().replicationFactor());
   }
 
   private void abort() {
@@ -136,7 +155,8 @@ final class ReshardingSimulation {
     faults.committed(event);
     sometime(2, SECOND / 50, clients::write);
     sometime(1, SECOND / 50, clients::read);
-    if (event instanceof CatalogEvent.ReshardingStarted) {
+    if (event instanceof CatalogEvent.ReshardingStarted
+        || event instanceof CatalogEvent.MultiShardReshardingStarted) {
       reshardings++;
       sometime(random.nextInt(4) == 0 ? 1 : 0, SECOND, this::abort);
     }

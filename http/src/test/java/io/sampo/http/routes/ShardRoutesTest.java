@@ -241,10 +241,10 @@ class ShardRoutesTest {
     assertThat(asked)
         .containsExactly(
             "c",
-            new ReshardingChange.Start(true, null, null, null),
+            new ReshardingChange.Start(true, null, null, null, null),
             Duration.ofSeconds(5),
             "c",
-            new ReshardingChange.Start(false, UUID.fromString(name), new PeerId(7), A),
+            new ReshardingChange.Start(false, null, UUID.fromString(name), new PeerId(7), A),
             null);
   }
 
@@ -311,5 +311,11 @@ class ShardRoutesTest {
             instanceof RestResponse.Result(var json)
         ? new String(json.toBytes(), UTF_8)
         : "";
+  }
+
+  @Test
+  void aReshardingTakesATargetInsteadOfADirection() {
+    call("POST /cluster", "{\"start_resharding\": {\"shard_number\": 8}}");
+    assertThat(asked).containsExactly("c", ReshardingChange.Start.to(8, null), null);
   }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The replicas of a collection and the operations that move them. A shard key is a JSON string or
  * number, or a {@code MissingNode} with automatic sharding.
  *
- * @param shardCount includes shards without any replica, and a shard that is being added
+ * @param shardCount includes shards without any replica, and shards that are being added
  */
 public record CollectionLayout(
     int shardCount,
@@ -45,8 +45,12 @@ public record CollectionLayout(
   public record Transfer(
       int shardId, long from, long to, boolean move, String method, String progress) {}
 
-  /** A running resharding, which adds ({@code up}) or removes ({@code down}) one shard. */
-  public record Resharding(String direction, int shardId) {
+  /** A running resharding, which adds ({@code up}) or removes ({@code down}) shards. */
+  public record Resharding(String direction, List<Integer> shardIds) {
+    public int shardId() {
+      return shardIds.getFirst();
+    }
+
     public boolean addsShard() {
       return direction.equals("up");
     }
@@ -70,10 +74,15 @@ public record CollectionLayout(
             .sorted(Comparator.comparingInt(Replica::shardId).thenComparingLong(Replica::peerId))
             .toList(),
         json.path("shard_transfers").valueStream().map(CollectionLayout::transfer).toList(),
-        resharding.isMissingNode()
-            ? null
-            : new Resharding(
-                resharding.path("direction").asText(), resharding.path("shard_id").asInt()));
+        resharding.isMissingNode() ? null : resharding(resharding));
+  }
+
+  private static Resharding resharding(JsonNode json) {
+    var ids =
+        json.has("shard_ids")
+            ? json.path("shard_ids").valueStream()
+            : Stream.of(json.path("shard_id"));
+    return new Resharding(json.path("direction").asText(), ids.map(JsonNode::asInt).toList());
   }
 
   private static Replica replica(JsonNode json, long self) {

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Changes the number of a collection's shards to a target. The server adds or removes one shard per
- * request, so this client starts each step when the previous one has finished.
+ * Changes the number of a collection's shards to a target. That takes one operation, except on
+ * older servers: they ignore the target and add or remove one shard per request.
  */
 public final class Resharder {
   private final RestClient client;
@@ -21,33 +21,29 @@ public final class Resharder {
   }
 
   /**
-   * Adds or removes shards one at a time until there are {@code target}, after waiting for any
-   * running resharding. Idempotent.
+   * Adds or removes shards until there are {@code target}, after waiting for any running
+   * resharding. Idempotent.
    *
    * @param key the shard key, or a JSON {@code MissingNode} with automatic sharding
-   * @return the number of shards that this call added or removed
+   * @return the number of operations that this call ran
    */
   public int run(JsonNode key, int target) throws AdminException, InterruptedException {
     int shards =
         awaitIdle(Progress.indeterminate("Waiting for a running resharding")).shardsOf(key);
-    int steps = Math.abs(target - shards);
-    for (int step = 0; step < steps; step++) {
+    int steps = 0;
+    for (; shards != target; steps++) {
       int from = shards;
-      int to = from + Integer.signum(target - from);
       var progress =
-          new Progress(
-              step,
-              steps,
-              "Resharding from %s to %s (step %s of %s)".formatted(from, to, step + 1, steps));
+          Progress.indeterminate("Resharding from %s to %s shards".formatted(from, target));
       poller.report(progress);
-      poller.retry(() -> startUnlessStarted(key, from, to));
+      poller.retry(() -> startUnlessStarted(key, from, target));
       poller.pause();
       shards = awaitIdle(progress).shardsOf(key);
-      if (shards != to) {
+      if (shards != target && shards != from + Integer.signum(target - from)) {
         throw new AdminException(
             Kind.ABORTED,
             "Resharding was aborted or overtaken by another one: the shard count is %s, not %s"
-                .formatted(shards, to));
+                .formatted(shards, target));
       }
     }
     return steps;
@@ -60,7 +56,7 @@ public final class Resharder {
   }
 
   /**
-   * Starts adding or removing a shard. Does nothing and returns false if a resharding is running or
+   * Starts adding or removing shards. Does nothing and returns false if a resharding is running or
    * the shard count has changed. An earlier request may have taken effect even though it reported
    * an error.
    */
@@ -70,7 +66,9 @@ public final class Resharder {
     if (layout.resharding() != null || layout.shardsOf(key) != from) {
       return false;
     }
-    var start = new TreeMap<String, Object>(Map.of("direction", to > from ? "up" : "down"));
+    var start =
+        new TreeMap<String, Object>(
+            Map.of("direction", to > from ? "up" : "down", "shard_number", to));
     if (!key.isMissingNode()) {
       start.put("shard_key", key);
     }

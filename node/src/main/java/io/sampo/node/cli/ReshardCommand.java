@@ -21,11 +21,11 @@ import picocli.CommandLine.Parameters;
     name = "reshard",
     description = "Change the number of shards of a collection while it is in use.")
 final class ReshardCommand extends ClientCommand {
-  /** The server's shard limit, checked up front so that resharding does not fail midway. */
+  /** The server's shard limit. */
   private static final int MAX_SHARDS = 1024;
 
   private static final String IF_UNFINISHED =
-      "Only the current step continues. Run the command again to resume.";
+      "The resharding continues. Run the command again to wait for it.";
 
   @Parameters(
       paramLabel = "COLLECTION",
@@ -42,7 +42,7 @@ final class ReshardCommand extends ClientCommand {
       description = "The key to reshard, with custom sharding.")
   private @Nullable String shardKey;
 
-  @Option(names = "--abort", description = "Roll back the running step instead.")
+  @Option(names = "--abort", description = "Roll back the running resharding instead.")
   private boolean abort;
 
   @Mixin private LongOperation operation = new LongOperation();
@@ -77,7 +77,7 @@ final class ReshardCommand extends ClientCommand {
       session
           .terminal()
           .note(
-              "warning: the collection is %s. A step ends only when its replicas are back or replaced."
+              "warning: the collection is %s. Resharding ends only when its replicas are back or replaced."
                   .formatted(before.health().label()));
     }
     int steps =

@@ -24,14 +24,24 @@ class ResharderTest {
   }
 
   @Test
-  void waitsForARunningStepAndThenTakesOneStepPerShard() throws Exception {
+  void reachesTheTargetInOneOperation() throws Exception {
+    server.results(READ, idle(2), idle(2), RUNNING, idle(8));
+    server.results(WRITE, "true");
+
+    assertThat(resharder.run(MissingNode.getInstance(), 8)).isOne();
+    assertThat(server.writes()).singleElement().asString().contains("\"shard_number\":8");
+  }
+
+  @Test
+  void waitsForARunningStepAndThenTakesOneStepPerShardOnAnOlderServer() throws Exception {
     server.results(READ, RUNNING, idle(4), idle(4), RUNNING, idle(3), idle(3), idle(2));
     server.results(WRITE, "true");
 
     assertThat(resharder.run(MissingNode.getInstance(), 2)).isEqualTo(2);
     assertThat(server.writes())
         .hasSize(2)
-        .containsOnly(WRITE + " {\"start_resharding\":{\"direction\":\"down\"}}");
+        .containsOnly(
+            WRITE + " {\"start_resharding\":{\"direction\":\"down\",\"shard_number\":2}}");
   }
 
   @Test

@@ -7,8 +7,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * A rate limiter shared by all file transfers of a peer. Older transfers have priority, because
- * splitting the bandwidth equally would make every transfer finish late.
+ * A rate limiter shared by the file downloads and point streams of a peer. Older downloads have
+ * priority, because splitting the bandwidth equally would make every transfer finish late.
  */
 public final class TransferRateLimiter {
   /**
@@ -66,7 +66,7 @@ public final class TransferRateLimiter {
   }
 
   /** Reserves {@code bytes}, and returns the nanoseconds to wait before transferring them. */
-  synchronized long reserve(long bytes) {
+  public synchronized long reserve(long bytes) {
     if (bytesPerSecond == 0) {
       return 0;
     }

@@ -60,6 +60,7 @@ public final class ReplicaPointStreamer {
   private final ReplicaRegistry replicas;
   private final LongSupplier nanoTime;
   private final Executor reads;
+  private final @Nullable PointStreamPacer pacer;
 
   private final Map<ReplicaId, Progress> progress = new ConcurrentHashMap<>();
   private final PerKeyTaskQueue<ReplicaId> taskQueue = new PerKeyTaskQueue<>();
@@ -92,8 +93,21 @@ public final class ReplicaPointStreamer {
 
   private record Page(PointId last, CompletionStage<Void> taken) {}
 
-  /** Creates the service; {@code reads} runs the blocking reads. */
+  /** Creates the service without a rate limit; {@code reads} runs the blocking reads. */
   public ReplicaPointStreamer(ReplicaRegistry replicas, LongSupplier nanoTime, Executor reads) {
+    this(replicas, nanoTime, reads, null);
+  }
+
+  /**
+   * Creates the service. The pacer slows only the scan: changes from the WAL must keep up with
+   * clients, whose writes wait for the last of them.
+   */
+  public ReplicaPointStreamer(
+      ReplicaRegistry replicas,
+      LongSupplier nanoTime,
+      Executor reads,
+      @Nullable PointStreamPacer pacer) {
+    this.pacer = pacer;
     this.replicas = replicas;
     this.nanoTime = nanoTime;
     this.reads = reads;
@@ -179,6 +193,12 @@ public final class ReplicaPointStreamer {
     }
 
     private CompletionStage<Boolean> copy(Progress begun, @Nullable PointId after) {
+      return pacer == null
+          ? copyPage(begun, after)
+          : pacer.awaitTurn(untilNanos).thenCompose(_ -> copyPage(begun, after));
+    }
+
+    private CompletionStage<Boolean> copyPage(Progress begun, @Nullable PointId after) {
       if (isLate()) {
         return taken(begun, 0).thenApply(_ -> false);
       }
@@ -187,6 +207,9 @@ public final class ReplicaPointStreamer {
               page -> {
                 if (page.isEmpty()) {
                   return taken(begun, 0).thenCompose(_ -> follow(begun.followed(begun.logged())));
+                }
+                if (pacer != null) {
+                  pacer.sent(page);
                 }
                 var last = page.getLast().id();
                 inFlight.add(new Page(last, sink.take(page)));

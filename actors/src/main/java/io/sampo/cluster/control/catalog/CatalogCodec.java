@@ -118,6 +118,8 @@ public final class CatalogCodec {
         new NamedType(CatalogEvent.TransferFinished.class, "transfer_finished"),
         new NamedType(CatalogEvent.TransferAborted.class, "transfer_aborted"),
         new NamedType(CatalogEvent.ReshardingStarted.class, "resharding_started"),
+        new NamedType(
+            CatalogEvent.MultiShardReshardingStarted.class, "multi_shard_resharding_started"),
         new NamedType(CatalogEvent.ReshardingAdvanced.class, "resharding_advanced"),
         new NamedType(CatalogEvent.ReshardingEnded.class, "resharding_ended"),
         new NamedType(CatalogEvent.PeerRemoved.class, "peer_removed"),

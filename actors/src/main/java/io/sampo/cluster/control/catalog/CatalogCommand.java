@@ -14,6 +14,7 @@ import io.sampo.transfer.model.TransferMethod;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A request to change the cluster's catalog, which the coordinator validates and commits. */
@@ -133,17 +134,49 @@ public sealed interface CatalogCommand {
       implements CatalogCommand {}
 
   /**
-   * Starts adding or removing one shard of a collection or shard key.
+   * Starts adding or removing shards of a collection or shard key.
    *
    * @param uuid the operation's client-visible id
-   * @param up true to add a shard
+   * @param up true to add shards
    * @param key {@code null} with automatic sharding
-   * @param peers the peers for the new shard or, when scaling down, the peer reported for the
+   * @param peers the peers for the first new shard or, when scaling down, the peer reported for the
    *     operation
+   * @param resize {@code null} to add or remove one shard, whatever the current count
    */
   record StartResharding(
-      UUID collection, UUID uuid, boolean up, @Nullable ShardKey key, List<PeerId> peers)
-      implements CatalogCommand {}
+      UUID collection,
+      UUID uuid,
+      boolean up,
+      @Nullable ShardKey key,
+      List<PeerId> peers,
+      @Nullable Resize resize)
+      implements CatalogCommand {
+    /**
+     * A change to a given shard count.
+     *
+     * @param from the count that was planned with; the command is rejected if it has changed
+     * @param furtherPeers the peers for each new shard after the first
+     */
+    public record Resize(int from, int to, List<List<PeerId>> furtherPeers) {}
+
+    /** Creates the command that adds or removes one shard. */
+    public StartResharding(
+        UUID collection, UUID uuid, boolean up, @Nullable ShardKey key, List<PeerId> peers) {
+      this(collection, uuid, up, key, peers, null);
+    }
+
+    /** Returns the peers of each new shard. */
+    public List<List<PeerId>> placement() {
+      return resize == null
+          ? List.of(peers)
+          : Stream.concat(Stream.of(peers), resize.furtherPeers().stream()).toList();
+    }
+
+    /** Returns the number of shards to add or remove. */
+    public int changedShards() {
+      return resize == null ? 1 : Math.abs(resize.to() - resize.from());
+    }
+  }
 
   /**
    * Moves the resharding operation with id {@code number} forward or back to the stage {@code to}.

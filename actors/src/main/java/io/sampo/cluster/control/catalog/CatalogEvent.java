@@ -64,11 +64,24 @@ public sealed interface CatalogEvent {
       long index, String collection, ReshardingEntry resharding, Map<Long, ReplicaState> replicas)
       implements CatalogEvent {}
 
+  /**
+   * Resharding by more than one shard started. It has its own event type so that an older release
+   * fails to read it, instead of applying only a part.
+   *
+   * @param added the replica states of the new shards, by shard and peer
+   */
+  record MultiShardReshardingStarted(
+      long index,
+      String collection,
+      ReshardingEntry resharding,
+      Map<Integer, Map<Long, ReplicaState>> added)
+      implements CatalogEvent {}
+
   /** Resharding entered another stage. */
   record ReshardingAdvanced(long index, String collection, ReshardingStage stage)
       implements CatalogEvent {}
 
-  /** Resharding ended. The shard dropped by a scale-down or an aborted scale-up was removed. */
+  /** Resharding ended. The shards dropped by a scale-down or an aborted scale-up were removed. */
   record ReshardingEnded(long index, String collection) implements CatalogEvent {}
 
   /** A peer was removed from the cluster with its replicas. */

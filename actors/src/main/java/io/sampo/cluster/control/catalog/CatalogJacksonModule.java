@@ -44,6 +44,8 @@ final class CatalogJacksonModule extends SimpleModule {
     setMixInAnnotation(FieldSchema.Params.class, OptionalFieldsMixin.class);
     setMixInAnnotation(TransferEntry.class, OptionalFieldsMixin.class);
     setMixInAnnotation(CatalogCommand.RecoverReplica.class, OptionalFieldsMixin.class);
+    setMixInAnnotation(CatalogCommand.StartResharding.class, OptionalFieldsMixin.class);
+    setMixInAnnotation(ReshardingEntry.class, OptionalFieldsMixin.class);
     setMixInAnnotation(CollectionEntry.class, OptionalFieldsMixin.class);
     setMixInAnnotation(CollectionParams.class, OptionalFieldsMixin.class);
     setMixInAnnotation(CollectionDiff.ParamsDiff.class, OptionalFieldsMixin.class);

@@ -74,7 +74,10 @@ public record CatalogReplicaStates(Catalog catalog) implements ReplicaMetadataVi
     return new HashRing(
         ReshardingRules.shards(entry, entry.keyOf(shard).orElse(null)).stream()
             .filter(
-                other -> other.equals(shard) || change == null || other.value() != change.shard())
+                other ->
+                    change == null
+                        || change.changes(shard.value())
+                        || !change.changes(other.value()))
             .toList());
   }
 

@@ -337,7 +337,13 @@ public final class CatalogStateMachine {
       case TransferAborted(_, var name, var number) ->
           state.with(TransferRules.aborted(entry(state, name), number));
       case CatalogEvent.ReshardingStarted(_, var name, var resharding, var replicas) ->
-          state.with(ReshardingRules.started(entry(state, name), resharding, replicas));
+          state.with(
+              ReshardingRules.started(
+                  entry(state, name),
+                  resharding,
+                  resharding.up() ? Map.of(resharding.shard(), replicas) : Map.of()));
+      case CatalogEvent.MultiShardReshardingStarted(_, var name, var resharding, var added) ->
+          state.with(ReshardingRules.started(entry(state, name), resharding, added));
       case CatalogEvent.ReshardingAdvanced(var index, var name, var stage) ->
           state.with(ReshardingRules.advanced(entry(state, name), stage, index));
       case CatalogEvent.ReshardingEnded(_, var name) ->

@@ -18,7 +18,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -138,10 +140,11 @@ public record CollectionEntry(
         lastResharding);
   }
 
-  /** Returns a copy with one more shard, which belongs to the shard key unless that is null. */
-  CollectionEntry withShard(int shard, Map<Long, ReplicaState> replicas, @Nullable ShardKey key) {
+  /** Returns a copy with more shards, which belong to the shard key unless that is null. */
+  CollectionEntry withAddedShards(
+      Map<Integer, Map<Long, ReplicaState>> added, @Nullable ShardKey key) {
     var all = new TreeMap<>(shards);
-    all.put(shard, replicas);
+    all.putAll(added);
     return withShards(
         all,
         keys.stream()
@@ -151,27 +154,27 @@ public record CollectionEntry(
                     return known;
                   }
                   var more = new ArrayList<>(known.shards());
-                  more.add(shard);
+                  more.addAll(new TreeSet<>(added.keySet()));
                   return new ShardKeyEntry(known.key(), more);
                 })
             .toList());
   }
 
-  /** Removes a shard and its transfers. */
-  CollectionEntry withoutShard(int shard) {
+  /** Removes shards and their transfers. */
+  CollectionEntry withoutShards(Predicate<Integer> gone) {
     var left = new TreeMap<>(shards);
-    left.remove(shard);
+    left.keySet().removeIf(gone);
     var keysLeft =
         keys.stream()
             .map(
                 known ->
                     new ShardKeyEntry(
-                        known.key(), known.shards().stream().filter(one -> one != shard).toList()))
+                        known.key(), known.shards().stream().filter(gone.negate()).toList()))
             .toList();
     return withShards(left, keysLeft)
         .withTransfers(
             transfers.stream()
-                .filter(transfer -> transfer.shard() != shard && transfer.target() != shard)
+                .filter(transfer -> !gone.test(transfer.shard()) && !gone.test(transfer.target()))
                 .toList());
   }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.RescoringStrategy;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,14 @@ interface OptionalFieldsMixin {
   /** A collection's running resharding. */
   @JsonInclude(Include.NON_NULL)
   @Nullable ReshardingEntry resharding();
+
+  /** The shards that a resharding adds or removes besides the first. */
+  @JsonInclude(Include.NON_NULL)
+  @Nullable List<Integer> furtherShards();
+
+  /** The shard counts of a command that starts a resharding. */
+  @JsonInclude(Include.NON_NULL)
+  CatalogCommand.StartResharding.@Nullable Resize resize();
 
   /** The id of the resharding that produced the hash ring used for a collection's writes. */
   @JsonInclude(Include.NON_DEFAULT)

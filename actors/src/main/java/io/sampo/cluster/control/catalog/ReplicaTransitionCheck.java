@@ -61,6 +61,7 @@ final class ReplicaTransitionCheck {
       case TransferFinished(_, var name, _) -> Optional.of(name);
       case TransferAborted(_, var name, _) -> Optional.of(name);
       case CatalogEvent.ReshardingStarted(_, var name, _, _) -> Optional.of(name);
+      case CatalogEvent.MultiShardReshardingStarted(_, var name, _, _) -> Optional.of(name);
       case CatalogEvent.ReshardingAdvanced(_, var name, _) -> Optional.of(name);
       case CatalogEvent.ReshardingEnded(_, var name) -> Optional.of(name);
       case CatalogEvent.CollectionCreated _,

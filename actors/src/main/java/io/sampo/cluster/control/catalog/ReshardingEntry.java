@@ -1,7 +1,10 @@
 package io.sampo.cluster.control.catalog;
 
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
+import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,11 +12,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param number the index of the event that started it
  * @param uuid its client-visible id
- * @param peer the first peer that hosts the shard
- * @param shard the shard being added or removed
+ * @param peer the first peer that hosts {@code shard}
+ * @param shard the lowest shard being added or removed
  * @param key the shard key being resharded; {@code null} with automatic sharding
- * @param up true if the shard is added
+ * @param up true if shards are added
  * @param since the index of the event that began the current stage
+ * @param furtherShards the other shards being added or removed, ascending; {@code null} if none
  */
 public record ReshardingEntry(
     long number,
@@ -23,9 +27,22 @@ public record ReshardingEntry(
     @Nullable ShardKey key,
     boolean up,
     ReshardingStage stage,
-    long since) {
+    long since,
+    @Nullable List<Integer> furtherShards) {
+  /** Returns the shards being added or removed, in ascending order. */
+  public List<ShardId> shards() {
+    return Stream.concat(Stream.of(shard), Stream.ofNullable(furtherShards).flatMap(List::stream))
+        .map(ShardId::new)
+        .toList();
+  }
+
+  /** Returns true if the shard is being added or removed. */
+  public boolean changes(int id) {
+    return id == shard || (furtherShards != null && furtherShards.contains(id));
+  }
+
   ReshardingEntry at(ReshardingStage next, long index) {
-    return new ReshardingEntry(number, uuid, peer, shard, key, up, next, index);
+    return new ReshardingEntry(number, uuid, peer, shard, key, up, next, index, furtherShards);
   }
 
   /** Formats the operation as Qdrant does in error messages. */

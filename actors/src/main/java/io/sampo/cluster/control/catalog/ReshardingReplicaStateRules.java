@@ -63,7 +63,7 @@ public final class ReshardingReplicaStateRules {
     if (resharding == null || resharding.stage() != ReshardingStage.MIGRATING_POINTS) {
       return ReplicaState.ACTIVE;
     }
-    if (shard == resharding.shard()) {
+    if (resharding.changes(shard)) {
       return resharding.up() ? ReplicaState.RESHARDING : ReplicaState.ACTIVE;
     }
     return !resharding.up()

@@ -8,26 +8,29 @@ import io.sampo.cluster.control.catalog.CatalogEvent.ReshardingAdvanced;
 import io.sampo.cluster.control.catalog.CatalogEvent.ReshardingEnded;
 import io.sampo.cluster.control.catalog.CatalogEvent.ReshardingStarted;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Validates, decides and applies the catalog's resharding commands. */
 public final class ReshardingRules {
   /** The shard limit after scaling up; the same as for a new collection. */
-  private static final int MAX_SHARDS = 1024;
+  public static final int MAX_SHARDS = 1024;
 
   private ReshardingRules() {}
 
-  /** Returns the error if resharding cannot start. */
+  /** Returns the error if resharding to {@code target} shards cannot start. */
   public static Optional<Rejection> validateStart(
-      CollectionEntry entry, boolean up, @Nullable ShardKey key) {
+      CollectionEntry entry, int target, @Nullable ShardKey key) {
     var running = entry.resharding();
     if (running != null) {
       return rejection(
@@ -45,12 +48,17 @@ public final class ReshardingRules {
           "sharding key %s does not exist for collection %s".formatted(key.shown(), entry.name()));
     }
     var shards = shards(entry, key);
-    if (!up && shards.size() == 1) {
+    if (target == shards.size()) {
+      return rejection(
+          "shard_number of collection %s is already %d%s"
+              .formatted(entry.name(), target, key == null ? "" : " for shard key " + key.shown()));
+    }
+    if (target < 1) {
       return rejection(
           "cannot remove shard %s by resharding down, it is the last shard"
               .formatted(shards.getFirst()));
     }
-    if (up && entry.shards().size() >= MAX_SHARDS) {
+    if (target - shards.size() > Math.max(0, MAX_SHARDS - entry.shards().size())) {
       return rejection("A collection cannot have more than " + MAX_SHARDS + " shards");
     }
     return shards.stream()
@@ -81,35 +89,58 @@ public final class ReshardingRules {
       return TransferRules.gone();
     }
     var entry = found.get();
-    var rejection = validateStart(entry, start.up(), start.key());
+    int count = shards(entry, start.key()).size();
+    var resize =
+        Objects.requireNonNullElse(
+            start.resize(),
+            new StartResharding.Resize(count, start.up() ? count + 1 : count - 1, List.of()));
+    var rejection = validateStart(entry, resize.to(), start.key());
     if (rejection.isPresent()) {
       return CatalogDecision.reject(rejection.get());
     }
-    if (start.peers().isEmpty()) {
+    if (resize.from() != count) {
+      return TransferRules.reject(
+          "another resharding has just changed the number of shards; try again");
+    }
+    var placement = start.placement();
+    if (placement.stream().anyMatch(List::isEmpty)
+        || (start.up() && placement.size() != start.changedShards())) {
       return TransferRules.reject("a resharding needs a peer");
     }
-    long index = state.index() + 1;
-    int last = shards(entry, start.key()).getLast().value();
-    return CatalogDecision.accept(
-        true,
-        new ReshardingStarted(
+    return CatalogDecision.accept(true, startEvent(state.index() + 1, entry, start));
+  }
+
+  private static CatalogEvent startEvent(long index, CollectionEntry entry, StartResharding start) {
+    var added = new TreeMap<Integer, Map<Long, ReplicaState>>();
+    if (start.up()) {
+      start.placement().forEach(peers -> added.put(next(entry) + added.size(), replicas(peers)));
+    }
+    var all = shards(entry, start.key()).stream().map(ShardId::value).toList();
+    var changed =
+        start.up()
+            ? List.copyOf(added.keySet())
+            : all.subList(all.size() - start.changedShards(), all.size());
+    var further = changed.stream().skip(1).toList();
+    var resharding =
+        new ReshardingEntry(
             index,
-            entry.name(),
-            new ReshardingEntry(
-                index,
-                start.uuid(),
-                start.peers().getFirst().value(),
-                start.up() ? next(entry) : last,
-                start.key(),
-                start.up(),
-                ReshardingStage.MIGRATING_POINTS,
-                index),
-            start.up() ? replicas(start) : Map.of()));
+            start.uuid(),
+            start.peers().getFirst().value(),
+            changed.getFirst(),
+            start.key(),
+            start.up(),
+            ReshardingStage.MIGRATING_POINTS,
+            index,
+            further.isEmpty() ? null : further);
+    return further.isEmpty()
+        ? new ReshardingStarted(
+            index, entry.name(), resharding, added.getOrDefault(resharding.shard(), Map.of()))
+        : new CatalogEvent.MultiShardReshardingStarted(index, entry.name(), resharding, added);
   }
 
   /**
-   * Returns the new shard's id. Ids are never reused with custom sharding, and are contiguous with
-   * automatic sharding.
+   * Returns the first new shard's id. Ids are never reused with custom sharding, and are contiguous
+   * with automatic sharding.
    */
   private static int next(CollectionEntry entry) {
     int last = entry.shards().lastKey();
@@ -117,13 +148,13 @@ public final class ReshardingRules {
   }
 
   /**
-   * Returns the initial replica states of the new shard. Each replica is Partial until its peer has
+   * Returns the initial replica states of a new shard. Each replica is Partial until its peer has
    * opened it, because the peer may still hold an earlier shard with the same id. {@link
    * ReshardingReplicaStateRules} then changes the state to Resharding.
    */
-  private static Map<Long, ReplicaState> replicas(StartResharding start) {
+  private static Map<Long, ReplicaState> replicas(List<PeerId> peers) {
     var replicas = new HashMap<Long, ReplicaState>();
-    start.peers().forEach(peer -> replicas.put(peer.value(), ReplicaState.PARTIAL));
+    peers.forEach(peer -> replicas.put(peer.value(), ReplicaState.PARTIAL));
     return replicas;
   }
 
@@ -142,18 +173,21 @@ public final class ReshardingRules {
                     && known(entry).stage().mayBecome(advance.to()))
         .map(
             entry ->
-                hasActiveTarget(entry)
-                    ? CatalogDecision.accept(
-                        true, new ReshardingAdvanced(state.index() + 1, entry.name(), advance.to()))
-                    : TransferRules.reject(
-                        "Shard %d has no active replica".formatted(known(entry).shard())))
+                unavailableTarget(entry)
+                    .map(shard -> TransferRules.reject("Shard " + shard + " has no active replica"))
+                    .orElseGet(
+                        () ->
+                            CatalogDecision.accept(
+                                true,
+                                new ReshardingAdvanced(
+                                    state.index() + 1, entry.name(), advance.to()))))
         .orElseGet(() -> CatalogDecision.accept(false));
   }
 
-  /** Returns false if a shard being added has no active replica to receive points. */
-  private static boolean hasActiveTarget(CollectionEntry entry) {
+  /** Returns a shard being added that has no active replica to receive points. */
+  private static Optional<ShardId> unavailableTarget(CollectionEntry entry) {
     var now = known(entry);
-    return !now.up() || entry.hasActive(new ShardId(now.shard()));
+    return now.shards().stream().filter(shard -> now.up() && !entry.hasActive(shard)).findFirst();
   }
 
   static CatalogDecision end(CatalogState state, EndResharding end) {
@@ -166,7 +200,7 @@ public final class ReshardingRules {
   }
 
   /**
-   * Aborts resharding. Scaling up drops the new shard at once; scaling down must first delete the
+   * Aborts resharding. Scaling up drops the new shards at once; scaling down must first delete the
    * copied points.
    */
   static CatalogDecision abort(CatalogState state, AbortResharding abort) {
@@ -203,9 +237,11 @@ public final class ReshardingRules {
   }
 
   static CollectionEntry started(
-      CollectionEntry entry, ReshardingEntry resharding, Map<Long, ReplicaState> replicas) {
+      CollectionEntry entry,
+      ReshardingEntry resharding,
+      Map<Integer, Map<Long, ReplicaState>> added) {
     var now = entry.withResharding(resharding, entry.ring());
-    return resharding.up() ? now.withShard(resharding.shard(), replicas, resharding.key()) : now;
+    return resharding.up() ? now.withAddedShards(added, resharding.key()) : now;
   }
 
   static CollectionEntry advanced(CollectionEntry entry, ReshardingStage stage, long index) {
@@ -217,6 +253,6 @@ public final class ReshardingRules {
   static CollectionEntry ended(CollectionEntry entry) {
     var last = known(entry);
     var now = entry.withResharding(null, entry.ring());
-    return last.up() == last.stage().readsUseNewRing() ? now : now.withoutShard(last.shard());
+    return last.up() == last.stage().readsUseNewRing() ? now : now.withoutShards(last::changes);
   }
 }

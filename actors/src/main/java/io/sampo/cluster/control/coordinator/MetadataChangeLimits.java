@@ -86,7 +86,7 @@ final class MetadataChangeLimits {
       String olderPeer, CatalogCommand command, byte[] json) {
     var content =
         MetadataJsonValidator.isReadByEarlierBuilds(json)
-            ? VersionGatedSettings.in(command).map(name -> "the setting `" + name + "`")
+            ? newFeature(command)
             : Optional.of("an integer above 2^63 - 1 or a very long key");
     return content.map(
         found ->
@@ -94,6 +94,12 @@ final class MetadataChangeLimits {
                 ("%s not readable by peer %s, which runs an earlier version or has not been"
                         + " reached yet: it contains %s. Upgrade or start that peer, and try again")
                     .formatted(errorSubject(command), olderPeer, found)));
+  }
+
+  private static Optional<String> newFeature(CatalogCommand command) {
+    return command instanceof CatalogCommand.StartResharding start && start.changedShards() > 1
+        ? Optional.of("a resharding by more than one shard")
+        : VersionGatedSettings.in(command).map(name -> "the setting `" + name + "`");
   }
 
   /** Decodes and applies the change as every peer will. */

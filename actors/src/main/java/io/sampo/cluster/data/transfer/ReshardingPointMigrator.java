@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
@@ -37,6 +38,9 @@ public final class ReshardingPointMigrator {
   private final ReplicaPointStreamer feed;
   private final ShardMergeClient client;
   private final LongSupplier nanoTime;
+
+  /** The rings used last. Building them for each of many sources would delay the handover. */
+  private volatile Optional<ReshardingHashRings> cachedRings = Optional.empty();
 
   /** Writes to all replicas of a shard. */
   @FunctionalInterface
@@ -65,7 +69,7 @@ public final class ReshardingPointMigrator {
    */
   public CompletionStage<Boolean> migrate(ReplicaId source, long resharding) {
     var division =
-        ReshardingHashRings.of(entry(source))
+        rings(entry(source))
             .filter(found -> found.change().number() == resharding)
             .orElseThrow(
                 () ->
@@ -77,6 +81,15 @@ public final class ReshardingPointMigrator {
         division.leaving(source.shard()),
         division.targetShards().size(),
         states -> migrate(source, division, states));
+  }
+
+  private Optional<ReshardingHashRings> rings(CollectionEntry entry) {
+    var rings =
+        cachedRings
+            .filter(known -> known.change().equals(entry.resharding()))
+            .or(() -> ReshardingHashRings.of(entry));
+    cachedRings = rings;
+    return rings;
   }
 
   private CompletionStage<Void> migrate(
@@ -121,9 +134,9 @@ public final class ReshardingPointMigrator {
     return true;
   }
 
-  private static Filter foreign(CollectionEntry entry, ShardId shard) {
+  private Filter foreign(CollectionEntry entry, ShardId shard) {
     var all = ReshardingRules.shards(entry, entry.keyOf(shard).orElse(null));
-    return ReshardingHashRings.of(entry)
+    return rings(entry)
         .filter(division -> division.concerns(shard))
         .filter(ReshardingPointMigrator::isHandedOver)
         .map(division -> division.foreign(shard))

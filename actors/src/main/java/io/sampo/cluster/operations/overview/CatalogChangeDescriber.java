@@ -106,8 +106,12 @@ final class CatalogChangeDescriber {
       collection(
           Kind.RESHARDING_STARTED,
           entry,
-          "is being resharded to %s shard %s"
-              .formatted(after.up() ? "add" : "remove", after.shard()));
+          "is being resharded to %s %s"
+              .formatted(
+                  after.up() ? "add" : "remove",
+                  after.furtherShards() == null
+                      ? "shard " + after.shard()
+                      : after.shards().size() + " shards"));
     }
   }
 

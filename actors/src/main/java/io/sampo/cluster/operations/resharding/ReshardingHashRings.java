@@ -5,6 +5,7 @@ import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;
 import io.sampo.cluster.control.placement.HashRing;
 import io.sampo.storage.filter.RingHash;
+import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
@@ -21,7 +22,7 @@ public final class ReshardingHashRings {
 
   private ReshardingHashRings(ReshardingEntry change, List<ShardId> all) {
     this.change = change;
-    var others = all.stream().filter(shard -> shard.value() != change.shard()).toList();
+    var others = all.stream().filter(shard -> !change.changes(shard.value())).toList();
     before = change.up() ? others : all;
     after = change.up() ? all : others;
     old = new HashRing(before);
@@ -41,12 +42,12 @@ public final class ReshardingHashRings {
 
   /** Returns the shards that lose points. They store those points until resharding ends. */
   public List<ShardId> sourceShards() {
-    return change.up() ? before : List.of(new ShardId(change.shard()));
+    return change.up() ? before : change.shards();
   }
 
   /** Returns the shards that receive migrated points. */
   public List<ShardId> targetShards() {
-    return change.up() ? List.of(new ShardId(change.shard())) : after;
+    return change.up() ? change.shards() : after;
   }
 
   /** Returns true if the shard is in the old or the new ring. */
@@ -88,13 +89,18 @@ public final class ReshardingHashRings {
 
   /** Returns a filter for the points that migrate out of a source shard. */
   public Filter leaving(ShardId giver) {
-    return change.up()
-        ? Filter.must(RingHash.both(old.owns(giver), newRing.owns(new ShardId(change.shard()))))
-        : Filter.must(old.owns(giver));
+    var kept = newRing.owns(giver);
+    var others = new Condition.HashIn(!kept.fromLowest(), kept.bounds());
+    return Filter.must(RingHash.both(old.owns(giver), others));
   }
 
   /** Returns a filter for the points that the shard does not own in the current read ring. */
   public Filter foreign(ShardId shard) {
     return Filter.mustNot((change.stage().readsUseNewRing() ? newRing : old).owns(shard));
+  }
+
+  /** Returns a filter for the points that a shard of both rings owns before and afterwards. */
+  public Filter staying(ShardId shard) {
+    return Filter.must((change.up() ? newRing : old).owns(shard));
   }
 }

@@ -11,8 +11,10 @@ import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.actor.ReshardingStreamRecordsActor;
 import io.sampo.transfer.actor.TransferActor;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -72,7 +74,7 @@ final class ReshardingStageRunner {
   private CompletionStage<Void> migrate() {
     var opened =
         rings.change().up()
-            ? open(rings.targetShards().getFirst())
+            ? open(rings.targetShards())
             : CompletableFuture.<Void>completedFuture(null);
     return opened
         // Peers that know of the resharding retain tombstones, so a retry misses no deletion.
@@ -94,25 +96,32 @@ final class ReshardingStageRunner {
                 peer -> port.awaitGraphs(peer, entry.replica(shard))));
   }
 
-  /** Activates all replicas of the new shard together, while it is still empty. */
-  private CompletionStage<Void> open(ShardId shard) {
-    var fresh = holders(shard, ReplicaState.PARTIAL::equals);
-    if (fresh.isEmpty() && !entry.hasActive(shard)) {
-      return port.commit(
-          new CatalogCommand.AbortResharding(
-              entry.uuid(), rings.change().number(), "no peer has the new shard"));
+  /** Activates all replicas of the new shards together, while they are still empty. */
+  private CompletionStage<Void> open(List<ShardId> shards) {
+    var unopened = new LinkedHashMap<PeerId, List<ShardId>>();
+    for (var shard : shards) {
+      var fresh = holders(shard, ReplicaState.PARTIAL::equals);
+      if (fresh.isEmpty() && !entry.hasActive(shard)) {
+        return port.commit(
+            new CatalogCommand.AbortResharding(
+                entry.uuid(), rings.change().number(), "no peer has the new shard " + shard));
+      }
+      fresh.stream()
+          .filter(peer -> !entry.isFilled(shard, peer))
+          .forEach(peer -> unopened.computeIfAbsent(peer, _ -> new ArrayList<>()).add(shard));
     }
-    return concurrently(
-            fresh.stream().filter(peer -> !entry.isFilled(shard, peer)).toList(),
-            peer -> open(shard, peer))
-        .thenCompose(_ -> port.index(entry, shard));
+    return concurrently(unopened.entrySet(), own -> open(own.getValue(), own.getKey()))
+        .thenCompose(_ -> each(shards, shard -> port.index(entry, shard)));
   }
 
-  /** Activates one new replica. An unreachable one is marked Dead and is recovered later. */
-  private CompletionStage<Void> open(ShardId shard, PeerId peer) {
-    return port.awaitCatalogOn(peer, entry.replica(shard), since())
-        .thenCompose(_ -> become(shard, peer, ReplicaState.PARTIAL, ReplicaState.ACTIVE))
-        .exceptionallyCompose(_ -> become(shard, peer, ReplicaState.PARTIAL, ReplicaState.DEAD));
+  /**
+   * Activates a peer's new replicas in one commit. If the peer is unreachable, they are marked Dead
+   * and are recovered later.
+   */
+  private CompletionStage<Void> open(List<ShardId> shards, PeerId peer) {
+    return each(shards, shard -> port.awaitCatalogOn(peer, entry.replica(shard), since()))
+        .thenCompose(_ -> become(shards, peer, ReplicaState.PARTIAL, ReplicaState.ACTIVE))
+        .exceptionallyCompose(_ -> become(shards, peer, ReplicaState.PARTIAL, ReplicaState.DEAD));
   }
 
   private CompletionStage<Void> migrateFrom(ShardId sourceShard) {
@@ -167,7 +176,8 @@ final class ReshardingStageRunner {
    */
   private CompletionStage<Void> gather(ShardId sourceShard) {
     return gather(
-        sourceShard, peer -> become(sourceShard, peer, ReplicaState.ACTIVE, ReplicaState.DEAD));
+        sourceShard,
+        peer -> become(List.of(sourceShard), peer, ReplicaState.ACTIVE, ReplicaState.DEAD));
   }
 
   /** Makes the source pull all writes that other in-sync replicas accepted before this stage. */
@@ -217,7 +227,7 @@ final class ReshardingStageRunner {
         .thenCompose(
             _ ->
                 rings.change().up()
-                    ? each(rings.sourceShards(), this::clean)
+                    ? byPeer(rings.sourceShards(), this::clean)
                     : CompletableFuture.<Void>completedFuture(null))
         .thenCompose(_ -> end());
   }
@@ -242,9 +252,8 @@ final class ReshardingStageRunner {
   }
 
   private CompletionStage<Void> become(
-      ShardId shard, PeerId peer, ReplicaState from, ReplicaState to) {
-    return port.commit(
-        new CatalogCommand.SetReplicaStates(entry.uuid(), List.of(shard), peer, from, to));
+      List<ShardId> shards, PeerId peer, ReplicaState from, ReplicaState to) {
+    return port.commit(new CatalogCommand.SetReplicaStates(entry.uuid(), shards, peer, from, to));
   }
 
   /** Returns the peer that collects and migrates the shard's points; fixed per attempt. */

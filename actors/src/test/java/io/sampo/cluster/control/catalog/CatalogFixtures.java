@@ -3,7 +3,7 @@ package io.sampo.cluster.control.catalog;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.ShardId;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,14 +43,32 @@ public final class CatalogFixtures {
     return state.resolve("c").orElseThrow();
   }
 
-  /** Returns the catalog after the first replica of a resharding's new shard has opened. */
+  /** Returns the command that reshards to a count, with any new shards on peer 1. */
+  public static CatalogCommand.StartResharding resize(int from, int to) {
+    var peers = List.of(new PeerId(1));
+    return new CatalogCommand.StartResharding(
+        COLLECTION_ID,
+        new UUID(1, 2),
+        to > from,
+        null,
+        peers,
+        new CatalogCommand.StartResharding.Resize(
+            from, to, Collections.nCopies(Math.max(0, to - from - 1), peers)));
+  }
+
+  /** Returns a catalog with that many shards, each Active on peer 1. */
+  public static CatalogState withShards(int shards) {
+    return with(Collections.nCopies(shards, Map.of(1L, ReplicaState.ACTIVE)), List.of());
+  }
+
+  /** Returns the catalog after a resharding's new replicas on its first peer have opened. */
   public static CatalogState opened(CatalogState state) {
     var change = Objects.requireNonNull(entry(state).resharding());
     return after(
         state,
         new CatalogCommand.SetReplicaStates(
             entry(state).uuid(),
-            List.of(new ShardId(change.shard())),
+            change.shards(),
             new PeerId(change.peer()),
             ReplicaState.PARTIAL,
             ReplicaState.ACTIVE));

@@ -14,6 +14,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand.AdvanceResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.EndResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.StartResharding;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.ShardingMethod;
 import java.util.ArrayList;
@@ -82,7 +83,8 @@ class ReshardingRulesTest {
     assertThat(now.config().params().shardNumber()).isEqualTo(3);
     assertThat(now.resharding())
         .isEqualTo(
-            new ReshardingEntry(2, NAME, 2, 2, null, true, ReshardingStage.MIGRATING_POINTS, 2));
+            new ReshardingEntry(
+                2, NAME, 2, 2, null, true, ReshardingStage.MIGRATING_POINTS, 2, null));
     assertThat(now.ring()).isZero();
   }
 
@@ -183,12 +185,12 @@ class ReshardingRulesTest {
     var key = ShardKeyFixtures.key(ShardKeyFixtures.A, ACTIVE, List.of(List.of(1), List.of(2)));
     var keyed = ShardKeyFixtures.after(ShardingMethod.CUSTOM, List.of(key));
 
-    assertThat(text(ReshardingRules.validateStart(keyed, true, null)))
+    assertThat(text(ReshardingRules.validateStart(keyed, 9, null)))
         .isEqualTo("Bad request: must specify shard key on collection with custom sharding");
-    assertThat(text(ReshardingRules.validateStart(keyed, true, ShardKeyFixtures.SEVEN)))
+    assertThat(text(ReshardingRules.validateStart(keyed, 9, ShardKeyFixtures.SEVEN)))
         .isEqualTo("Bad request: sharding key 7 does not exist for collection c");
-    assertThat(ReshardingRules.validateStart(keyed, true, ShardKeyFixtures.A)).isEmpty();
-    assertThat(text(ReshardingRules.validateStart(entry(two()), true, ShardKeyFixtures.A)))
+    assertThat(ReshardingRules.validateStart(keyed, 9, ShardKeyFixtures.A)).isEmpty();
+    assertThat(text(ReshardingRules.validateStart(entry(two()), 9, ShardKeyFixtures.A)))
         .isEqualTo("Bad request: cannot specify shard key on collection with auto sharding");
   }
 
@@ -218,5 +220,23 @@ class ReshardingRulesTest {
       assertThat(entry(state).key(ShardKeyFixtures.A).orElseThrow().shards()).containsExactly(1);
     }
     assertThat(numbers).containsExactly(2, 3, 4);
+  }
+
+  @Test
+  void severalNewShardsSurviveARestartAndAreDroppedByAnAbort() {
+    var state = after(two(), CatalogFixtures.resize(2, 5));
+    var stored =
+        CatalogCodec.read(
+            CatalogCodec.write(entry(state), CollectionEntry.class), CollectionEntry.class);
+
+    assertThat(running(state).shards()).extracting(ShardId::value).containsExactly(2, 3, 4);
+    assertThat(stored.resharding()).isEqualTo(running(state));
+    assertThat(entry(after(state, new AbortResharding(COLLECTION_ID, 0, "test"))).shards())
+        .containsOnlyKeys(0, 1);
+  }
+
+  @Test
+  void aPlanForAnOutdatedShardCountIsRejected() {
+    assertThat(rejection(two(), CatalogFixtures.resize(3, 6))).contains("another resharding");
   }
 }

@@ -3,6 +3,7 @@ package io.sampo.cluster.control.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
@@ -125,5 +126,17 @@ class MetadataChangeLimitsTest {
               assertThat(MetadataChangeLimits.rejection(command, PeerProtocolCheck.alone()))
                   .isEmpty();
             });
+  }
+
+  @Test
+  void anOlderPeerLimitsAReshardingToOneShard() {
+    PeerProtocolCheck mixed = _ -> Optional.of("7");
+    assertThat(MetadataChangeLimits.rejection(CatalogFixtures.resize(4, 5), mixed)).isEmpty();
+    for (int target : new int[] {2, 6}) {
+      var command = CatalogFixtures.resize(4, target);
+      assertThat(MetadataChangeLimits.rejection(command, PeerProtocolCheck.alone())).isEmpty();
+      assertThat(MetadataChangeLimits.rejection(command, mixed).orElseThrow().text())
+          .contains("peer 7", "a resharding by more than one shard");
+    }
   }
 }

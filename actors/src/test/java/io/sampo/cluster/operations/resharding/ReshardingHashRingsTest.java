@@ -21,6 +21,8 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReshardingHashRingsTest {
   private static final List<ShardId> TWO = shards(2);
@@ -109,6 +111,25 @@ class ReshardingHashRingsTest {
               .isEqualTo(ring.owner(point).equals(shard));
         }
       }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 7", "4, 8", "8, 4", "9, 1"})
+  void aPointMovesStraightFromASourceToItsFinalShard(int from, int to) {
+    var rings =
+        of(
+            CatalogFixtures.after(
+                CatalogFixtures.withShards(from), CatalogFixtures.resize(from, to)));
+    var before = new HashRing(IntStream.range(0, from).mapToObj(ShardId::new).toList());
+    var after = new HashRing(IntStream.range(0, to).mapToObj(ShardId::new).toList());
+    for (int number = 0; number < 200; number++) {
+      var id = PointId.num(number);
+      assertThat(rings.next(id)).isEqualTo(after.owner(id));
+      assertThat(
+              rings.sourceShards().contains(before.owner(id))
+                  && rings.targetShards().contains(after.owner(id)))
+          .isEqualTo(rings.moves(id));
     }
   }
 }

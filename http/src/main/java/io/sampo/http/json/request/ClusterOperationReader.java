@@ -1,5 +1,6 @@
 package io.sampo.http.json.request;
 
+import io.sampo.cluster.control.catalog.ReshardingRules;
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
 import io.sampo.cluster.data.collection.api.ReshardingChange;
@@ -40,17 +41,32 @@ public final class ClusterOperationReader {
     return steps;
   }
 
-  private static ReshardingChange resharding(Json json) {
+  private static ReshardingChange resharding(Json json, ValidationPath at) {
     var fields = JsonObjectAccessor.of(json, "StartResharding");
+    var shards = fields.optional("shard_number", JsonValueConverters::u32);
+    if (shards != null && (shards < 1 || shards > ReshardingRules.MAX_SHARDS)) {
+      at.member("shard_number")
+          .report(
+              "value %s invalid, must be from 1 to %d"
+                  .formatted(Integer.toUnsignedString(shards), ReshardingRules.MAX_SHARDS));
+    }
+    var up =
+        shards == null
+            ? fields.required("direction", ClusterOperationReader::isUp)
+            : fields.optional("direction", ClusterOperationReader::isUp);
     return new ReshardingChange.Start(
-        fields.required("direction", value -> JsonValueConverters.enumValue(value, Direction.class))
-            == Direction.UP,
+        up,
+        shards,
         fields.optional("uuid", ClusterOperationReader::uuid),
         fields.optional("peer_id", ClusterOperationReader::peer),
         fields.optional("shard_key", ClusterOperationReader::key));
   }
 
-  /** Whether resharding adds or removes a shard. */
+  private static boolean isUp(Json direction) {
+    return JsonValueConverters.enumValue(direction, Direction.class) == Direction.UP;
+  }
+
+  /** Whether resharding adds or removes shards. */
   private enum Direction {
     UP,
     DOWN
@@ -123,7 +139,7 @@ public final class ClusterOperationReader {
           }
           if (fields.has("start_resharding")) {
             return new ClusterOperationRequest.Reshard(
-                fields.required("start_resharding", ClusterOperationReader::resharding));
+                fields.required("start_resharding", start -> resharding(start, at)));
           }
           if (fields.has("finish_migrating_points")) {
             return new ClusterOperationRequest.Reshard(

@@ -11,6 +11,7 @@ import io.sampo.cluster.control.membership.CollectionClusterInfo;
 import io.sampo.cluster.data.access.Rights;
 import io.sampo.shard.model.ReplicaHistory;
 import io.sampo.storage.digest.Digest;
+import io.sampo.storage.model.ShardId;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -165,6 +166,9 @@ public final class ClusterStatusWriter {
         .field("shard_id", resharding.shard())
         .field("peer_id", resharding.peer())
         .field("shard_key", resharding.key());
+    if (resharding.furtherShards() != null) {
+      members.field("shard_ids", resharding.shards().stream().map(ShardId::value).toList());
+    }
   }
 
   static void transfer(TransferEntry transfer, JsonObjectWriter members) throws IOException {

@@ -3,21 +3,40 @@ package io.sampo.cluster.data.collection.api;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** A client's resharding request. */
 public sealed interface ReshardingChange {
   /**
-   * Starts resharding, which adds one shard or removes the last one.
+   * Starts resharding, which adds shards or removes the last ones. At least one of {@code up} and
+   * {@code shardNumber} is set.
    *
-   * @param up true to add a shard
+   * @param up true to add shards, false to remove them
+   * @param shardNumber the number of shards to end with; {@code null} for one more or one fewer
    * @param uuid the operation's id; generated if {@code null}
-   * @param peer the peer for the new shard; {@code null} selects the least loaded
+   * @param peer a peer that gets a replica of each new shard; {@code null} selects the least loaded
    * @param key the shard key to reshard; {@code null} with automatic sharding
    */
-  record Start(boolean up, @Nullable UUID uuid, @Nullable PeerId peer, @Nullable ShardKey key)
-      implements ReshardingChange {}
+  record Start(
+      @Nullable Boolean up,
+      @Nullable Integer shardNumber,
+      @Nullable UUID uuid,
+      @Nullable PeerId peer,
+      @Nullable ShardKey key)
+      implements ReshardingChange {
+    /** Returns the request for a given number of shards. */
+    public static Start to(int shardNumber, @Nullable ShardKey key) {
+      return new Start(null, shardNumber, null, null, key);
+    }
+
+    /** Returns the number of shards to end with, given the current one. */
+    public int target(int current) {
+      return Objects.requireNonNullElse(
+          shardNumber, Boolean.TRUE.equals(up) ? current + 1 : current - 1);
+    }
+  }
 
   /** Aborts resharding and restores the previous number of shards. */
   record Abort() implements ReshardingChange {}

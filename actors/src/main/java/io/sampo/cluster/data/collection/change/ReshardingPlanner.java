@@ -8,18 +8,22 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the coordinator command that starts resharding. Has no side effects. */
 final class ReshardingPlanner {
   private ReshardingPlanner() {}
 
   /**
-   * Validates the request and places the new shard on the peers with the fewest replicas of the
+   * Validates the request and places each new shard on the peers with the fewest replicas of the
    * collection. If too few peers are alive, offline peers get their replicas when they return.
    *
    * @param known all peers of the cluster
@@ -34,46 +38,73 @@ final class ReshardingPlanner {
       List<PeerId> alive,
       Set<PeerId> draining,
       UUID name) {
-    ReshardingRules.validateStart(entry, start.up(), start.key())
+    var shards = ReshardingRules.shards(entry, start.key());
+    int target = start.target(shards.size());
+    boolean up = target > shards.size();
+    ReshardingRules.validateStart(entry, target, start.key())
         .ifPresent(
             why -> {
               throw new RejectedException(why);
             });
+    if (start.up() != null && start.up() != up) {
+      throw rejected(
+          "direction contradicts the change from %d to %d shards".formatted(shards.size(), target));
+    }
     var wanted = start.peer();
     if (wanted != null && !known.contains(wanted)) {
       throw rejected("Peer " + wanted + " does not exist");
     }
-    if (wanted != null && start.up() && !alive.contains(wanted)) {
+    if (wanted != null && up && !alive.contains(wanted)) {
       throw rejected("Peer " + wanted + " cannot be reached now");
     }
+    var preference =
+        Comparator.comparing((PeerId peer) -> !peer.equals(wanted))
+            .thenComparing(draining::contains)
+            .thenComparing(peer -> !alive.contains(peer));
+    var placement =
+        up
+            ? place(
+                entry, target - shards.size(), replicationFactor(entry, start), known, preference)
+            : List.of(holder(entry, wanted, shards.get(target)));
+    var resize =
+        new StartResharding.Resize(shards.size(), target, placement.stream().skip(1).toList());
     return new StartResharding(
         entry.uuid(),
         name,
-        start.up(),
+        up,
         start.key(),
-        start.up() ? holders(entry, start, known, alive, draining) : holder(entry, start));
+        placement.getFirst(),
+        start.shardNumber() == null ? null : resize);
   }
 
-  private static List<PeerId> holders(
+  /** Returns the peers of each new shard. Among equally preferred peers, the emptiest win. */
+  private static List<List<PeerId>> place(
       CollectionEntry entry,
-      ReshardingChange.Start start,
+      int shards,
+      int replicas,
       List<PeerId> known,
-      List<PeerId> alive,
-      Set<PeerId> draining) {
-    return known.stream()
-        .sorted(
-            Comparator.comparing((PeerId peer) -> !peer.equals(start.peer()))
-                .thenComparing(draining::contains)
-                .thenComparing(peer -> !alive.contains(peer))
-                .thenComparingLong(peer -> replicas(entry, peer))
-                .thenComparingLong(PeerId::value))
-        .limit(replicationFactor(entry, start))
-        .toList();
+      Comparator<PeerId> preference) {
+    var load = new HashMap<Long, Integer>();
+    entry
+        .shards()
+        .values()
+        .forEach(states -> states.keySet().forEach(peer -> load.merge(peer, 1, Integer::sum)));
+    var order =
+        preference
+            .thenComparingInt(peer -> load.getOrDefault(peer.value(), 0))
+            .thenComparingLong(PeerId::value);
+    var placement = new ArrayList<List<PeerId>>();
+    while (placement.size() < shards) {
+      var holders = known.stream().sorted(order).limit(replicas).toList();
+      holders.forEach(peer -> load.merge(peer.value(), 1, Integer::sum));
+      placement.add(holders);
+    }
+    return placement;
   }
 
   /**
-   * Returns the new shard's replica count. A shard key's own replication factor is not stored, so
-   * it is derived from the key's existing shards.
+   * Returns a new shard's replica count. A shard key's own replication factor is not stored, so it
+   * is derived from the key's existing shards.
    */
   private static int replicationFactor(CollectionEntry entry, ReshardingChange.Start start) {
     int ofCollection = Math.max(1, entry.config().params().replicationFactor());
@@ -88,20 +119,13 @@ final class ReshardingPlanner {
     return Math.max(ofCollection, ofKey);
   }
 
-  private static long replicas(CollectionEntry entry, PeerId peer) {
-    return entry.shards().values().stream()
-        .filter(replicas -> replicas.containsKey(peer.value()))
-        .count();
-  }
-
   /** Returns the requested peer, or else one with an Active replica of the shard being removed. */
-  private static List<PeerId> holder(CollectionEntry entry, ReshardingChange.Start start) {
-    var asked = start.peer();
+  private static List<PeerId> holder(
+      CollectionEntry entry, @Nullable PeerId asked, ShardId removed) {
     if (asked != null) {
       return List.of(asked);
     }
-    var last = ReshardingRules.shards(entry, start.key()).getLast();
-    return entry.shards().getOrDefault(last.value(), Map.of()).entrySet().stream()
+    return entry.shards().getOrDefault(removed.value(), Map.of()).entrySet().stream()
         .filter(replica -> replica.getValue() == ReplicaState.ACTIVE)
         .map(replica -> new PeerId(replica.getKey()))
         .sorted(Comparator.comparingLong(PeerId::value))

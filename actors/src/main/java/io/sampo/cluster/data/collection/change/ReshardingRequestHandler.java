@@ -10,8 +10,10 @@ import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.coordinator.MetadataGateway;
 import io.sampo.cluster.data.collection.api.ReshardingChange;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
+import io.sampo.cluster.operations.upkeep.NewShardHeapCheck;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -20,10 +22,8 @@ import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.UpdateResult.Status;
 import io.sampo.storage.shard.Failures;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,8 +35,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Starts and aborts resharding for clients. Resharding advances automatically, so a request for a
  * later stage only waits for that stage.
- *
- * @param isAllowed true if resharding is enabled
  */
 public record ReshardingRequestHandler(
     Catalog catalog,
@@ -44,35 +42,40 @@ public record ReshardingRequestHandler(
     ClusterMembershipView peers,
     PeerId self,
     ReshardingPointMigrator mover,
-    Supplier<UUID> ids,
-    boolean isAllowed) {
+    ReshardingAdmission admission) {
   private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(10);
   private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(2);
+
+  /** Creates a handler that does not check the heap. */
+  public ReshardingRequestHandler(
+      Catalog catalog,
+      MetadataGateway gateway,
+      ClusterMembershipView peers,
+      PeerId self,
+      ReshardingPointMigrator mover,
+      Supplier<UUID> ids,
+      boolean isAllowed) {
+    this(
+        catalog,
+        gateway,
+        peers,
+        self,
+        mover,
+        new ReshardingAdmission(
+            peers, new NewShardHeapCheck(MemoryBudget.unlimited()), ids, isAllowed));
+  }
 
   CompletionStage<Boolean> apply(
       CollectionEntry entry, ReshardingChange change, @Nullable Duration timeout) {
     return switch (change) {
-      case ReshardingChange.Start start -> {
-        if (!isAllowed) {
-          throw rejected("resharding is switched off by cluster.resharding_enabled");
-        }
-        var name = Objects.requireNonNullElseGet(start.uuid(), ids);
-        yield gateway.execute(
-            ReshardingPlanner.command(entry, start, peers.known(), peers.alive(), draining(), name),
-            timeout);
-      }
+      case ReshardingChange.Start start ->
+          gateway.execute(admission.command(entry, start), timeout);
       case ReshardingChange.Abort() ->
           gateway.execute(
               new CatalogCommand.AbortResharding(entry.uuid(), 0, "user request"), timeout);
       case ReshardingChange.MigratePoints(var shard, var to) -> given(entry, shard, to);
       case ReshardingChange.Await(var step, var shard) -> reached(entry, step, shard, timeout);
     };
-  }
-
-  private Set<PeerId> draining() {
-    var draining = new HashSet<>(peers.alive());
-    peers.placementCandidates().forEach(draining::remove);
-    return draining;
   }
 
   private static CompletionStage<Boolean> given(CollectionEntry entry, ShardId shard, ShardId to) {

@@ -1,7 +1,10 @@
 package io.sampo.cluster.data.collection.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.cluster.data.collection.api.ReshardingChange;
 import io.sampo.shard.model.ReplicaState;
@@ -10,7 +13,10 @@ import io.sampo.storage.schema.ShardingMethod;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReshardingPlannerTest {
   /** The collection's factor is 1, and one of the key's shards has an extra replica. */
@@ -21,10 +27,41 @@ class ReshardingPlannerTest {
             ShardKeyFixtures.A, ReplicaState.ACTIVE, List.of(List.of(1, 2), List.of(1, 2, 3)));
     var entry = ShardKeyFixtures.after(ShardingMethod.CUSTOM, List.of(key));
     var peers = List.of(new PeerId(1), new PeerId(2), new PeerId(3));
-    var start = new ReshardingChange.Start(true, null, null, ShardKeyFixtures.A);
+    var start = new ReshardingChange.Start(true, null, null, null, ShardKeyFixtures.A);
 
     var command = ReshardingPlanner.command(entry, start, peers, peers, Set.of(), new UUID(1, 1));
 
     assertThat(command.peers()).containsExactly(new PeerId(3), new PeerId(1));
+  }
+
+  private static CatalogCommand.StartResharding fromTwoShards(ReshardingChange.Start start) {
+    var peers = List.of(new PeerId(1), new PeerId(2), new PeerId(3));
+    return ReshardingPlanner.command(
+        CatalogFixtures.entry(CatalogFixtures.withShards(2)),
+        start,
+        peers,
+        peers,
+        Set.of(),
+        new UUID(1, 1));
+  }
+
+  @Test
+  void newShardsFillTheEmptiestPeersFirst() {
+    assertThat(fromTwoShards(ReshardingChange.Start.to(7, null)).placement())
+        .extracting(peers -> peers.getFirst().value())
+        .containsExactly(2L, 3L, 2L, 3L, 1L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    ", 2, already 2",
+    ", 1025, more than 1024",
+    "false, 4, contradicts",
+    "true, 1, contradicts"
+  })
+  void rejectsATargetThatItCannotReach(@Nullable Boolean up, int target, String error) {
+    assertThatThrownBy(
+            () -> fromTwoShards(new ReshardingChange.Start(up, target, null, null, null)))
+        .hasMessageContaining(error);
   }
 }
