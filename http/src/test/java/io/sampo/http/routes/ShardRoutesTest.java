@@ -318,4 +318,13 @@ class ShardRoutesTest {
     call("POST /cluster", "{\"start_resharding\": {\"shard_number\": 8}}");
     assertThat(asked).containsExactly("c", ReshardingChange.Start.to(8, null), null);
   }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1025})
+  void aTargetOutOfRangeIsRejected(int shards) {
+    assertThatThrownBy(
+            () ->
+                call("POST /cluster", "{\"start_resharding\": {\"shard_number\": " + shards + "}}"))
+        .hasMessageContaining("must be from 1 to 1024");
+  }
 }

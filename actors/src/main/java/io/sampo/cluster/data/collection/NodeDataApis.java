@@ -8,6 +8,7 @@ import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.change.CatalogCollectionsApi;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
 import io.sampo.cluster.data.collection.change.CollectionInfoCollector;
+import io.sampo.cluster.data.collection.change.ReshardingAdmission;
 import io.sampo.cluster.data.collection.change.ReshardingRequestHandler;
 import io.sampo.cluster.data.collection.routing.PeerReadLatency;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
@@ -136,8 +137,11 @@ public record NodeDataApis(
                     dependencies.peers(),
                     dependencies.self(),
                     mover,
-                    dependencies.uuids(),
-                    dependencies.isResharding()),
+                    new ReshardingAdmission(
+                        dependencies.peers(),
+                        dependencies.capacity(),
+                        dependencies.uuids(),
+                        dependencies.isResharding())),
                 dependencies.clock()));
     var points =
         new RoutingPointsApi(

@@ -45,19 +45,18 @@ record CollectionSummarizer(
     return new ShardSummary(status, points, bytes);
   }
 
-  /** Estimates the migrated points from the growth of the shards that receive them. */
+  /** Compares the moving points that have arrived with those that their sources hold. */
   Optional<WorkProgress.Amount> migrated(ReshardingEntry change) {
     var others =
         ReshardingRules.shards(entry, change.key()).stream()
             .map(ShardId::value)
-            .filter(shard -> shard != change.shard())
+            .filter(shard -> !change.changes(shard))
             .toList();
-    var changed = List.of(change.shard());
+    var changed = change.shards().stream().map(ShardId::value).toList();
     Function<PeerReport.Replica, Optional<Long>> size =
         replica -> Optional.of(replica.summary().points());
-    var done = change.up() ? sum(changed, size) : sum(others, CollectionSummarizer::growth);
-    var total =
-        change.up() ? sum(others, size).map(all -> all / (others.size() + 1)) : sum(changed, size);
+    var done = change.up() ? sum(changed, size) : sum(others, CollectionSummarizer::moving);
+    var total = change.up() ? sum(others, CollectionSummarizer::moving) : sum(changed, size);
     return switch (change.stage()) {
       case MIGRATING_POINTS -> points(done, total);
       case HANDING_OVER, READ_HASH_RING_COMMITTED, WRITE_HASH_RING_COMMITTED -> points(done, done);
@@ -65,9 +64,9 @@ record CollectionSummarizer(
     };
   }
 
-  private static Optional<Long> growth(PeerReport.Replica replica) {
-    return Optional.ofNullable(replica.initialPoints())
-        .map(initial -> Math.max(0, replica.summary().points() - initial));
+  private static Optional<Long> moving(PeerReport.Replica replica) {
+    return Optional.ofNullable(replica.stayingPoints())
+        .map(staying -> Math.max(0, replica.summary().points() - staying));
   }
 
   private static Optional<WorkProgress.Amount> points(Optional<Long> done, Optional<Long> total) {
@@ -97,7 +96,7 @@ record CollectionSummarizer(
   private boolean isRead(int shard) {
     var change = entry.resharding();
     return change == null
-        || change.shard() != shard
+        || !change.changes(shard)
         || change.up() == change.stage().readsUseNewRing();
   }
 
@@ -110,9 +109,24 @@ record CollectionSummarizer(
                     replica.state().isUpdateTruth() || replica.state() == ReplicaState.INITIALIZING)
             .toList();
     return serving.stream()
-        .flatMap(replica -> replica.summary().stream())
+        .flatMap(replica -> report(replica.peer(), shard).map(this::owned).stream())
         .max(Comparator.comparingLong(ShardSummary::points).thenComparing(ShardSummary::status))
         .orElseGet(() -> new ShardSummary(serving.isEmpty() ? Status.RED : Status.GREY, 0, 0));
+  }
+
+  /** Leaves out the moving points while another shard serves them. */
+  private ShardSummary owned(PeerReport.Replica replica) {
+    var change = entry.resharding();
+    var all = replica.summary();
+    var staying = replica.stayingPoints();
+    if (change == null
+        || change.up() != change.stage().readsUseNewRing()
+        || staying == null
+        || staying >= all.points()) {
+      return all;
+    }
+    return new ShardSummary(
+        all.status(), staying, Math.round((double) all.bytes() / all.points() * staying));
   }
 
   private Stream<CollectionOverview.Replica> replicas(int shard) {

@@ -2,94 +2,101 @@ package io.sampo.cluster.operations.overview;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.operations.resharding.ReshardingHashRings;
+import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.storage.model.CollectionInfo.Status;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardRead;
 import io.sampo.storage.shard.ShardSummary;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** Reports on this peer's replicas, and tracks the start of each resharding. Thread-safe. */
 final class LocalReplicaReporter {
   private static final ShardSummary DAMAGED = new ShardSummary(Status.RED, 0, 0);
 
+  private static final Duration COUNT_TIMEOUT = Duration.ofMillis(500);
+
   private final Catalog catalog;
   private final ReplicaRegistry replicas;
   private final LongSupplier nanoTime;
 
-  /** The start time and initial shard statistics of each running resharding, by its id. */
-  private volatile Map<Long, Baseline> baselines = Map.of();
-
-  private record Baseline(long nanos, Map<Integer, ShardSummary> shards) {}
+  /** The start time of each running resharding, by its id. */
+  private volatile Map<Long, Long> startNanos = Map.of();
 
   LocalReplicaReporter(Catalog catalog, ReplicaRegistry replicas, LongSupplier nanoTime) {
     this.catalog = catalog;
     this.replicas = replicas;
     this.nanoTime = nanoTime;
-    catalog.listenToCollections(_ -> follow(this::summaries));
-    follow(_ -> Map.of()); // a resharding that is already running has an unknown baseline
+    catalog.listenToCollections(_ -> follow());
+    follow();
   }
 
-  private synchronized void follow(Function<CollectionEntry, Map<Integer, ShardSummary>> sizes) {
-    var running = new HashMap<Long, Baseline>();
+  private synchronized void follow() {
+    var running = new HashMap<Long, Long>();
     for (var entry : catalog.state().collections().values()) {
       if (entry.resharding() != null) {
         running.put(
             entry.lastResharding(),
-            baseline(entry)
-                .orElseGet(() -> new Baseline(nanoTime.getAsLong(), sizes.apply(entry))));
+            startNanos.getOrDefault(entry.lastResharding(), nanoTime.getAsLong()));
       }
     }
-    baselines = running;
+    startNanos = running;
   }
 
   /** Returns the time since this peer learned of the collection's running resharding. */
   Duration reshardingTime(CollectionEntry entry) {
-    return baseline(entry)
-        .map(start -> Duration.ofNanos(nanoTime.getAsLong() - start.nanos()))
-        .orElse(Duration.ZERO);
+    long now = nanoTime.getAsLong();
+    return Duration.ofNanos(now - startNanos.getOrDefault(entry.lastResharding(), now));
   }
 
+  /** Returns the open and the damaged replicas. Blocks to count points during a resharding. */
   Map<UUID, Map<Integer, PeerReport.Replica>> report() {
+    var deadline = Deadline.in("Overview", COUNT_TIMEOUT);
     var report = new HashMap<UUID, Map<Integer, PeerReport.Replica>>();
     for (var entry : catalog.state().collections().values()) {
-      summaries(entry)
-          .forEach(
-              (shard, summary) -> {
-                var initial =
-                    baseline(entry)
-                        .map(start -> start.shards().get(shard))
-                        .map(ShardSummary::points);
-                report
-                    .computeIfAbsent(entry.uuid(), _ -> new HashMap<>())
-                    .put(shard, new PeerReport.Replica(summary, initial.orElse(null)));
-              });
+      var rings = ReshardingHashRings.of(entry);
+      for (var shard : entry.shardIds()) {
+        replicas
+            .find(entry.replica(shard))
+            .flatMap(replica -> report(replica, rings.flatMap(now -> now.staying(shard)), deadline))
+            .ifPresent(
+                replica ->
+                    report
+                        .computeIfAbsent(entry.uuid(), _ -> new HashMap<>())
+                        .put(shard.value(), replica));
+      }
     }
     return report;
   }
 
-  private Optional<Baseline> baseline(CollectionEntry entry) {
-    return Optional.ofNullable(baselines.get(entry.lastResharding()));
+  private static Optional<PeerReport.Replica> report(
+      ReplicaHandle replica, Optional<Filter> staying, Deadline deadline) {
+    if (replica.damage().isPresent()) {
+      return Optional.of(new PeerReport.Replica(DAMAGED, null));
+    }
+    return replica.isOpen()
+        ? Optional.of(
+            new PeerReport.Replica(
+                replica.summary(),
+                staying.flatMap(filter -> count(replica, filter, deadline)).orElse(null)))
+        : Optional.empty();
   }
 
-  private Map<Integer, ShardSummary> summaries(CollectionEntry entry) {
-    var summaries = new HashMap<Integer, ShardSummary>();
-    for (var shard : entry.shardIds()) {
-      replicas
-          .find(entry.replica(shard))
-          .ifPresent(
-              replica -> {
-                if (replica.damage().isPresent()) {
-                  summaries.put(shard.value(), DAMAGED);
-                } else if (replica.isOpen()) {
-                  summaries.put(shard.value(), replica.summary());
-                }
-              });
+  private static Optional<Long> count(ReplicaHandle replica, Filter filter, Deadline deadline) {
+    try {
+      return Optional.of(
+          replica.data().stored().readSync(new ShardRead.Count(filter, true), deadline));
+    } catch (RejectedException _) {
+      // The time is up, or the replica has closed.
+      return Optional.empty();
     }
-    return summaries;
   }
 }

@@ -21,9 +21,10 @@ record PeerReport(
   /**
    * The statistics of a replica.
    *
-   * @param initialPoints its points at the start of the running resharding, if the peer saw that
+   * @param stayingPoints its points that the running resharding does not move; {@code null} if the
+   *     shard is not in both hash rings, or counting failed
    */
-  record Replica(ShardSummary summary, @Nullable Long initialPoints) {}
+  record Replica(ShardSummary summary, @Nullable Long stayingPoints) {}
 
   Optional<Replica> replica(UUID collection, int shard) {
     return Optional.ofNullable(replicas.getOrDefault(collection, Map.of()).get(shard));

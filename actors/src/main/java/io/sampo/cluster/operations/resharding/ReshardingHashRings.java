@@ -99,8 +99,10 @@ public final class ReshardingHashRings {
     return Filter.mustNot((change.stage().readsUseNewRing() ? newRing : old).owns(shard));
   }
 
-  /** Returns a filter for the points that a shard of both rings owns before and afterwards. */
-  public Filter staying(ShardId shard) {
-    return Filter.must((change.up() ? newRing : old).owns(shard));
+  /** Returns a filter for the points that stay in a shard, if it is in both rings. */
+  public Optional<Filter> staying(ShardId shard) {
+    return before.contains(shard) && after.contains(shard)
+        ? Optional.of(Filter.must((change.up() ? newRing : old).owns(shard)))
+        : Optional.empty();
   }
 }

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.CollectionInfo.Status;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.shard.ShardSummary;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +21,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CollectionSummarizerTest {
   private static final PeerId ONE = new PeerId(1);
   private static final PeerId TWO = new PeerId(2);
-  private static final long INITIAL_POINTS = 300;
+  private static final long STAYING_POINTS = 300;
   private static final CatalogState TWO_SHARDS =
       CatalogFixtures.with(
           List.of(
@@ -37,7 +41,7 @@ class CollectionSummarizerTest {
       replicas.put(
           replicas.size(),
           new PeerReport.Replica(
-              new ShardSummary(Status.GREEN, points, 10 * points), INITIAL_POINTS));
+              new ShardSummary(Status.GREEN, points, 10 * points), STAYING_POINTS));
     }
     var unknown = PeerResources.Capacity.UNKNOWN;
     return new PeerReport(
@@ -79,9 +83,32 @@ class CollectionSummarizerTest {
 
   @Test
   void estimatesTheRestOfAReshardingFromTheGrowthOfItsTargets() {
-    assertThat(resharding(true, report(300, 300, 50)).remaining()).contains(Duration.ofSeconds(30));
+    assertThat(resharding(true, report(400, 400, 50)).remaining()).contains(Duration.ofSeconds(30));
     assertThat(resharding(false, report(400, 300)).remaining()).contains(Duration.ofSeconds(20));
-    assertThat(resharding(true, report(300, 300, 0)).remaining()).isEmpty();
+    assertThat(resharding(true, report(400, 400, 0)).remaining()).isEmpty();
     assertThat(resharding(true, report(300, 300)).amount()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 3", "3, 1"})
+  void countsAMovingPointOnceInEveryStage(int from, int to) {
+    var state =
+        CatalogFixtures.opened(
+            CatalogFixtures.after(
+                CatalogFixtures.withShards(from), CatalogFixtures.resize(from, to)));
+    for (var next :
+        EnumSet.range(ReshardingStage.HANDING_OVER, ReshardingStage.WRITE_HASH_RING_COMMITTED)) {
+      var now = Objects.requireNonNull(CatalogFixtures.entry(state).resharding());
+      state =
+          CatalogFixtures.after(
+              state,
+              new CatalogCommand.AdvanceResharding(COLLECTION_ID, now.number(), now.since(), next));
+      var summarizer =
+          new CollectionSummarizer(
+              CatalogFixtures.entry(state), Set.of(ONE), Map.of(ONE, report(800, 240, 260)));
+      assertThat(summarizer.total())
+          .as("%s", next)
+          .isEqualTo(new ShardSummary(Status.GREEN, 800, 8000));
+    }
   }
 }

@@ -167,7 +167,8 @@ public final class ClusterStatusWriter {
         .field("peer_id", resharding.peer())
         .field("shard_key", resharding.key());
     if (resharding.furtherShards() != null) {
-      members.field("shard_ids", resharding.shards().stream().map(ShardId::value).toList());
+      members.integers(
+          "shard_ids", resharding.shards().stream().mapToInt(ShardId::value).toArray());
     }
   }
 

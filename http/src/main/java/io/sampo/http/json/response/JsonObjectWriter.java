@@ -58,6 +58,12 @@ final class JsonObjectWriter {
     return this;
   }
 
+  JsonObjectWriter integers(String name, int[] values) throws IOException {
+    out.writeFieldName(name);
+    out.writeArray(values, 0, values.length);
+    return this;
+  }
+
   JsonObjectWriter object(String name, Writer writer) throws IOException {
     out.writeFieldName(name);
     object(out, writer);

@@ -10,10 +10,8 @@ import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.coordinator.MetadataGateway;
 import io.sampo.cluster.data.collection.api.ReshardingChange;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
-import io.sampo.cluster.operations.upkeep.NewShardHeapCheck;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.ClusterMembershipView;
-import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -29,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,25 +42,6 @@ public record ReshardingRequestHandler(
     ReshardingAdmission admission) {
   private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(10);
   private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(2);
-
-  /** Creates a handler that does not check the heap. */
-  public ReshardingRequestHandler(
-      Catalog catalog,
-      MetadataGateway gateway,
-      ClusterMembershipView peers,
-      PeerId self,
-      ReshardingPointMigrator mover,
-      Supplier<UUID> ids,
-      boolean isAllowed) {
-    this(
-        catalog,
-        gateway,
-        peers,
-        self,
-        mover,
-        new ReshardingAdmission(
-            peers, new NewShardHeapCheck(MemoryBudget.unlimited()), ids, isAllowed));
-  }
 
   CompletionStage<Boolean> apply(
       CollectionEntry entry, ReshardingChange change, @Nullable Duration timeout) {
