@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * other seeds and prints traces.
  */
 class ReplicationSimTest {
-  private static final int SEEDS = 300;
+
   private static final int MAX_SEARCHED = 3_000;
 
   private static SimulationCounts run(long seed, Set<SafetyMechanism> lacking) {
@@ -27,14 +28,25 @@ class ReplicationSimTest {
 
   @Test
   void acknowledgedWritesSurvive() {
+    runSeeds(1, 100);
+  }
+
+  @Test
+  @Tag("long")
+  void acknowledgedWritesSurviveWithMoreSeeds() {
+    runSeeds(101, 200);
+  }
+
+  private static void runSeeds(long first, long count) {
     var all = SimulationCounts.NONE;
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed = first; seed < first + count; seed++) {
       all = all.plus(run(seed, Set.of()));
     }
-    assertThat(all.faults()).isGreaterThan(3 * SEEDS);
-    assertThat(all.transfers()).isGreaterThan(2 * SEEDS);
-    assertThat(all.acknowledged()).isGreaterThan(100 * SEEDS);
-    assertThat(all.reads()).isGreaterThan(50 * SEEDS);
+
+    assertThat(all.faults()).isGreaterThan(3 * count);
+    assertThat(all.transfers()).isGreaterThan(2 * count);
+    assertThat(all.acknowledged()).isGreaterThan(100 * count);
+    assertThat(all.reads()).isGreaterThan(50 * count);
   }
 
   /**

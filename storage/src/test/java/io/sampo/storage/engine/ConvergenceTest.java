@@ -45,6 +45,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,7 +57,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * seed; {@code -Dseed=N} runs only that seed, and {@code -Dseeds=N} runs more.
  */
 class ConvergenceTest {
-  private static final int SEEDS = Integer.getInteger("seeds", 100);
+  private static final int SEEDS = Integer.getInteger("seeds", 40);
   private static final int REPLICAS = 2;
 
   /** Operations in each of the two phases. Tombstones may be purged between the phases. */
@@ -85,6 +86,10 @@ class ConvergenceTest {
   static LongStream seeds() {
     var one = Long.getLong("seed");
     return one == null ? LongStream.range(0, SEEDS) : LongStream.of(one);
+  }
+
+  static LongStream moreSeeds() {
+    return LongStream.range(SEEDS, 100);
   }
 
   /** An operation with its stamp, as it is replicated. */
@@ -425,6 +430,14 @@ class ConvergenceTest {
   }
 
   /** By then the other shard has dropped the key's stamp, as it does after a few minutes. */
+  @ParameterizedTest
+  @Tag("long")
+  @MethodSource("moreSeeds")
+  void replicasConvergeWithMoreSeeds(long seed) {
+    theOrderOfOperationsDecidesNothing(seed);
+    mergingStatesEqualsApplyingOperationsInAnyOrderAndIsIdempotent(seed);
+  }
+
   @Test
   void aPointThatComesBackFromAnotherShardHasTheValuesThatItGotThere() {
     var id = PointId.num(1);

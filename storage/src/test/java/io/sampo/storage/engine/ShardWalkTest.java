@@ -37,6 +37,8 @@ import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -46,7 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * its seed; {@code -Dseed=N} runs only that seed.
  */
 class ShardWalkTest {
-  private static final int SEEDS = 24;
+  private static final int SEEDS = 8;
   private static final int STEPS = 100;
 
   @TempDir Path folder;
@@ -462,6 +464,12 @@ class ShardWalkTest {
     public void close() {
       rig.close();
     }
+  }
+
+  @Test
+  @Tag("long")
+  void theShardIsItsModelWithMoreSeeds() {
+    LongStream.range(SEEDS, 24).forEach(this::theShardIsItsModelAfterEveryStep);
   }
 
   @ParameterizedTest

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(120)
 class HistoryFaultTest {
-  private static final int WALKS = Integer.getInteger("walks", 5);
+
   private static final int STEPS = 60;
   private static final List<String> PIDS = List.of("a", "b", "c", "d");
 
@@ -42,9 +43,18 @@ class HistoryFaultTest {
 
   @Test
   void whatIsSaidToBeKeptIsThere() throws Exception {
-    long seed = Long.getLong("seed", 2207L);
+    runWalks(Long.getLong("seed", 2207L), Integer.getInteger("walks", 2));
+  }
+
+  @Test
+  @Tag("long")
+  void retainedEventsArePresentWithMoreSeeds() throws Exception {
+    runWalks(2209, 3);
+  }
+
+  private void runWalks(long seed, int count) throws Exception {
     System.out.println("HistoryFaultTest seed " + seed);
-    for (long walk = seed; walk < seed + WALKS; walk++) {
+    for (long walk = seed; walk < seed + count; walk++) {
       var home = folder.resolve("walk-" + walk);
       try {
         new Walk(home, walk).run();

@@ -3,6 +3,7 @@ package io.sampo.cluster.control.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -11,14 +12,23 @@ import org.junit.jupiter.api.Timeout;
  * members, and the members must converge after the faults end. {@code -Dseed=N} runs one seed.
  */
 class ConsensusSimTest {
-  private static final long SEEDS = 300;
 
   @Test
   @Timeout(300)
   void committedEntriesSurviveAndAllMembersConverge() {
-    var only = Long.getLong("seed");
+    runSeeds(Long.getLong("seed", 1), Long.getLong("seed", 100));
+  }
+
+  @Test
+  @Tag("long")
+  @Timeout(300)
+  void committedEntriesSurviveWithMoreSeeds() {
+    runSeeds(101, 300);
+  }
+
+  private static void runSeeds(long first, long last) {
     var failures = new ArrayList<String>();
-    for (long seed = only == null ? 1 : only; seed <= (only == null ? SEEDS : only); seed++) {
+    for (long seed = first; seed <= last; seed++) {
       var report =
           new RaftSimulation(seed, RaftSimulation.STEPS, RaftSimulation.InjectedBug.NOTHING, null)
               .run();
