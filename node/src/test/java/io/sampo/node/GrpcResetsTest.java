@@ -41,8 +41,8 @@ class GrpcResetsTest {
    */
   private static final int SOME = 500;
 
-  /** A number of resets far above the rate limit. */
-  private static final int MANY = 200_000;
+  /** A number of resets far above the rate limit, and more than the socket buffers hold. */
+  private static final int MANY = 2_000_000;
 
   @TempDir Path folder = Path.of(".");
 

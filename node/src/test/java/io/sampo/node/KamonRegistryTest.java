@@ -11,11 +11,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -229,13 +229,23 @@ class KamonRegistryTest {
   }
 
   @Test
+  @SuppressWarnings("ThreadLocalUsage") // The value is removed at the end.
   void itHasNoThreads() {
-    var before = Set.copyOf(Thread.getAllStackTraces().keySet());
+    // Counts only threads that this one creates, as those of earlier tests may still start others.
+    var created = new AtomicInteger();
+    var inherited =
+        new InheritableThreadLocal<AtomicInteger>() {
+          @Override
+          protected AtomicInteger childValue(AtomicInteger count) {
+            count.incrementAndGet();
+            return count;
+          }
+        };
+    inherited.set(created);
     var own = KamonRegistry.start();
     new NodeMetrics(own.instruments());
     own.text();
-    assertThat(Thread.getAllStackTraces().keySet())
-        .filteredOn(thread -> !before.contains(thread))
-        .isEmpty();
+    inherited.remove();
+    assertThat(created).hasValue(0);
   }
 }

@@ -6,6 +6,7 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
 
 /**
  * Allocates ports for servers whose address must be known before they listen, in AOT training runs
@@ -35,9 +36,13 @@ public final class FreePortAllocator {
 
   /** Returns a free loopback port below the ephemeral range. */
   public static int next() {
+    return firstFree(() -> FIRST + Math.floorMod(TURN.getAndIncrement(), COUNT));
+  }
+
+  static int firstFree(IntSupplier candidates) {
     for (int tried = 0; tried < COUNT; tried++) {
-      int port = FIRST + Math.floorMod(TURN.getAndIncrement(), COUNT);
-      try (var socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      try (var socket =
+          new ServerSocket(candidates.getAsInt(), 1, InetAddress.getLoopbackAddress())) {
         return socket.getLocalPort();
       } catch (BindException _) {
         // The port is in use; try the next one.

@@ -100,9 +100,8 @@ class MovedFilesTest {
         assertThat(count(second)).isEqualTo(written);
       }
       var frozen = folder.resolve("peer-1/frozen");
-      while (LocalDisk.INSTANCE.exists(frozen) && !LocalDisk.INSTANCE.list(frozen).isEmpty()) {
-        Thread.onSpinWait(); // the transfer's files are deleted shortly after it ends
-      }
+      Polling.await(
+          () -> !LocalDisk.INSTANCE.exists(frozen) || LocalDisk.INSTANCE.list(frozen).isEmpty());
     }
   }
 
@@ -121,9 +120,7 @@ class MovedFilesTest {
         second.node().executors().reads().execute(searched::join);
 
         transfer(first, from, to, false);
-        while (!isCopied(first) || !isCopied(second)) {
-          assertThat(Thread.interrupted()).as("the time is over").isFalse();
-        }
+        Polling.await(() -> isCopied(first) && isCopied(second));
 
         for (var peer : List.of(first, second)) {
           assertThat(holder(peer)).isEqualTo(to.id());
@@ -182,9 +179,7 @@ class MovedFilesTest {
       long restarted = isSource ? source : 3 - source;
       running.of(restarted).close();
       running.start(restarted, ports[(int) restarted - 1], Optional.empty());
-      while (!isCopied(running.of(1)) || !isCopied(running.of(2))) {
-        Thread.onSpinWait();
-      }
+      Polling.await(() -> isCopied(running.of(1)) && isCopied(running.of(2)));
       write(running.of(1), 5000, 5100);
       assertThat(count(running.of(1))).isEqualTo(5100);
       assertThat(count(running.of(2))).isEqualTo(5100);

@@ -62,17 +62,13 @@ class ReplicaDivergenceReporterTest {
         other.forEach(TestNode::get);
       }
 
-      while (first.node().upkeep().issues().list().isEmpty()) {
-        get(first.node().cluster().digests("c")); // detection is asynchronous
-      }
+      Polling.await(() -> !first.node().upkeep().issues().list().isEmpty());
       assertThat(first.node().upkeep().issues().list())
           .singleElement()
           .isInstanceOfSatisfying(
               Issue.DivergedReplicas.class,
               issue -> assertThat(issue.peer()).isEqualTo(second.id()));
-      while (!first.node().upkeep().issues().list().isEmpty()) {
-        get(first.node().cluster().digests("c")); // repair is asynchronous
-      }
+      Polling.await(() -> first.node().upkeep().issues().list().isEmpty());
       assertThat(digest(first)).isEqualTo(digest(second));
     }
   }

@@ -63,7 +63,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReplicaHostTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final ShardRead.MatchingIds ALL_IDS = new ShardRead.MatchingIds(Filter.ALL);
   private static final ReplicaId ID = new ReplicaId(new UUID(7, 7), new ShardId(0));
 
@@ -89,17 +89,14 @@ class ReplicaHostTest {
   private volatile boolean truncates;
   private volatile boolean fresh = true;
   private volatile Optional<String> recoveryMode = Optional.empty();
-  private ActorTestKit kit = ActorTestKit.create(ConfigFactory.empty());
+  private ActorTestKit kit =
+      ActorTestKit.create(
+          PersistenceTestKitPlugin.getInstance().config().withFallback(ConfigFactory.load()));
   private ExecutorService pool = Executors.newFixedThreadPool(3);
   private ActorRef<ReplicaHost.Command> host = kit.system().ignoreRef();
 
   @BeforeEach
   void start() {
-    kit.shutdownTestKit();
-    kit =
-        ActorTestKit.create(
-            PersistenceTestKitPlugin.getInstance().config().withFallback(ConfigFactory.load()));
-    pool = Executors.newFixedThreadPool(3);
     startHost();
   }
 

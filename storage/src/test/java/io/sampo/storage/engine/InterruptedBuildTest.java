@@ -92,7 +92,7 @@ class InterruptedBuildTest {
   }
 
   @Test
-  void aShardThatIsClosedWaitsForNoGraph() {
+  void aShardThatIsClosedWaitsForNoGraph() throws InterruptedException {
     var rig = filled();
     var closing = new Thread(rig::close, "closing");
     var graphs = new AtomicInteger();
@@ -110,6 +110,7 @@ class InterruptedBuildTest {
 
     rig.runBackground();
 
+    closing.join();
     disk.onCreate(_ -> {});
     assertThat(graphs).as("graphs that were written").hasValue(0);
     rig.reopen();

@@ -7,9 +7,12 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -189,14 +192,23 @@ final class JournalFixture {
     }
   }
 
+  /** Copies a journal or its index, which may be open. */
   static void copy(Path from, Path to) throws IOException {
+    try {
+      copyFiles(from, to);
+    } catch (NoSuchFileException | UncheckedIOException _) {
+      copyFiles(from, to); // LevelDB has finished a background compaction and deleted its inputs
+    }
+  }
+
+  private static void copyFiles(Path from, Path to) throws IOException {
     try (var files = Files.walk(from)) {
       for (Path file : files.toList()) {
         var target = to.resolve(from.relativize(file).toString());
         if (Files.isDirectory(file)) {
           Files.createDirectories(target);
         } else {
-          Files.copy(file, target);
+          Files.copy(file, target, StandardCopyOption.REPLACE_EXISTING);
         }
       }
     }

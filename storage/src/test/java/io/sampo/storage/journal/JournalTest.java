@@ -175,7 +175,9 @@ class JournalTest {
     int pids = 100;
     int rounds = 20;
     var files = new FaultyFiles(folder);
-    try (var journal = open(files, JournalFixture.settings(folder))) {
+    try (var journal = open(files, JournalFixture.settings(folder));
+        var gate = new FsyncGate()) {
+      files.beforeForce = gate; // otherwise a writer may finish before the next one starts
       int before = files.forces.get();
       var chains = new ArrayList<CompletableFuture<?>>();
       for (int p = 0; p < pids; p++) {
@@ -187,6 +189,7 @@ class JournalTest {
         }
         chains.add(chain);
       }
+      gate.open();
       get(CompletableFuture.allOf(chains.toArray(CompletableFuture[]::new)));
 
       int forces = files.forces.get() - before;

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Simulates a power loss: copies a journal at one of its fsyncs and derives what the disk could
@@ -28,8 +29,8 @@ final class PowerLossSimulator {
   /** File sizes at their last fsync. */
   private final Map<String, Long> durable = new HashMap<>();
 
-  private final Map<String, Long> acknowledged = new HashMap<>();
-  private final Map<String, Long> deleted = new HashMap<>();
+  private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
+  private final Map<String, Long> deleted = new ConcurrentHashMap<>();
   private Map<String, Long> acknowledgedThen = Map.of();
   private Map<String, Long> deletedThen = Map.of();
   private boolean taken;
@@ -58,8 +59,8 @@ final class PowerLossSimulator {
   }
 
   /**
-   * Captures the files at the chosen fsync. Runs on the commit thread, like the next two methods,
-   * so acknowledgements cannot change concurrently.
+   * Captures the files at the chosen fsync. Runs on the commit thread, so nothing more becomes
+   * durable meanwhile.
    */
   void beforeForce(int forcesSoFar) {
     try {

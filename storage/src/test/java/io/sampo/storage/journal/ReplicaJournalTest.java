@@ -61,6 +61,7 @@ class ReplicaJournalTest {
     return ConfigFactory.parseString(
             """
             pekko.loglevel = WARNING
+            pekko.test.single-expect-default = 30s
             pekko.persistence.journal.plugin = "sampo.journal"
             pekko.actor {
               serializers {

@@ -4,6 +4,7 @@ import static io.sampo.cluster.control.catalog.CatalogFixtures.COLLECTION_ID;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.after;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.entry;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.with;
+import static io.sampo.cluster.node.Polling.await;
 import static io.sampo.shard.model.ReplicaState.ACTIVE;
 import static io.sampo.shard.model.ReplicaState.DEAD;
 import static io.sampo.shard.model.ReplicaState.INITIALIZING;
@@ -31,7 +32,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorRefWithCell;
@@ -166,14 +166,6 @@ class CollectionSupervisorTest {
         state,
         new CatalogCommand.StartResharding(
             COLLECTION_ID, new UUID(5, 6), true, null, List.of(new PeerId(1))));
-  }
-
-  /** Waits for the condition, bounded only by the test's timeout. */
-  private static void await(BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      assertThat(Thread.currentThread().isInterrupted()).as("timed out").isFalse();
-      LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-    }
   }
 
   /** A member of the control cluster whose workflows count their calls and never finish. */
