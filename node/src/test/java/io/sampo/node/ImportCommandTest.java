@@ -21,6 +21,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -166,8 +168,13 @@ class ImportCommandTest {
   }
 
   private static CommandRun runThrough(Interceptor interceptor) throws Exception {
+    return runThrough(interceptor, UnaryOperator.identity());
+  }
+
+  private static CommandRun runThrough(Interceptor interceptor, UnaryOperator<String> rewriteUri)
+      throws Exception {
     var proxy = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-    proxy.createContext("/", exchange -> forward(exchange, interceptor));
+    proxy.createContext("/", exchange -> forward(exchange, interceptor, rewriteUri));
     proxy.start();
     try {
       return run(
@@ -177,7 +184,9 @@ class ImportCommandTest {
     }
   }
 
-  private static void forward(HttpExchange exchange, Interceptor interceptor) throws IOException {
+  private static void forward(
+      HttpExchange exchange, Interceptor interceptor, UnaryOperator<String> rewriteUri)
+      throws IOException {
     try (exchange) {
       var body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
       int status =
@@ -189,7 +198,10 @@ class ImportCommandTest {
         return;
       }
       var response =
-          target.send(exchange.getRequestMethod(), exchange.getRequestURI().toString(), body);
+          target.send(
+              exchange.getRequestMethod(),
+              rewriteUri.apply(exchange.getRequestURI().toString()),
+              body);
       exchange.sendResponseHeaders(response.statusCode(), response.body().length);
       exchange.getResponseBody().write(response.body());
     }
@@ -283,6 +295,41 @@ class ImportCommandTest {
     assertThat(counts(run("--yes", "--json").assertExit(0), "written", "deleted"))
         .containsExactly(3L, 3L);
     assertEqual("/c");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"hash_vectors", "ignored_as_by_qdrant"})
+  void verifiesEqualPointsWithOneRead(String parameter) throws Exception {
+    source.fill(PLAIN, 2);
+    var uris = new ConcurrentLinkedQueue<String>();
+
+    runThrough(
+            _ -> 200,
+            uri -> {
+              uris.add(uri);
+              return uri.replace("hash_vectors", parameter);
+            })
+        .assertExit(0);
+
+    assertThat(uris)
+        .containsOnlyOnce("/collections/c/points?hash_vectors=true")
+        .doesNotContain("/collections/c/points");
+    assertEqual("/c");
+  }
+
+  @Test
+  void aServerSendsHashesInPlaceOfVectors() throws Exception {
+    target.fill(PLAIN, 1);
+
+    var response =
+        target.send(
+            "POST",
+            "/collections/c/points?hash_vectors=true",
+            "{\"ids\": [0], \"with_vector\": true}");
+
+    assertThat(JSON.readTree(response.body()).at("/result/0").fieldNames())
+        .toIterable()
+        .containsExactly("id", "vector_hash");
   }
 
   @Test

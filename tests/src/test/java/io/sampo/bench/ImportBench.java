@@ -73,14 +73,16 @@ final class ImportBench {
     server.awaitReady(START_TIMEOUT);
     var cpu = ServerCpu.of(server.pid());
     var before = cpu.total();
+    long startNanos = System.nanoTime();
     load.run();
+    double loadSeconds = (System.nanoTime() - startNanos) / 1e9;
     do {
       Waits.sleep(SETTLE);
     } while (!call(server, "GET", "", "").path("status").asText().equals("green"));
     double seconds = cpu.secondsSince(before);
     System.out.printf(
-        "%s: %.1f CPU-s of the server, %.1f of them in the background%n",
-        title, seconds, cpu.backgroundSeconds());
+        "%s: %.0f s, %.1f CPU-s of the server, %.1f of them in the background%n",
+        title, loadSeconds, seconds, cpu.backgroundSeconds());
     return seconds;
   }
 

@@ -51,11 +51,7 @@ public final class PointRoutes {
         Route.withBody(
             RequiredAccess.CHANGE_POINTS, "POST", POINTS + "/batch", routes::updateBatch),
         Route.withoutBody(RequiredAccess.READ, "GET", POINTS + "/{id}", routes::get),
-        read(
-            "",
-            PointReadRequestReader::retrieve,
-            points::retrievePages,
-            PagedResultWriter::records),
+        Route.withBody(RequiredAccess.READ, "POST", POINTS, routes::retrieve),
         read(
             "/scroll",
             PointReadRequestReader::scroll,
@@ -136,15 +132,28 @@ public final class PointRoutes {
       Finder<Q, A> finder,
       Function<A, JsonPageWriter> writer) {
     return Route.withBody(
-        RequiredAccess.READ,
-        "POST",
-        path,
-        call -> {
-          var collection = RequestParamParser.collection(call);
-          var options = RequestParamParser.readOptions(call);
-          var request = RequestBodyParser.read(call, form);
-          return pages(finder.find(collection, request, options).thenApply(writer), options);
-        });
+        RequiredAccess.READ, "POST", path, call -> respond(call, form, finder, writer));
+  }
+
+  private static <Q, A> CompletionStage<RestResponse> respond(
+      RestCall call,
+      RequestBodyParser.Parser<Q> form,
+      Finder<Q, A> finder,
+      Function<A, JsonPageWriter> writer) {
+    var collection = RequestParamParser.collection(call);
+    var options = RequestParamParser.readOptions(call);
+    var request = RequestBodyParser.read(call, form);
+    return pages(finder.find(collection, request, options).thenApply(writer), options);
+  }
+
+  private CompletionStage<RestResponse> retrieve(RestCall call) {
+    return respond(
+        call,
+        PointReadRequestReader::retrieve,
+        points::retrievePages,
+        RequestParamParser.bool(call, "hash_vectors")
+            ? PagedResultWriter::hashedRecords
+            : PagedResultWriter::records);
   }
 
   private Route search(String path, RequestBodyParser.Parser<QueryRequest> form) {

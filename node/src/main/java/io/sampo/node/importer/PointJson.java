@@ -106,6 +106,7 @@ final class PointJson {
 
   private static JsonPoint readPoint(JsonParser parser, byte[] body) throws IOException {
     PointId id = null;
+    String vectorHash = null;
     var vector = EMPTY_OBJECT;
     var payload = EMPTY_OBJECT;
     for (var name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
@@ -113,6 +114,7 @@ final class PointJson {
       switch (name) {
         case "id" -> id = readId(parser);
         case "vector" -> vector = readRaw(parser, body);
+        case "vector_hash" -> vectorHash = parser.readValueAs(String.class);
         case "payload" -> payload = readRaw(parser, body);
         default -> parser.skipChildren();
       }
@@ -120,7 +122,7 @@ final class PointJson {
     if (id == null) {
       throw new IOException("a point has no id");
     }
-    return new JsonPoint(id, vector, payload);
+    return new JsonPoint(id, vector, payload, vectorHash);
   }
 
   private static byte[] readRaw(JsonParser parser, byte[] body) throws IOException {

@@ -5,7 +5,6 @@ import io.sampo.node.importer.CollectionImportCounters.Mismatch;
 import io.sampo.storage.model.PointId;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -162,12 +161,9 @@ final class PointSynchronizer {
                     !onTarget.contains(point.id())
                         || !verified.contains(verified.entry(scope, point)))
             .toList();
-    var stored = new HashMap<PointId, JsonPoint>();
-    target
-        .fetch(
-            unverified.stream().map(JsonPoint::id).filter(onTarget::contains).sorted().toList(),
-            maxBytes)
-        .forEach(point -> stored.put(point.id(), point));
+    var stored =
+        target.fetchCopies(
+            unverified.stream().filter(point -> onTarget.contains(point.id())).toList(), maxBytes);
     var outdated = new ArrayList<JsonPoint>();
     for (var point : unverified) {
       var copy = stored.get(point.id());

@@ -5,7 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.node.admin.AdminException.Kind;
 import io.sampo.storage.model.PointId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +32,32 @@ record RemotePointsClient(RemoteServer server, CollectionDefinition collection, 
   @Override
   public List<JsonPoint> fetch(List<PointId> ids, int maxBytes)
       throws ImportException, InterruptedException {
+    return fetchPages(ids, "", maxBytes);
+  }
+
+  /**
+   * Returns this server's versions of the given points, by id. Formatting vectors is most of the
+   * cost of a read, so it asks for their hashes, and then for the vectors that differ. Qdrant
+   * ignores the parameter and sends the vectors at once.
+   */
+  Map<PointId, JsonPoint> fetchCopies(List<JsonPoint> originals, int maxBytes)
+      throws ImportException, InterruptedException {
+    var copies = new HashMap<PointId, JsonPoint>();
+    fetchPages(originals.stream().map(JsonPoint::id).toList(), "?hash_vectors=true", maxBytes)
+        .forEach(copy -> copies.put(copy.id(), copy));
+    var unresolved = new ArrayList<PointId>();
+    for (var original : originals) {
+      Optional.ofNullable(copies.remove(original.id()))
+          .flatMap(copy -> copy.resolveVectors(original))
+          .ifPresentOrElse(
+              copy -> copies.put(copy.id(), copy), () -> unresolved.add(original.id()));
+    }
+    fetchPages(unresolved, "", maxBytes).forEach(copy -> copies.put(copy.id(), copy));
+    return copies;
+  }
+
+  private List<JsonPoint> fetchPages(List<PointId> ids, String retrieveQuery, int maxBytes)
+      throws ImportException, InterruptedException {
     var points = new ArrayList<JsonPoint>();
     var left = new TreeSet<>(ids);
     int bytesLeft = maxBytes;
@@ -38,7 +67,7 @@ record RemotePointsClient(RemoteServer server, CollectionDefinition collection, 
       var page =
           collection.strictLimit("read_rate_limit").isNumber()
               ? scrollSome(left, bytesLeft)
-              : retrieveSome(left, bytesLeft);
+              : retrieveSome(left, retrieveQuery, bytesLeft);
       points.addAll(page);
       bytesLeft = Math.max(0, bytesLeft - page.stream().mapToInt(JsonPoint::sizeBytes).sum());
     }
@@ -57,11 +86,11 @@ record RemotePointsClient(RemoteServer server, CollectionDefinition collection, 
    * Retrieves up to one page of the pending ids in {@code left}, and removes those ids from the
    * set.
    */
-  private List<JsonPoint> retrieveSome(TreeSet<PointId> left, int maxBytes)
+  private List<JsonPoint> retrieveSome(TreeSet<PointId> left, String query, int maxBytes)
       throws ImportException, InterruptedException {
     var ids = left.stream().limit(pageLimit()).toList();
     ids.forEach(left::remove);
-    return server.readPoints(path(""), withIds(read(true), "ids", ids), maxBytes).points();
+    return server.readPoints(path(query), withIds(read(true), "ids", ids), maxBytes).points();
   }
 
   /**

@@ -2,6 +2,8 @@ package io.sampo.node.importer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.http.json.request.PointVectorReader;
+import io.sampo.http.json.response.PointWriter;
 import io.sampo.storage.model.PointId;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -47,6 +49,29 @@ class PointComparatorTest {
             Map.of("", PointJson.object().put("distance", distance).put("datatype", datatype)));
     assertThat(comparator.difference(point(source, "{}"), point(target, "{}")).isEmpty())
         .isEqualTo(equal);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      [1e-7, 2]                              | {'': [1.0E-7, 2.0]}                    | true
+      {'a': [1], 'b': [2]}                   | {'b': [2], 'a': [1]}                   | true
+      {'a': [1], 'b': [2]}                   | {'a': [2], 'b': [1]}                   | false
+      [0.6, 0.8]                             | [0.6000001, 0.8]                       | false
+      [[0.5, 2]]                             | [[0.5], [2]]                           | false
+      {'s': {'indices': [1], 'values': [2]}} | {'s': {'indices': [1], 'values': [2]}} | true
+      {'s': {'indices': [1], 'values': [2]}} | {'s': {'indices': [3], 'values': [2]}} | false
+      {}                                     | [0]                                    | false
+      [null]                                 | [0]                                    | false
+      []                                     | {}                                     | false
+      """)
+  void aHashStandsOnlyForIdenticalVectors(String source, String target, boolean identical) {
+    var hash = PointWriter.vectorHash(PointVectorReader.parse(json(target)).orElseThrow());
+    var hashed = new JsonPoint(PointId.num(1), json("{}"), json("{}"), hash);
+
+    assertThat(hashed.resolveVectors(point(source, "{}")).isPresent()).isEqualTo(identical);
   }
 
   @Test

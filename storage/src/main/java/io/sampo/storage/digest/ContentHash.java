@@ -5,6 +5,7 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.CborReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Map;
 
 /**
  * 64-bit hashes of payloads and vectors. Replicas compare them, so the values are part of the peer
@@ -120,6 +121,15 @@ public final class ContentHash {
     long hash() {
       return isMap ? with(with(MAP, count), content) : content;
     }
+  }
+
+  /** Hashes the vectors of a point with their names, independently of their order. */
+  public static long vectors(Map<String, VectorValue> vectors) {
+    long sum = 0;
+    for (var entry : vectors.entrySet()) {
+      sum += with(text(entry.getKey()), vector(entry.getValue()));
+    }
+    return sum;
   }
 
   static long vector(VectorValue vector) {

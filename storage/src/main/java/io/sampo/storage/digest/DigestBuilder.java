@@ -13,11 +13,7 @@ public final class DigestBuilder {
 
   /** Adds a point. Its vectors must be as stored, so already normalized for cosine. */
   public void add(PointId id, Payload payload, Map<String, VectorValue> vectors) {
-    long named = 0;
-    for (var entry : vectors.entrySet()) {
-      named +=
-          ContentHash.with(ContentHash.text(entry.getKey()), ContentHash.vector(entry.getValue()));
-    }
+    long named = ContentHash.vectors(vectors);
     var hash = hash(id);
     var content = ContentHash.with(ContentHash.with(hash, ContentHash.payload(payload)), named);
     buckets[bucket(hash)] += content;

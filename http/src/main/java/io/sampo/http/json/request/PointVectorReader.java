@@ -5,17 +5,19 @@ import io.sampo.http.json.JsonHeapCost;
 import io.sampo.http.json.JsonReader;
 import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.ValidationPath;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.VectorsConfig;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Streams the vectors of points directly into float arrays, without a JSON tree. One instance reads
  * one body, and sizes each array like the previous dense vector.
  */
-final class PointVectorReader {
+public final class PointVectorReader {
   private static final int INITIAL_CAPACITY = 128;
   private static final VectorValue NOTHING = new VectorValue.Dense(new float[0]);
 
@@ -24,6 +26,17 @@ final class PointVectorReader {
 
   PointVectorReader(JsonReader in) {
     this.in = in;
+  }
+
+  /** Parses the {@code vector} field of one point. Returns empty if it is invalid. */
+  public static Optional<Map<String, VectorValue>> parse(byte[] json) {
+    var at = ValidationPath.root();
+    try {
+      var vectors = new PointVectorReader(JsonReader.of(json)).vectors(at);
+      return at.violations().isEmpty() ? Optional.of(vectors) : Optional.empty();
+    } catch (JsonFormatException | RejectedException _) {
+      return Optional.empty();
+    }
   }
 
   /** Reads the vectors of one point: either one unnamed vector or a map of named ones. */

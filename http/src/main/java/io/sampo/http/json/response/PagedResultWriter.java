@@ -36,6 +36,11 @@ public final class PagedResultWriter {
     return array(pages(first, each(PointWriter::record)));
   }
 
+  /** Writes points as an array, each with a hash in place of its vectors. */
+  public static JsonPageWriter hashedRecords(ResultPage<List<PointRecord>> first) {
+    return array(pages(first, each(PointWriter::hashedRecord)));
+  }
+
   /** Writes a scroll result. {@code next_page_offset} is written even if it is {@code null}. */
   public static JsonPageWriter scroll(ResultPage<ScrollPage> first) {
     var points =

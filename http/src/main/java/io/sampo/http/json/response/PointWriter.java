@@ -2,6 +2,7 @@ package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.http.json.JsonEnumNames;
+import io.sampo.storage.digest.ContentHash;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
@@ -15,6 +16,7 @@ import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.schema.VectorsConfig;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -58,6 +60,23 @@ public final class PointWriter {
     id(point.id(), out);
     rest(point.payload(), point.vectors(), point.shardKey(), point.orderValue(), out);
     out.writeEndObject();
+  }
+
+  /** Writes a point with a hash in place of its vectors. */
+  static void hashedRecord(PointRecord point, JsonGenerator out) throws IOException {
+    out.writeStartObject();
+    out.writeFieldName("id");
+    id(point.id(), out);
+    rest(point.payload(), null, point.shardKey(), point.orderValue(), out);
+    if (point.vectors() != null) {
+      out.writeStringField("vector_hash", vectorHash(point.vectors()));
+    }
+    out.writeEndObject();
+  }
+
+  /** Returns the {@code vector_hash} of a point with these vectors. */
+  public static String vectorHash(Map<String, VectorValue> vectors) {
+    return HexFormat.of().toHexDigits(ContentHash.vectors(vectors));
   }
 
   static void hit(ScoredPoint hit, JsonGenerator out) throws IOException {
