@@ -5,6 +5,7 @@ from collections import Counter
 
 import httpx
 from qdrant_client import QdrantClient, models
+from qdrant_client.local import distances
 
 from differential import comparison, older
 from differential.cases import INDEXES, Case, plain
@@ -34,6 +35,15 @@ def answer(ask, *what):
         return Refused(f"{type(refused).__name__}: {str(refused)[:300]}")
 
 
+def make_local_cosine_repeatable() -> None:
+    """Stops the client's local mode from normalizing its stored vectors in place at each comparison.
+
+    That changes their last bits, so a discovery pair of two equal vectors would not always tie.
+    """
+    cosine = distances.cosine_similarity
+    distances.cosine_similarity = lambda query, vectors: cosine(query, vectors.copy())
+
+
 class Bench:
     """The engines that live for longer than one case."""
 
@@ -41,6 +51,7 @@ class Bench:
         self.with_engine = with_engine and Engine is not None
         self.queries = queries
         self.asked = Counter()
+        make_local_cosine_repeatable()
         self.memory = QdrantClient(":memory:")
         self.sampo = {
             name: QdrantClient(
