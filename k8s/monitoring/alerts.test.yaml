@@ -326,3 +326,18 @@ tests:
           - exp_labels: {severity: warning, job: sampo, instance: a}
             exp_annotations:
               summary: a is running out of file descriptors or memory mappings.
+
+  - interval: 1m
+    input_series:
+      - series: sampo_backup_age_seconds{job="sampo", instance="a", schedule="hourly"}
+        values: 7100x59 7300x120
+      - series: sampo_backup_interval_seconds{job="sampo", instance="a", schedule="hourly"}
+        values: 3600x180
+    alert_rule_test:
+      - {alertname: SampoBackupOverdue, eval_time: 69m}
+      - alertname: SampoBackupOverdue
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: {severity: warning, schedule: hourly}
+            exp_annotations:
+              summary: Schedule hourly has made no good backup for two intervals.

@@ -184,3 +184,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is running out of file descriptors or memory mappings."
+
+      - alert: SampoBackupOverdue
+        expr: |
+          min by (namespace, schedule) (sampo_backup_age_seconds{job="sampo"})
+          > 2 * max by (namespace, schedule) (sampo_backup_interval_seconds{job="sampo"})
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Schedule {{ $labels.schedule }} has made no good backup for two intervals."

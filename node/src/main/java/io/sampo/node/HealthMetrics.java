@@ -2,10 +2,16 @@ package io.sampo.node;
 
 import io.sampo.cluster.control.membership.ClusterStatus;
 import io.sampo.cluster.operations.diagnostics.NodeHealth;
+import io.sampo.cluster.operations.schedule.ScheduleStatus;
+import io.sampo.cluster.operations.telemetry.Anonymization;
+import java.util.List;
 import java.util.Optional;
 import kamon.metric.MetricBuilding;
 
-/** Gauges for a node's readiness and for the state of the other peers as this node sees it. */
+/**
+ * Gauges for a node's readiness, the age of backups, and the state of the other peers as this node
+ * sees it.
+ */
 final class HealthMetrics {
   private HealthMetrics() {}
 
@@ -19,6 +25,24 @@ final class HealthMetrics {
         .withoutTags()
         .update((double) health.damagedReplicas());
     health.cluster().ifPresent(cluster -> cluster(kamon, health, cluster));
+  }
+
+  /** Records the backup schedules. Every peer reports all of them. */
+  static void backups(
+      MetricBuilding kamon, List<ScheduleStatus> schedules, Anonymization anonymity) {
+    for (var status : schedules) {
+      var name = anonymity.name(status.name());
+      kamon
+          .gauge(
+              "sampo_backup_age_seconds",
+              "Age of the schedule's last good backup, or of the schedule if it has none.")
+          .withTag("schedule", name)
+          .update((double) status.age().toSeconds());
+      kamon
+          .gauge("sampo_backup_interval_seconds", "Time between the runs of a backup schedule.")
+          .withTag("schedule", name)
+          .update((double) status.schedule().intervalSec());
+    }
   }
 
   private static void cluster(MetricBuilding kamon, NodeHealth health, ClusterStatus cluster) {

@@ -57,6 +57,7 @@ final class KamonRegistry {
     var samples = new Instruments(KamonConfig.registry());
     process.record(samples);
     HealthMetrics.record(samples, health);
+    HealthMetrics.backups(samples, health.backupSchedules(), anonymity);
     new ReplicaMetrics(samples, anonymity).record(collections, health);
     return text() + format(samples).replace(ReplicaMetrics.ESCAPE, '\\');
   }

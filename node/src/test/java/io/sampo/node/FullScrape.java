@@ -6,6 +6,8 @@ import io.sampo.cluster.control.membership.TransferProgress;
 import io.sampo.cluster.node.NodeMetrics;
 import io.sampo.cluster.operations.diagnostics.NodeHealth;
 import io.sampo.cluster.operations.diagnostics.ReplicaLagTracker;
+import io.sampo.cluster.operations.schedule.BackupSchedule;
+import io.sampo.cluster.operations.schedule.ScheduleStatus;
 import io.sampo.cluster.operations.telemetry.Anonymization;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
 import io.sampo.cluster.operations.telemetry.HostTelemetry;
@@ -127,6 +129,15 @@ final class FullScrape {
         0,
         0,
         List.of(new ReplicaLagTracker.Lag("c", new ShardId(0), new PeerId(2), 1)),
-        List.of(new NodeHealth.RunningTransfer("c", transfer, progress)));
+        List.of(new NodeHealth.RunningTransfer("c", transfer, progress)),
+        List.of(
+            new ScheduleStatus(
+                "daily",
+                new BackupSchedule(List.of(), 86_400, 0, 7, false),
+                Instant.EPOCH,
+                Duration.ZERO,
+                null,
+                null,
+                null)));
   }
 }

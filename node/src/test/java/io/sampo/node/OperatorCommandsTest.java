@@ -66,6 +66,7 @@ class OperatorCommandsTest {
       run("status", "--url", "https://127.0.0.1:" + node.restPort()).assertExit(3, "TLS failed");
       run("drain", "1", "--yes").assertExit(1, "standalone");
       backUpAndRestore(http);
+      schedule();
       run("reshard", NAME, "--shards", "2").assertExit(1, "cluster.enabled");
     }
   }
@@ -82,10 +83,24 @@ class OperatorCommandsTest {
     run("restore", backup, "--yes").assertExit(0);
     assertThat(points()).isEqualTo(1);
 
+    assertThat(run("backup", "verify", backup).assertExit(0).out())
+        .contains("can be restored: 1 shard");
     run("backup", "delete", backup).assertExit(6);
     assertThat(run("backup", "list").out()).contains(backup, NAME);
     run("backup", "delete", backup, "--yes").assertExit(0);
     assertThat(run("backup", "list", "--json").out()).isEqualTo("[]\n");
+  }
+
+  private void schedule() throws Exception {
+    run("backup", "schedule", "set", "nightly", "--every", "1d", "--offset", "25h")
+        .assertExit(1, "offset_sec must be from 0 to 86399");
+    run("backup", "schedule", "set", "nightly", NAME, "--every", "1d", "--keep", "30")
+        .assertExit(0);
+    assertThat(run("backup", "schedule", "list").out())
+        .containsPattern("nightly +1d +30 ")
+        .contains(NAME);
+    run("backup", "schedule", "delete", "nightly").assertExit(0);
+    run("backup", "schedule", "delete", "nightly").assertExit(1, "not found");
   }
 
   private long points() throws Exception {

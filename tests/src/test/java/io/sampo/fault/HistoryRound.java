@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -22,9 +23,13 @@ import java.util.stream.LongStream;
  * Afterwards all replicas must recover, converge and be consistent with the recorded history.
  */
 final class HistoryRound {
-  private static final Duration START_LIMIT = Duration.ofSeconds(60);
-  private static final Duration ACTIVE_LIMIT = Duration.ofSeconds(60);
-  private static final Duration EQUAL_LIMIT = Duration.ofSeconds(15);
+  /**
+   * Limits every wait. Only a hang reaches it, so verdicts do not depend on the machine's speed.
+   */
+  static final Duration HANG_LIMIT = Duration.ofMinutes(5);
+
+  private static final List<Long> POINTS =
+      LongStream.rangeClosed(1, HistoryClients.POINTS).boxed().toList();
   private static final Duration READ_LIMIT = Duration.ofSeconds(10);
 
   /** Time that writes continue during recovery from the last fault. */
@@ -41,6 +46,7 @@ final class HistoryRound {
   private final RandomOperator operator;
   private final History history = new History();
   private final List<ConsistencyViolation> wrong = new ArrayList<>();
+  private int restored;
 
   /** The action that runs while the clients are active. */
   interface Step {
@@ -62,11 +68,12 @@ final class HistoryRound {
   static RoundReport run(LocalCluster cluster, RoundSettings settings) throws InterruptedException {
     var nemesis = new Nemesis(cluster, settings.faults(), settings.seed());
     return new HistoryRound(cluster, settings, nemesis)
-        .run(cluster.peers(), () -> nemesis.injectFaults(settings.length()));
+        .run(cluster.peers(), () -> nemesis.injectFaults(settings.length()), () -> {});
   }
 
   /**
-   * Runs a round while a {@link RandomOperator} moves replicas and reshards.
+   * Runs a round while a {@link RandomOperator} moves replicas and reshards, and a schedule makes
+   * backups.
    *
    * @param leaving a peer that is drained and removed during the round
    */
@@ -77,7 +84,34 @@ final class HistoryRound {
             cluster, settings, new Nemesis(cluster, settings.faults(), settings.seed()));
     var staying = new ArrayList<>(cluster.peers());
     leaving.ifPresent(staying::remove);
-    return round.run(staying, () -> round.operate(leaving));
+    var backups = new RoundBackups(round.collection);
+    round.attempt(backups::schedule);
+    return round.run(staying, () -> round.operate(leaving), () -> round.restoreEach(backups));
+  }
+
+  /**
+   * Restores each backup, and adds its points to the history as a read at the time of the backup.
+   */
+  private void restoreEach(RoundBackups backups) {
+    for (var backup : backups.finish()) {
+      var asked = cluster.peer(restored % cluster.peers().size());
+      backups.restore(backup, asked);
+      awaitWell();
+      var found = cluster.await("restored points", HANG_LIMIT, () -> read(asked, POINTS));
+      for (long point : POINTS) {
+        history.add(
+            new RecordedRead(
+                point,
+                Optional.ofNullable(found.get(point)),
+                backup.begin(),
+                backup.end(),
+                false,
+                "backup " + backup.name()));
+      }
+      checkCount(POINTS);
+      backups.delete(backup);
+      restored++;
+    }
   }
 
   private void operate(Optional<Peer> leaving) throws InterruptedException {
@@ -92,10 +126,11 @@ final class HistoryRound {
   static RoundReport run(LocalCluster cluster, RoundSettings settings, Step trouble)
       throws InterruptedException {
     return new HistoryRound(cluster, settings, new Nemesis(cluster, Set.of(), 0))
-        .run(cluster.peers(), trouble);
+        .run(cluster.peers(), trouble, () -> {});
   }
 
-  private RoundReport run(List<Peer> asked, Step trouble) throws InterruptedException {
+  private RoundReport run(List<Peer> asked, Step trouble, Step afterwards)
+      throws InterruptedException {
     var clients =
         HistoryClients.start(
             asked, collection.name(), settings.ordering(), history, settings.seed());
@@ -110,6 +145,11 @@ final class HistoryRound {
     attempt(this::awaitWell);
     var recovery = Duration.ofNanos(System.nanoTime() - from);
     attempt(this::readAll);
+    attempt(afterwards);
+    var commands = new TreeMap<>(operator.accepted());
+    if (restored > 0) {
+      commands.put("restore_backup", restored);
+    }
     var contradictions = history.contradictions();
     var excused = contradictions.stream().filter(this::isExcused).toList();
     contradictions.stream().filter(one -> !isExcused(one)).forEach(wrong::add);
@@ -117,7 +157,7 @@ final class HistoryRound {
     return new RoundReport(
         settings,
         nemesis.begun(),
-        operator.accepted(),
+        commands,
         history,
         clients.failedReads(),
         recovery,
@@ -154,18 +194,18 @@ final class HistoryRound {
   private void awaitWell() {
     cluster.awaitTrue(
         "started peers",
-        START_LIMIT,
+        HANG_LIMIT,
         () -> cluster.peers().stream().allMatch(peer -> peer.isRunning() && peer.isReady()));
     awaitTold(
         Kind.NOT_WELL,
         "active replicas",
-        ACTIVE_LIMIT,
+        HANG_LIMIT,
         () -> cluster.peers().stream().allMatch(this::seesAllActive),
         this::states);
     awaitTold(
         Kind.UNEQUAL,
         "equal replicas",
-        EQUAL_LIMIT,
+        HANG_LIMIT,
         this::areEqual,
         () -> collection.digests().toString());
   }
@@ -212,16 +252,16 @@ final class HistoryRound {
   }
 
   private void readAll() {
-    var points = LongStream.rangeClosed(1, HistoryClients.POINTS).boxed().toList();
+
     for (var peer : cluster.peers()) {
-      last(peer, "asked", points, () -> read(peer, points));
+      last(peer, "asked", POINTS, () -> read(peer, POINTS));
       last(
           peer,
           "scrolled",
-          points,
+          POINTS,
           () -> PointReads.scrolled(peer.process().url(), collection.name(), READ_LIMIT));
     }
-    checkCount(points);
+    checkCount(POINTS);
   }
 
   /**
@@ -229,8 +269,12 @@ final class HistoryRound {
    * in two shards.
    */
   private void checkCount(List<Long> points) {
-    int found = cluster.await("points", READ_LIMIT, () -> read(cluster.peer(0), points)).size();
-    var counted = collection.count(cluster.peer(0));
+    int found = cluster.await("points", HANG_LIMIT, () -> read(cluster.peer(0), points)).size();
+    var counted =
+        cluster.await(
+            "a count",
+            HANG_LIMIT,
+            () -> Optional.of(collection.count(cluster.peer(0))).filter(RequestOutcome::isOk));
     if (!(counted instanceof RequestOutcome.Responded given)
         || given.result().path("count").asInt(-1) != found) {
       wrong.add(
@@ -246,7 +290,7 @@ final class HistoryRound {
   private void last(
       Peer peer, String how, List<Long> points, Supplier<Optional<Map<Long, ExpectedPoint>>> read) {
     long begin = System.nanoTime();
-    var found = cluster.await("answer of " + peer, READ_LIMIT, read);
+    var found = cluster.await("answer of " + peer, HANG_LIMIT, read);
     long end = System.nanoTime();
     points.forEach(
         point ->

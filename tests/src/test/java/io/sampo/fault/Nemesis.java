@@ -1,10 +1,12 @@
 package io.sampo.fault;
 
+import io.sampo.peers.ClusterView;
 import io.sampo.peers.LocalCluster;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -13,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -54,15 +57,15 @@ final class Nemesis {
   private static final int MAX_PAUSE_MILLIS = 3_000;
 
   /** Restart timeout; allows for several JVMs starting at once. */
-  private static final Duration RESTART_LIMIT = Duration.ofSeconds(60);
+  private static final Duration RESTART_LIMIT = HistoryRound.HANG_LIMIT;
 
-  /** Time after a partition heals until peers have learned what they missed. */
+  /** Time that peers with current metadata get to exchange the writes of a partition. */
   private static final Duration CATCH_UP_TIME = Duration.ofSeconds(3);
 
-  /** A time interval, in nanoseconds. */
-  record Span(long begin, long end) {
+  /** A time interval, in nanoseconds. It is open until its end is known. */
+  record Span(long begin, CompletableFuture<Long> end) {
     boolean touches(long from, long to) {
-      return from <= end && begin <= to;
+      return from <= end.getNow(Long.MAX_VALUE) && begin <= to;
     }
   }
 
@@ -79,6 +82,7 @@ final class Nemesis {
     if (faults.contains(ClusterFault.DISK_FULL)) {
       drawn.addAll(Collections.nCopies(MORE_FULL_DISKS, ClusterFault.DISK_FULL));
     }
+    Collections.sort(drawn); // the order of a set differs between JVMs
     this.faults = List.copyOf(drawn);
     this.random = new Random(seed * 0x9E37_79B9_7F4A_7C15L);
   }
@@ -93,11 +97,38 @@ final class Nemesis {
       // A peer that is still down cannot share the writes that only it received.
       awaitStarted();
       // A fault that starts before all peers have caught up extends the partition window.
-      if (parts || (!parted.isEmpty() && parted.getLast().end() > begin)) {
-        parted.add(new Span(begin, System.nanoTime() + CATCH_UP_TIME.toNanos()));
+      if (parts || (!parted.isEmpty() && parted.getLast().touches(begin, begin))) {
+        parted.add(
+            new Span(
+                begin,
+                CompletableFuture.supplyAsync(this::endOfPartition, Thread::startVirtualThread)
+                    .exceptionally(_ -> System.nanoTime())));
       }
       TimeUnit.MILLISECONDS.sleep(random.nextInt(MAX_PAUSE_MILLIS));
     }
+  }
+
+  /** Observes when the peers have reconnected, which takes longer on a busy machine. */
+  private long endOfPartition() {
+    views().stream()
+        .max(Comparator.comparingLong(ClusterView::commit))
+        .ifPresent(
+            newest ->
+                cluster.awaitTrue(
+                    "current metadata", RESTART_LIMIT, () -> haveReached(newest.commit())));
+    return System.nanoTime() + CATCH_UP_TIME.toNanos();
+  }
+
+  /** Ignores a drained peer, which the others no longer list. */
+  private boolean haveReached(long commit) {
+    var views = views();
+    return views.stream()
+        .filter(view -> views.stream().allMatch(other -> other.peers().containsKey(view.peerId())))
+        .allMatch(view -> view.leader() != 0 && view.commit() >= commit);
+  }
+
+  private List<ClusterView> views() {
+    return cluster.running().stream().flatMap(peer -> peer.view().stream()).toList();
   }
 
   private void awaitStarted() {

@@ -17,9 +17,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class RandomOperator implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(3);
-  private static final Duration DRAIN_LIMIT = Duration.ofMinutes(2);
+  private static final Duration DRAIN_LIMIT = HistoryRound.HANG_LIMIT;
   private static final int MAX_PAUSE_MILLIS = 4_000;
-  private static final int MAX_SHARDS = 5;
+  private static final int MAX_SHARDS = 8;
   private static final List<String> METHODS = List.of("snapshot", "stream_records", "wal_delta");
 
   private final ReplicatedCollection collection;
@@ -87,11 +87,19 @@ final class RandomOperator implements AutoCloseable {
           .ifPresent(target -> move(asked, states, target.peerId()));
       return;
     }
-    boolean up = states.shards() <= random.nextInt(1, MAX_SHARDS);
-    send(asked, "start_resharding", "{\"direction\": \"%s\"}".formatted(up ? "up" : "down"));
+    send(asked, "start_resharding", resharding(states.shards()));
     if (random.nextInt(5) == 0) {
       send(asked, "abort_resharding", "{}");
     }
+  }
+
+  /** Chooses another number of shards. Sometimes it takes only one step towards it. */
+  private String resharding(int shards) {
+    int drawn = random.nextInt(1, MAX_SHARDS);
+    int target = drawn < shards ? drawn : drawn + 1;
+    return random.nextInt(4) == 0
+        ? "{\"direction\": \"%s\"}".formatted(target > shards ? "up" : "down")
+        : "{\"shard_number\": %d}".formatted(target);
   }
 
   private void move(Peer asked, ReplicaStates states, long to) {

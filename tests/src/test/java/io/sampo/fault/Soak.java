@@ -25,7 +25,7 @@ import java.util.function.ToLongFunction;
  */
 public final class Soak {
   /** Restart timeout; allows for several JVMs starting at once. */
-  private static final Duration RESTART_LIMIT = Duration.ofSeconds(60);
+  private static final Duration RESTART_LIMIT = HistoryRound.HANG_LIMIT;
 
   private static final int ROUNDS_PER_DRAIN = 5;
 
@@ -50,7 +50,7 @@ public final class Soak {
 
     try (var cluster = LocalCluster.cuttable(folder, options.peers())) {
       for (var peer : cluster.peers()) {
-        giveDisk(peer);
+        prepare(peer, folder);
       }
       System.out.printf(
           "%d peers agree after %d ms%n", options.peers(), cluster.start().toMillis());
@@ -73,7 +73,9 @@ public final class Soak {
     return reports.stream().allMatch(RoundReport::isWell);
   }
 
-  private void giveDisk(Peer peer) throws IOException {
+  private void prepare(Peer peer, Path folder) throws IOException {
+    // Shared, so that backups outlive a drained peer.
+    peer.set("storage.snapshots_path", folder.resolve("snapshots").toString());
     try {
       if (options.disk().isPresent()) {
         disks.add(SmallDisk.of(peer, options.disk().get()));
@@ -84,12 +86,12 @@ public final class Soak {
   }
 
   /** In some rounds, adds a new peer and returns the oldest one, which is to be removed. */
-  private Optional<Peer> replaced(LocalCluster cluster, long seed) throws IOException {
+  private Optional<Peer> replaced(LocalCluster cluster, Path folder, long seed) throws IOException {
     if (seed % ROUNDS_PER_DRAIN != 0) {
       return Optional.empty();
     }
     var added = cluster.add();
-    giveDisk(added);
+    prepare(added, folder);
     added.launch();
     cluster.awaitAgreement(RESTART_LIMIT);
     return Optional.of(cluster.peer(0));
@@ -97,7 +99,8 @@ public final class Soak {
 
   private void round(LocalCluster cluster, Path folder) throws IOException, InterruptedException {
     var settings = options.round(reports.size());
-    var report = HistoryRound.operated(cluster, settings, replaced(cluster, settings.seed()));
+    var report =
+        HistoryRound.operated(cluster, settings, replaced(cluster, folder, settings.seed()));
     reports.add(report);
     System.out.println(report);
     if (!report.isWell()) {

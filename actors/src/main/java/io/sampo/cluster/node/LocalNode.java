@@ -14,6 +14,7 @@ import io.sampo.cluster.operations.diagnostics.LogControl;
 import io.sampo.cluster.operations.diagnostics.NodeHealthProbe;
 import io.sampo.cluster.operations.overview.OverviewApi;
 import io.sampo.cluster.operations.overview.PeerResources;
+import io.sampo.cluster.operations.snapshot.SnapshotService;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.CollectionLoadTimes;
@@ -94,7 +95,7 @@ public final class LocalNode {
   private final NodeDataApis apis;
   private final ClusterApi cluster;
   private final CollectionTelemetryCollector telemetry;
-  private final SnapshotsApi snapshots;
+  private final SnapshotService snapshots;
   private final NodeHealthProbe health;
 
   private LocalNode(ActorSystem<?> system, NodeContext context, CompletionStage<Void> warm) {
@@ -110,7 +111,7 @@ public final class LocalNode {
     var counts = new SnapshotCounts();
     telemetry = factory.telemetry(openings, counts);
     snapshots = factory.snapshots(apis, counts);
-    health = factory.health(cluster);
+    health = factory.health(cluster, snapshots.backups().schedules());
   }
 
   /**
@@ -180,6 +181,8 @@ public final class LocalNode {
             catalog, data.registry(), apis.updates(), context.self(), executors().chores());
     catalog.listenToCollections(_ -> keeper.schedule());
     loaded.whenComplete((_, _) -> keeper.schedule());
+    loaded.whenComplete(
+        (_, _) -> context.plane().supervise(snapshots.newScheduler(), executors().gathers()));
   }
 
   /**

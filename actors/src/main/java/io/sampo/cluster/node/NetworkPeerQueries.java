@@ -62,6 +62,7 @@ record NetworkPeerQueries(
     var pending = new ArrayList<CompletableFuture<?>>();
     for (var peer : others) {
       addressOf(peer)
+          .filter(_ -> peers.isAlive(peer))
           .map(address -> network.ask(address, type.service(), body, timeout).toCompletableFuture())
           .map(
               response ->
@@ -80,7 +81,7 @@ record NetworkPeerQueries(
 
   @Override
   public boolean canAsk(PeerId peer) {
-    return addressOf(peer).isPresent();
+    return peers.isAlive(peer) && addressOf(peer).isPresent();
   }
 
   @Override
@@ -91,17 +92,16 @@ record NetworkPeerQueries(
         .orElseGet(
             () ->
                 CompletableFuture.failedStage(
-                    new ConnectException("it is down or runs an earlier version")))
+                    new ConnectException("it was removed or runs an earlier version")))
         .thenApplyAsync(bytes -> decode(bytes, type.response()), executor);
   }
 
-  /** Returns the peer's address if it is alive and its release serves these queries. */
+  /** Returns the peer's address if its release serves these queries. */
   private Optional<PeerAddress> addressOf(PeerId peer) {
     return metadata
         .state()
         .peers()
         .of(peer)
-        .filter(_ -> peers.isAlive(peer))
         .map(known -> network.at(known.uri()))
         .filter(address -> network.protocolOf(address) >= PeerProtocolVersions.CURRENT);
   }

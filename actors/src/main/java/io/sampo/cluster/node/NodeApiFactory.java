@@ -20,9 +20,9 @@ import io.sampo.cluster.operations.overview.ClusterEventLog;
 import io.sampo.cluster.operations.overview.OverviewApi;
 import io.sampo.cluster.operations.overview.OverviewService;
 import io.sampo.cluster.operations.overview.PeerResources;
+import io.sampo.cluster.operations.schedule.BackupSchedules;
 import io.sampo.cluster.operations.snapshot.LostShardRecreator;
 import io.sampo.cluster.operations.snapshot.SnapshotService;
-import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.CollectionLoadTimes;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetryCollector;
 import io.sampo.cluster.operations.telemetry.RequestHistory;
@@ -127,13 +127,20 @@ final class NodeApiFactory {
             executors.management()));
   }
 
-  NodeHealthProbe health(ClusterApi cluster) {
+  NodeHealthProbe health(ClusterApi cluster, BackupSchedules schedules) {
     var lag =
         new ReplicaLagTracker(
             self, catalog::state, data.registry(), plane.queries(self, executors.gathers()));
     return new NodeHealthProbe(
         new NodeHealthProbe.Dependencies(
-            self, catalog, data.registry(), cluster, plane.peers(), lag, executors.management()));
+            self,
+            catalog,
+            data.registry(),
+            cluster,
+            plane.peers(),
+            lag,
+            schedules,
+            executors.management()));
   }
 
   DiagnosticsApi diagnostics(AuditLog audit, LogControl logging) {
@@ -172,7 +179,7 @@ final class NodeApiFactory {
             executors.management()));
   }
 
-  SnapshotsApi snapshots(NodeDataApis apis, SnapshotCounts counts) {
+  SnapshotService snapshots(NodeDataApis apis, SnapshotCounts counts) {
     return SnapshotService.open(
         new SnapshotService.Dependencies(
             settings.snapshots(),
@@ -190,6 +197,11 @@ final class NodeApiFactory {
                 settings.mode().recoveryMode().isEmpty()),
             data.files(),
             plane.files(),
+            new SnapshotService.ClusterAccess(
+                plane.gateway(),
+                plane.peers(),
+                plane.queries(self, executors.gathers()),
+                executors.backups()),
             new TemporaryEngineFactory(executors.reads(), settings.clock(), settings.memory()),
             settings.memory(),
             counts,

@@ -3,8 +3,15 @@ package io.sampo.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.operations.snapshot.BackupsApi.Backup;
+import io.sampo.cluster.operations.snapshot.RestoreOptions;
+import io.sampo.cluster.operations.snapshot.SnapshotScope;
+import io.sampo.cluster.operations.snapshot.SnapshotSource;
+import io.sampo.cluster.operations.snapshot.TestBucket;
 import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.Filter;
@@ -29,12 +36,15 @@ import io.sampo.storage.schema.WalConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +76,7 @@ class BackupsTest {
       assertThat(again.addedBytes()).isZero();
       assertThat(again.collections()).containsExactly("c");
       assertThat(backups(first)).containsExactly(whole, again);
+
       assertThat(frozen(1)).isEmpty();
       while (!frozen(2).isEmpty()) {
         Thread.onSpinWait(); // the other peer releases its files asynchronously
@@ -84,7 +95,7 @@ class BackupsTest {
         restore(other, again);
         assertThat(points(other, "also")).isEqualTo(before);
         assertThat(other.node().collections().list()).containsExactly("c");
-        damageOne(folder.resolve("peer-3/snapshots/backups/files/1"));
+        damageOne(folder.resolve("peer-3/snapshots/backups/files/0"));
         write(other, "c", 0, 1, 9);
         var changed = points(other, "c");
         assertThatThrownBy(() -> restore(other, again))
@@ -111,6 +122,128 @@ class BackupsTest {
       } while (!changes.isDone());
       changes.join();
     }
+  }
+
+  @Test
+  @Tag("long")
+  void aPeerServesTheBackupsInTheFolderOfAnother() {
+    try (var first = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0);
+        var second =
+            TestNode.start(folder, 2, FreePortAllocator.next(), Optional.of(first.uri()), 0)) {
+      create(first, "c");
+      write(first, "c", 0, POINTS, 1);
+      var before = points(first, "c");
+      var backup = backup(first);
+      var other = second.node().snapshots().backups();
+      TestNode.get(first.node().collections().delete("c", null));
+
+      assertThat(backups(second)).containsExactly(backup);
+      assertThat(TestNode.get(other.verify(backup.name())).shards()).isEqualTo(4);
+      assertThatThrownBy(() -> restore(second, backup, "d"))
+          .hasMessageContaining("no collection d");
+      restore(second, backup);
+      TestNode.get(other.delete(backup.name()));
+
+      assertThat(points(second, "c")).isEqualTo(before);
+      assertThat(folder.resolve("peer-1/snapshots/backups/files/0")).isEmptyDirectory();
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void peersUploadToABucketAndEveryReplicaIsRestoredFromFiles() throws Exception {
+    try (var bucket = TestBucket.start();
+        var first =
+            TestNode.start(
+                folder,
+                1,
+                FreePortAllocator.next(),
+                Optional.empty(),
+                0,
+                Optional.of(bucket.settings()));
+        var second =
+            TestNode.start(
+                folder,
+                2,
+                FreePortAllocator.next(),
+                Optional.of(first.uri()),
+                0,
+                Optional.of(bucket.settings()))) {
+      first.create(2, 2, null);
+      write(first, "c", 0, POINTS, 1);
+      var before = points(first, "c");
+      var backup = backup(first);
+      assertThat(folder.resolve("peer-2/snapshots/tmp/unfinished"))
+          .as("the folder of its uploads")
+          .exists();
+      assertThat(backup(second).addedBytes()).isZero();
+      write(second, "c", 100, POINTS + 100, 2);
+
+      restore(second, backup);
+
+      assertThat(points(first, "c")).isEqualTo(before);
+      assertThat(points(second, "c")).isEqualTo(before);
+      assertThat(entry(second).shards().values())
+          .containsOnly(Map.of(1L, ReplicaState.ACTIVE, 2L, ReplicaState.ACTIVE));
+      assertThat(backup(first).addedBytes())
+          .as("bytes that differ from the backup's files")
+          .isZero();
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void backupsAndSnapshotsDuringAReshardingHoldEachPointOnce() {
+    try (var node = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0)) {
+      create(node, "c");
+      write(node, "c", 0, POINTS, 1);
+      var before = points(node, "c");
+      var scope = new SnapshotScope.OfCollection("c");
+      var options = new RestoreOptions(RestoreOptions.Priority.SNAPSHOT, null, null);
+      var restores = new LinkedHashMap<Long, Runnable>();
+      for (boolean up : List.of(false, true)) {
+        TestNode.get(
+            node.node()
+                .metadataPlane()
+                .gateway()
+                .execute(
+                    new CatalogCommand.StartResharding(
+                        entry(node).uuid(), new UUID(0, 1), up, null, List.of(node.id())),
+                    null));
+        // One of each size, which changes as points are copied and deleted.
+        while (entry(node).resharding() != null) {
+          var backup = backup(node);
+          restores.putIfAbsent(backup.sizeBytes(), () -> restore(node, backup));
+          var snapshot = TestNode.get(node.node().snapshots().create(scope));
+          var file =
+              new SnapshotSource.StartupFile(
+                  folder.resolve("peer-1/snapshots/c/" + snapshot.name()));
+          restores.putIfAbsent(
+              snapshot.sizeBytes(),
+              () -> TestNode.get(node.node().snapshots().recover(scope, file, options)));
+        }
+      }
+
+      assertThat(restores).isNotEmpty();
+      for (var restore : restores.values()) {
+        TestNode.get(node.node().collections().delete("c", null));
+        restore.run();
+        assertThat(points(node, "c")).isEqualTo(before);
+        assertThat(
+                TestNode.get(
+                    node.node()
+                        .points()
+                        .count(
+                            "c",
+                            new ReadRequest.Count(Filter.ALL, true, null),
+                            ReadOptions.DEFAULT)))
+            .isEqualTo(POINTS);
+      }
+    }
+  }
+
+  private static CollectionEntry entry(TestNode peer) {
+    return peer.node().catalog().resolve("c").orElseThrow();
   }
 
   private static Backup backup(TestNode peer, String... collections) {

@@ -56,9 +56,11 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -570,6 +572,64 @@ class LocalSnapshotsTest {
 
     assertThat(points("c")).isEqualTo(before);
     write("c", List.of(point(1, 3)));
+  }
+
+  @Test
+  void aBackupStoresAFileAgainThatFailedVerification() throws IOException {
+    var backups = node().snapshots().backups();
+    var first = await(backups.create(List.of()));
+    try (var files = Files.list(folder.resolve("snapshots/backups/files/0"))) {
+      var file = files.max(Comparator.comparingLong(one -> one.toFile().length())).orElseThrow();
+      var content = Files.readAllBytes(file);
+      content[0]++;
+      Files.delete(file); // it may be a hard link to live data
+      Files.write(file, content);
+    }
+
+    assertBadInput(() -> await(backups.verify(first.name())), "is damaged");
+    var second = await(backups.create(List.of()));
+
+    assertThat(await(backups.verify(second.name())).sizeBytes()).isEqualTo(second.sizeBytes());
+    assertThat(folder.resolve("snapshots/tmp/unfinished")).isEmptyDirectory();
+  }
+
+  @Test
+  void aBackupInTheLayoutOfTheFirstReleaseIsRestoredAndDeleted() throws IOException {
+    var backups = node().snapshots().backups();
+    var before = points("c");
+    var name = await(backups.create(List.of())).name();
+    var root = folder.resolve("snapshots/backups");
+    var record = root.resolve(name + ".json");
+    Files.writeString(
+        record,
+        Files.readString(record)
+            .replace("\"peer\":0", "\"peer\":77")
+            .replace("\"origin\"", "\"unknown\""));
+    Files.move(root.resolve("files/0"), root.resolve("files/77"));
+    await(node().collections().delete("c", null));
+
+    await(backups.restore(await(backups.list()).getFirst().name(), List.of()));
+    await(backups.delete(name));
+
+    assertThat(points("c")).isEqualTo(before);
+    assertThat(root.resolve("files/77")).isEmptyDirectory();
+  }
+
+  @Test
+  void deletingABackupSparesTheFilesOfAPendingOneUntilThatIsAbandoned() throws IOException {
+    var backups = node().snapshots().backups();
+    var name = await(backups.create(List.of())).name();
+    var root = folder.resolve("snapshots/backups");
+    var record = root.resolve(name + ".json");
+    var pending = Files.copy(record, root.resolve("pending/other.json"));
+
+    await(backups.delete(name));
+    Files.copy(pending, record);
+    assertThat(await(backups.verify(name)).files()).isPositive();
+
+    Files.setLastModifiedTime(pending, FileTime.fromMillis(0));
+    await(backups.delete(name));
+    assertThat(root.resolve("files/0")).isEmptyDirectory();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.sampo.cluster.node;
 import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
 import io.sampo.cluster.operations.balance.BalanceSettings;
+import io.sampo.cluster.operations.snapshot.S3BucketSettings;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.telemetry.TestInstruments;
 import io.sampo.cluster.wire.FreePortAllocator;
@@ -96,6 +97,17 @@ record TestNode(
   /** Starts or restarts a peer on its data folder and the given port. */
   static TestNode start(
       Path folder, long id, int port, Optional<String> bootstrap, long bytesPerSecond) {
+    return start(folder, id, port, bootstrap, bytesPerSecond, Optional.empty());
+  }
+
+  /** Starts a peer that may store its snapshots and backups in a bucket. */
+  static TestNode start(
+      Path folder,
+      long id,
+      int port,
+      Optional<String> bootstrap,
+      long bytesPerSecond,
+      Optional<S3BucketSettings> bucket) {
     var storage = folder.resolve("peer-" + id);
     var uri = "http://127.0.0.1:" + port;
     var system =
@@ -128,7 +140,7 @@ record TestNode(
                 system,
                 new LocalNode.Settings(
                     storage,
-                    new SnapshotSettings(storage.resolve("snapshots"), true),
+                    new SnapshotSettings(storage.resolve("snapshots"), true, bucket, false),
                     CollectionDefaults.BUILT_IN,
                     Long.MAX_VALUE,
                     Duration.ofSeconds(10),

@@ -2,15 +2,18 @@ package io.sampo.http.routes;
 
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
-import io.sampo.http.json.request.PartialSnapshotReader;
+import io.sampo.http.json.request.BackupRequestReader;
 import io.sampo.http.json.response.SnapshotInfoWriter;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The backup endpoints, which Qdrant does not have. */
 public final class BackupRoutes {
   private static final String MANY = "/backups";
   private static final String ONE = MANY + "/{backup_name}";
+  private static final String SCHEDULES = MANY + "/schedules";
+  private static final String SCHEDULE = SCHEDULES + "/{schedule_name}";
 
   private final SnapshotsApi snapshots;
 
@@ -24,7 +27,11 @@ public final class BackupRoutes {
         Route.withoutBody(RequiredAccess.READ_ALL, "GET", MANY, _ -> routes.list()),
         Route.withBody(RequiredAccess.MANAGE, "POST", MANY, routes::create),
         Route.withBody(RequiredAccess.MANAGE, "POST", ONE + "/restore", routes::restore),
-        Route.withoutBody(RequiredAccess.MANAGE, "DELETE", ONE, routes::delete));
+        Route.withoutBody(RequiredAccess.MANAGE, "DELETE", ONE, routes::delete),
+        Route.withoutBody(RequiredAccess.MANAGE, "POST", ONE + "/verify", routes::verify),
+        Route.withoutBody(RequiredAccess.READ_ALL, "GET", SCHEDULES, _ -> routes.listSchedules()),
+        Route.withBody(RequiredAccess.MANAGE, "PUT", SCHEDULE, routes::putSchedule),
+        Route.withoutBody(RequiredAccess.MANAGE, "DELETE", SCHEDULE, routes::deleteSchedule));
   }
 
   private CompletionStage<RestResponse> list() {
@@ -51,11 +58,33 @@ public final class BackupRoutes {
         call, () -> RestResponseFactory.bool(snapshots.backups().delete(name(call))));
   }
 
+  private CompletionStage<RestResponse> verify(RestCall call) {
+    return RestResponseFactory.later(
+        snapshots.backups().verify(name(call)), SnapshotInfoWriter::verification);
+  }
+
+  private CompletionStage<RestResponse> listSchedules() {
+    return RestResponseFactory.later(
+        CompletableFuture.completedStage(snapshots.backups().schedules().list()),
+        SnapshotInfoWriter::schedules);
+  }
+
+  private CompletionStage<RestResponse> putSchedule(RestCall call) {
+    var schedule = RequestBodyParser.read(call, (json, _) -> BackupRequestReader.schedule(json));
+    return RestResponseFactory.bool(
+        snapshots.backups().schedules().put(call.variable("schedule_name"), schedule));
+  }
+
+  private CompletionStage<RestResponse> deleteSchedule(RestCall call) {
+    return RestResponseFactory.bool(
+        snapshots.backups().schedules().delete(call.variable("schedule_name")));
+  }
+
   /** Reads the requested collections. An empty body means all collections. */
   private static List<String> collections(RestCall call) {
     return call.body().length == 0
         ? List.of()
-        : RequestBodyParser.read(call, (json, _) -> PartialSnapshotReader.collections(json));
+        : RequestBodyParser.read(call, (json, _) -> BackupRequestReader.collections(json));
   }
 
   private static String name(RestCall call) {

@@ -1,29 +1,39 @@
 package io.sampo.node.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The backup endpoints. Nothing is retried: a repeated restore would undo the writes that followed
  * the first one.
  */
 public record BackupClient(RestClient client) {
+  private static final int MAX_RESPONSE_BYTES = 1 << 20;
+
   /**
    * A stored backup.
    *
    * @param creationTime in the server's time zone
    * @param addedBytes the size of the files that no earlier backup contained
+   * @param schedule {@code null} for a backup that was made on request
    */
   public record Backup(
       String name,
       String creationTime,
       List<String> collections,
       long sizeBytes,
-      long addedBytes) {}
+      long addedBytes,
+      @Nullable String schedule) {}
+
+  /** What a successful verification has read. */
+  public record Verification(String backup, int shards, int files, long sizeBytes) {}
 
   /** Lists the backups that the connected node can reach, oldest first. */
   public List<Backup> list() throws AdminException, InterruptedException {
@@ -50,6 +60,32 @@ public record BackupClient(RestClient client) {
     client.delete(path(name), timeout);
   }
 
+  public Verification verify(String name, Duration timeout)
+      throws AdminException, InterruptedException {
+    var json = client.post(path(name) + "/verify", Map.of(), timeout);
+    return new Verification(
+        name, json.path("shards").asInt(), json.path("files").asInt(), json.path("size").asLong());
+  }
+
+  /** Returns the schedules with their state, as the REST API describes them. */
+  public JsonNode schedules() throws AdminException, InterruptedException {
+    return client.get("/backups/schedules");
+  }
+
+  public void putSchedule(String name, Map<String, ?> schedule)
+      throws AdminException, InterruptedException {
+    var json = new ObjectMapper().valueToTree(schedule).toString().getBytes(StandardCharsets.UTF_8);
+    client.exchange("PUT", schedulePath(name), json, MAX_RESPONSE_BYTES);
+  }
+
+  public void deleteSchedule(String name) throws AdminException, InterruptedException {
+    client.delete(schedulePath(name));
+  }
+
+  private static String schedulePath(String name) {
+    return "/backups/schedules/" + RestClient.segment(name);
+  }
+
   /** Maps each existing collection name and alias to the collection that a restore overwrites. */
   public Map<String, String> restoreTargets() throws AdminException, InterruptedException {
     var targets = new HashMap<String, String>();
@@ -70,6 +106,7 @@ public record BackupClient(RestClient client) {
         json.path("creation_time").asText(),
         json.path("collections").valueStream().map(JsonNode::asText).toList(),
         json.path("size").asLong(),
-        json.path("added").asLong());
+        json.path("added").asLong(),
+        json.path("schedule").textValue());
   }
 }

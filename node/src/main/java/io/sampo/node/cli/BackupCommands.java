@@ -6,6 +6,7 @@ import io.sampo.node.admin.Membership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -13,16 +14,18 @@ import picocli.CommandLine.Parameters;
 /** The {@code sampo backup} command and its subcommands. */
 @Command(
     name = "backup",
-    description = "Create, list and delete backups.",
+    description = "Create, list, verify, delete and schedule backups.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       BackupCommands.Create.class,
       BackupCommands.ListAll.class,
-      BackupCommands.Delete.class
+      BackupCommands.Verify.class,
+      BackupCommands.Delete.class,
+      BackupScheduleCommands.class
     })
 final class BackupCommands {
   static final String WHERE_STORED =
-      "Without a shared bucket, only the peer that created a backup has it.";
+      "Without shared storage, a backup is listed only while the peer that has it is up.";
 
   private static final String IF_UNFINISHED =
       "The server may still finish. Check with 'sampo backup list'.";
@@ -65,12 +68,14 @@ final class BackupCommands {
     @Override
     CommandExit run(Session session) throws AdminException, InterruptedException {
       var backups = new BackupClient(session.client()).list();
-      var table = new Table("NAME", "SIZE", "NEW", "COLLECTIONS").alignRight("SIZE", "NEW");
+      var table =
+          new Table("NAME", "SIZE", "NEW", "SCHEDULE", "COLLECTIONS").alignRight("SIZE", "NEW");
       for (var backup : backups) {
         table.add(
             backup.name(),
             TerminalText.bytes(backup.sizeBytes()),
             TerminalText.bytes(backup.addedBytes()),
+            Objects.requireNonNullElse(backup.schedule(), "-"),
             TerminalText.list(backup.collections()));
       }
       if (backups.isEmpty()) {
@@ -78,6 +83,37 @@ final class BackupCommands {
       }
       session.result(backups, table.lines());
       return CommandExit.OK;
+    }
+  }
+
+  @Command(
+      name = "verify",
+      description = "Check that a backup can be restored, by reading all of it.")
+  static final class Verify extends ClientCommand {
+    @Parameters(
+        paramLabel = "BACKUP",
+        converter = NameConverter.class,
+        description = "A name from 'sampo backup list'.")
+    private String name = "";
+
+    @Mixin private LongOperation operation = new LongOperation();
+
+    @Override
+    CommandExit run(Session session) throws CommandFailure, AdminException, InterruptedException {
+      Membership.read(session.client());
+      var verified =
+          operation.await(
+              session,
+              "Verifying the backup",
+              "Nothing was changed. Run the command again.",
+              _ -> new BackupClient(session.client()).verify(name, operation.timeout()));
+      return session.succeed(
+          verified,
+          "Backup %s can be restored: %s, %s."
+              .formatted(
+                  name,
+                  TerminalText.count(verified.shards(), "shard"),
+                  TerminalText.bytes(verified.sizeBytes())));
     }
   }
 

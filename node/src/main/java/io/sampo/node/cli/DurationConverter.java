@@ -7,7 +7,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Parses a positive duration such as {@code 90s}, {@code 10m} or {@code 2h}. */
 final class DurationConverter implements ITypeConverter<Duration> {
-  private static final Pattern FORMAT = Pattern.compile("([1-9]\\d{0,5})([smh]?)");
+  private static final Pattern FORMAT = Pattern.compile("([1-9]\\d{0,5})([smhd]?)");
 
   @Override
   public Duration convert(String text) {
@@ -17,9 +17,21 @@ final class DurationConverter implements ITypeConverter<Duration> {
     }
     long amount = Long.parseLong(parts.group(1));
     return switch (parts.group(2)) {
+      case "d" -> Duration.ofDays(amount);
       case "h" -> Duration.ofHours(amount);
       case "m" -> Duration.ofMinutes(amount);
       default -> Duration.ofSeconds(amount);
     };
+  }
+
+  /** Formats a duration in the largest unit that divides it. */
+  static String format(Duration duration) {
+    if (duration.toSecondsPart() != 0) {
+      return duration.toSeconds() + "s";
+    }
+    if (duration.toMinutesPart() != 0) {
+      return duration.toMinutes() + "m";
+    }
+    return duration.toHoursPart() != 0 ? duration.toHours() + "h" : duration.toDays() + "d";
   }
 }

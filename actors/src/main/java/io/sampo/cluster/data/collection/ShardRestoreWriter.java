@@ -80,8 +80,11 @@ public final class ShardRestoreWriter {
     return collections.putFieldIndex(collection, field, schema, WriteOptions.WAIT);
   }
 
+  /** The points of a shard copy that {@code owned} accepts. */
+  public record Source(LocalShardView view, Predicate<PointId> owned) {}
+
   /** Replaces the shard's points with those of {@code from}. Blocks. */
-  public void fill(CollectionEntry entry, ShardId shard, LocalShardView from) {
+  public void fill(CollectionEntry entry, ShardId shard, Source from) {
     fill(entry, List.of(shard), List.of(from), true);
   }
 
@@ -91,12 +94,9 @@ public final class ShardRestoreWriter {
    * @param shards all shards of one shard key
    * @param areAll true to delete points that are not in the sources
    */
-  public void fill(
-      CollectionEntry entry,
-      List<ShardId> shards,
-      List<? extends LocalShardView> from,
-      boolean areAll) {
-    var sources = from.stream().map(LocalShardView::stored).toList();
+  public void fill(CollectionEntry entry, List<ShardId> shards, List<Source> from, boolean areAll) {
+    var sources =
+        from.stream().map(source -> new Source(source.view().stored(), source.owned())).toList();
     var upserts = upserts(entry, shards, _ -> false);
     sources.forEach(source -> read(source, upserts));
     upserts.finish();
@@ -182,20 +182,27 @@ public final class ShardRestoreWriter {
         Objects.requireNonNullElse(read.payload(), Payload.EMPTY));
   }
 
-  private static void read(LocalShardView source, Upserts into) {
+  private static void read(Source source, Upserts into) {
     @Nullable PointId next = null;
     do {
-      var page = source.readSync(page(next, true), deadline());
+      var page = source.view().readSync(page(next, true), deadline());
       next = page.size() > PAGE ? page.getLast().id() : null;
-      page.stream().limit(PAGE).map(ShardRestoreWriter::whole).forEach(into::add);
+      page.stream()
+          .limit(PAGE)
+          .filter(point -> source.owned().test(point.id()))
+          .map(ShardRestoreWriter::whole)
+          .forEach(into::add);
     } while (next != null);
   }
 
-  private static Stream<PointId> existing(List<LocalShardView> sources, List<PointId> ids) {
+  private static Stream<PointId> existing(List<Source> sources, List<PointId> ids) {
     var read = new ShardRead.Retrieve(ids, PayloadSelector.NONE, VectorSelector.NONE);
     return sources.stream()
-        .flatMap(source -> source.readSync(read, deadline()).stream())
-        .map(PointRecord::id);
+        .flatMap(
+            source ->
+                source.view().readSync(read, deadline()).stream()
+                    .map(PointRecord::id)
+                    .filter(source.owned()));
   }
 
   /**

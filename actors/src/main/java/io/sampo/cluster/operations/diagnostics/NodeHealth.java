@@ -3,6 +3,7 @@ package io.sampo.cluster.operations.diagnostics;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.cluster.control.membership.ClusterStatus;
 import io.sampo.cluster.control.membership.TransferProgress;
+import io.sampo.cluster.operations.schedule.ScheduleStatus;
 import io.sampo.storage.model.PeerId;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +25,8 @@ public record NodeHealth(
     int skewedClocks,
     long damagedReplicas,
     List<ReplicaLagTracker.Lag> lags,
-    List<RunningTransfer> transfers) {
+    List<RunningTransfer> transfers,
+    List<ScheduleStatus> backupSchedules) {
   /** A shard transfer with its progress. */
   public record RunningTransfer(
       String collection, TransferEntry transfer, TransferProgress progress) {}

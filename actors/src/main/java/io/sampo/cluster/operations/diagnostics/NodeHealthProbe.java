@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.control.membership.CollectionClusterInfo;
+import io.sampo.cluster.operations.schedule.BackupSchedules;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -33,6 +34,7 @@ public final class NodeHealthProbe {
       ClusterApi cluster,
       ClusterMembershipView peers,
       ReplicaLagTracker lag,
+      BackupSchedules schedules,
       Executor executor) {}
 
   public NodeHealthProbe(Dependencies dependencies) {
@@ -61,7 +63,8 @@ public final class NodeHealthProbe {
                     dependencies.peers().clockSkews().size(),
                     damagedReplicas(),
                     lags.join(),
-                    transfers.join()),
+                    transfers.join(),
+                    dependencies.schedules().list()),
             dependencies.executor());
   }
 

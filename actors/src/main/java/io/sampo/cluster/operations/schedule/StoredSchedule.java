@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ public record StoredSchedule(String name, Definition definition, Optional<LastRu
   private static final String DEFINITIONS = "sampo/backups/schedules/";
   private static final String RUNS = "sampo/backups/runs/";
   private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
   /**
    * The part that an operator sets.
@@ -55,6 +57,11 @@ public record StoredSchedule(String name, Definition definition, Optional<LastRu
     return key.startsWith(DEFINITIONS) || key.startsWith(RUNS);
   }
 
+  /** Returns true if the name needs no escaping in a URL, a log line or a metric label. */
+  static boolean isValidName(String name) {
+    return NAME.matcher(name).matches();
+  }
+
   /** Returns all schedules, sorted by name. */
   static List<StoredSchedule> all(CatalogState state) {
     return state.keys().keySet().stream()
@@ -67,6 +74,7 @@ public record StoredSchedule(String name, Definition definition, Optional<LastRu
   static Optional<StoredSchedule> find(CatalogState state, String name) {
     var lastRun = read(state, RUNS + name, LastRun.class);
     return read(state, DEFINITIONS + name, Definition.class)
+        .filter(_ -> isValidName(name))
         .map(
             found ->
                 new StoredSchedule(

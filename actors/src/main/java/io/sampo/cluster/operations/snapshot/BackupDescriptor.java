@@ -1,35 +1,38 @@
 package io.sampo.cluster.operations.snapshot;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stored JSON descriptor of a backup.
  *
- * @param format format version, raised when older releases cannot read the new layout
- * @param peer the peer that created the backup; its backups share one set of data files
+ * @param format the version, as in a {@link SnapshotHeader}
+ * @param pool the folder of its data files: {@link #SHARED_POOL}, or in earlier releases the id of
+ *     the peer that created it
  * @param aliases the aliases of the backed-up collections
  */
 record BackupDescriptor(
     int format,
-    long peer,
+    @JsonProperty("peer") long pool,
     long sizeBytes,
     long addedBytes,
     List<CollectionBackup> collections,
-    Map<String, String> aliases) {
-  static final int FORMAT = 1;
+    Map<String, String> aliases,
+    BackupsApi.@Nullable Origin origin) {
+  static final long SHARED_POOL = 0;
 
   private static final ObjectMapper JSON = CatalogCodec.newMapper();
 
@@ -49,23 +52,44 @@ record BackupDescriptor(
     }
   }
 
-  /**
-   * Returns the store keys of the data files that this backup references among those stored by peer
-   * {@code owner}, or empty if a manifest is unreadable.
-   */
-  Optional<Set<String>> keysOf(long owner) {
+  /** Returns the data files of all shards. */
+  List<ShardSnapshotFileEntry> files() throws BadSnapshotException {
     try {
-      return Optional.of(
-          collections.stream()
-              .filter(_ -> peer == owner)
-              .flatMap(part -> part.manifests().values().stream())
-              .flatMap(
-                  manifest -> ShardSnapshotFileEntry.of(CollectionBackup.bytes(manifest)).stream())
-              .map(ShardSnapshotFileEntry::key)
-              .collect(Collectors.toSet()));
-    } catch (StorageException _) {
-      return Optional.empty();
+      return collections.stream()
+          .flatMap(part -> part.manifests().values().stream())
+          .flatMap(manifest -> ShardSnapshotFileEntry.of(CollectionBackup.bytes(manifest)).stream())
+          .toList();
+    } catch (StorageException e) {
+      var detail =
+          e.failure() instanceof StorageFailure.Corrupt corrupt ? corrupt.detail() : e.getMessage();
+      throw new BadSnapshotException(
+          ShardSnapshotFileEntry.MANIFEST + " in it is damaged: " + detail);
     }
+  }
+
+  List<String> collectionNames() {
+    return collections.stream().map(part -> part.content().name()).toList();
+  }
+
+  /** Returns the part with the named collections and their aliases. */
+  BackupDescriptor only(List<String> names) {
+    var theirAliases = new TreeMap<>(aliases);
+    theirAliases.values().retainAll(new HashSet<>(names));
+    var parts = collections.stream().filter(part -> names.contains(part.content().name())).toList();
+    return new BackupDescriptor(format, pool, sizeBytes, addedBytes, parts, theirAliases, origin);
+  }
+
+  BackupDescriptor withAddedBytes(long bytes) {
+    return new BackupDescriptor(format, pool, sizeBytes, bytes, collections, aliases, origin);
+  }
+
+  /** Returns the header of a full snapshot with the same content. */
+  SnapshotHeader header() {
+    return new SnapshotHeader(
+        format,
+        SnapshotHeader.Kind.NODE,
+        collections.stream().map(CollectionBackup::content).toList(),
+        aliases);
   }
 
   byte[] toBytes() {
@@ -79,11 +103,7 @@ record BackupDescriptor(
   static BackupDescriptor read(byte[] bytes) throws BadSnapshotException {
     try {
       var json = JSON.readTree(bytes);
-      int format = json.path("format").asInt();
-      if (format < 1 || format > FORMAT) {
-        throw new BadSnapshotException(
-            "it has format %d, and this version of Sampo reads up to %d".formatted(format, FORMAT));
-      }
+      SnapshotHeader.requireReadable(json.path("format").asInt());
       var record = JSON.treeToValue(json, BackupDescriptor.class);
       if (!record.isComplete()) {
         throw new BadSnapshotException("its record is incomplete");

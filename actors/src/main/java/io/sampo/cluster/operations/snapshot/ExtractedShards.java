@@ -13,6 +13,7 @@ import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -24,25 +25,30 @@ record ExtractedShards(Path folder, Reservation memory) {
   void validate(List<RestorePlan> wanted) throws BadSnapshotException {
     for (var fit : wanted) {
       for (int shard : fit.shards()) {
-        var copy = copy(fit, shard);
-        long before = memory.bytes();
-        manifest(copy);
-        var checked = read(() -> ValidatedShardSnapshot.of(copy));
-        memory.shrink(memory.bytes() - before);
-        if (!checked.matches(NewVector.of(fit.content().config().params()))) {
-          throw new BadSnapshotException(
-              "the vectors of shard " + shard + " differ from the settings of its collection");
-        }
-        if (!ReplicaStateCodec.isValid(checked.replicaState())) {
-          throw new BadSnapshotException("the replica state of shard " + shard + " is invalid");
-        }
+        validate(fit.place(), shard, NewVector.of(fit.content().config().params()));
       }
+    }
+  }
+
+  /** Opens and validates one shard of the collection at position {@code place}. */
+  void validate(int place, int shard, Map<String, NewVector> vectors) throws BadSnapshotException {
+    var copy = folder.resolve(SnapshotHeader.folder(place, shard));
+    long before = memory.bytes();
+    manifest(copy);
+    var checked = read(() -> ValidatedShardSnapshot.of(copy));
+    memory.shrink(memory.bytes() - before);
+    if (!checked.matches(vectors)) {
+      throw new BadSnapshotException(
+          "the vectors of shard " + shard + " differ from the settings of its collection");
+    }
+    if (!ReplicaStateCodec.isValid(checked.replicaState())) {
+      throw new BadSnapshotException("the replica state of shard " + shard + " is invalid");
     }
   }
 
   /** Completes a partial snapshot by adding the files that it shares with the local replica. */
   void complete(RestorePlan fit, Supplier<PinnedReplicaFiles> own) throws BadSnapshotException {
-    var copy = copy(fit, fit.shards().getFirst());
+    var copy = folder.resolve(SnapshotHeader.folder(fit.place(), fit.shards().getFirst()));
     var manifest = manifest(copy);
     var files = read(() -> ShardSnapshotFileEntry.of(manifest));
     try (var here = own.get()) {
@@ -64,10 +70,6 @@ record ExtractedShards(Path folder, Reservation memory) {
         }
       }
     }
-  }
-
-  private Path copy(RestorePlan fit, int shard) {
-    return folder.resolve(SnapshotHeader.folder(fit.place(), shard));
   }
 
   /** Reads the manifest of a shard, and reserves the memory to parse it. */

@@ -1,8 +1,10 @@
 package io.sampo.cluster.operations.snapshot;
 
+import io.sampo.cluster.operations.snapshot.SnapshotStore.StoredFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileNames;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.io.InputStream;
@@ -86,6 +88,17 @@ record FolderSnapshotStore(Path folder) implements SnapshotStore {
   @Override
   public Optional<StoredFile> find(String name) {
     var file = locate(name);
+    try {
+      return describe(name, file);
+    } catch (StorageException e) {
+      if (DISK.exists(file)) {
+        throw e;
+      }
+      return Optional.empty(); // deleted meanwhile
+    }
+  }
+
+  private static Optional<StoredFile> describe(String name, Path file) {
     return WriteOnceFiles.isFile(file)
         ? Optional.of(
             new StoredFile(name, WriteOnceFiles.size(file), WriteOnceFiles.modified(file)))

@@ -6,17 +6,13 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.coordinator.MetadataGateway;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.actor.SystemScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +34,6 @@ public record LostShardRecreator(
   private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(10);
-  private static final Duration POLL = Duration.ofMillis(20);
 
   /**
    * Recreates the shard if it has no usable replica, and then waits for its Dead replicas on live
@@ -55,12 +50,14 @@ public record LostShardRecreator(
         entry.name());
     var id = entry.replica(shard);
     commit(new CatalogCommand.ReviveShard(entry.uuid(), shard, self));
-    await(id, "its new replica does not open", OPEN_TIMEOUT, () -> is(id, ReplicaHandle::isOpen));
+    RestoreWait.until(
+        id, "its new replica does not open", OPEN_TIMEOUT, () -> is(id, ReplicaHandle::isOpen));
     commit(
         new CatalogCommand.SetReplicaStates(
             entry.uuid(), List.of(shard), self, ReplicaState.PARTIAL, ReplicaState.ACTIVE));
-    await(id, "its new replica does not serve", OPEN_TIMEOUT, () -> is(id, ReplicaHandle::leads));
-    await(
+    RestoreWait.until(
+        id, "its new replica does not serve", OPEN_TIMEOUT, () -> is(id, ReplicaHandle::leads));
+    RestoreWait.until(
         id,
         "its Dead replicas are not back yet",
         RECOVERY_TIMEOUT,
@@ -91,17 +88,5 @@ public record LostShardRecreator(
 
   private void commit(CatalogCommand command) {
     gateway.execute(command, COMMIT_TIMEOUT).toCompletableFuture().join();
-  }
-
-  private static void await(
-      ReplicaId id, String otherwise, Duration limit, BooleanSupplier condition) {
-    for (long left = limit.dividedBy(POLL); !condition.getAsBoolean(); left--) {
-      if (left == 0) {
-        throw new RejectedException(
-            new Rejection.ShardUnavailable(
-                "shard %s is not restored: %s; restore it again".formatted(id.shard(), otherwise)));
-      }
-      SystemScheduler.INSTANCE.pause(POLL).toCompletableFuture().join();
-    }
   }
 }

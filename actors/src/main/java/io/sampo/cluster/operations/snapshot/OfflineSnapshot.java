@@ -42,6 +42,10 @@ public record OfflineSnapshot(List<Entry> collections, Optional<Map<String, Stri
     if (header.kind() == SnapshotHeader.Kind.PARTIAL) {
       throw new BadSnapshotException("it is a partial snapshot, which lacks files");
     }
+    if (header.collections().stream().anyMatch(SnapshotHeader.Content::foreignPoints)) {
+      throw new BadSnapshotException(
+          "it was taken during a resharding; restore it on a server, and import from there");
+    }
     reader.extract(folder);
     var entries = new ArrayList<Entry>();
     for (var content : header.collections()) {

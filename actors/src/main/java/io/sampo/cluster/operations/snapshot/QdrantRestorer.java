@@ -97,7 +97,8 @@ record QdrantRestorer(
             .map(key -> new ShardKeyEntry(key.getKey(), key.getValue()))
             .toList(),
         collection.shards().size() + collection.missingShards().size(),
-        collection.shards().stream().map(QdrantShard::id).toList());
+        collection.shards().stream().map(QdrantShard::id).toList(),
+        false);
   }
 
   /**
@@ -116,7 +117,8 @@ record QdrantRestorer(
         shard.indexes(),
         entry.keys(),
         entry.shards().size(),
-        List.of(target.shard().value()));
+        List.of(target.shard().value()),
+        false);
   }
 
   /** Groups the shards to restore by shard key. Without keys, they are all one group. */

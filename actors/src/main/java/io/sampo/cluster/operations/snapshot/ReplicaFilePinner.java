@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -22,10 +23,13 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
- * Makes point-in-time copies of one Active replica per shard, preferring the local replica.
+ * Makes point-in-time copies of one Active replica per shard. Replicas have different files, so
+ * every peer prefers the same one, which keeps backups incremental.
  *
  * @param frozen a folder on the same file system as the shards, for hard links; emptied at startup
  */
@@ -33,6 +37,7 @@ record ReplicaFilePinner(
     PeerId self,
     ReplicaRegistry replicas,
     Optional<RemoteFileDownloader> others,
+    Predicate<PeerId> isAlive,
     Path frozen,
     Supplier<UUID> ids) {
 
@@ -49,7 +54,7 @@ record ReplicaFilePinner(
   List<PinnedShard> hold(Collection<CollectionEntry> entries) {
     var holding = new ArrayList<CompletableFuture<PinnedShard>>();
     for (var entry : entries) {
-      for (var shard : entry.shardIds()) {
+      for (var shard : ReadableShards.of(entry)) {
         holding.add(
             hold(entry, shard)
                 .thenApply(files -> new PinnedShard(entry, shard, files))
@@ -67,27 +72,20 @@ record ReplicaFilePinner(
 
   /** Makes a point-in-time copy of a replica that has all writes acknowledged so far. */
   private CompletionStage<PinnedReplicaFiles> hold(CollectionEntry entry, ShardId shard) {
-    var here = here(entry, shard);
-    if (here.isPresent()) {
-      return hold(here.get());
-    }
-    var elsewhere = new ArrayDeque<PeerId>();
-    entry
-        .shards()
-        .getOrDefault(shard.value(), Map.of())
-        .forEach(
-            (peer, state) -> {
-              if (state.isActive() && peer != self.value()) {
-                elsewhere.add(new PeerId(peer));
-              }
-            });
+    var peers =
+        entry.shards().getOrDefault(shard.value(), Map.of()).entrySet().stream()
+            .filter(replica -> replica.getValue().isActive())
+            .map(replica -> new PeerId(replica.getKey()))
+            .collect(Collectors.toCollection(ArrayList::new));
+    Collections.rotate(peers, shard.value());
+    var byLiveness = peers.stream().collect(Collectors.partitioningBy(isAlive));
+    var candidates = new ArrayDeque<>(byLiveness.getOrDefault(true, List.of()));
+    candidates.addAll(byLiveness.getOrDefault(false, List.of()));
     var none =
         new RejectedException(
             new Rejection.ShardUnavailable(
                 "shard %s of %s has no complete replica".formatted(shard, entry.name())));
-    return others
-        .map(files -> hold(files, entry.replica(shard), elsewhere, none))
-        .orElseGet(() -> CompletableFuture.failedFuture(none));
+    return hold(entry.replica(shard), candidates, none);
   }
 
   /** Makes a point-in-time copy of this peer's replica, which must be Active. Blocks. */
@@ -113,16 +111,25 @@ record ReplicaFilePinner(
 
   /** Tries the peers in order until one makes a point-in-time copy of its replica. */
   private CompletionStage<PinnedReplicaFiles> hold(
-      RemoteFileDownloader files, ReplicaId replica, Deque<PeerId> peers, Throwable failure) {
+      ReplicaId replica, Deque<PeerId> peers, Throwable failure) {
     var peer = peers.poll();
     if (peer == null) {
       return CompletableFuture.failedFuture(failure);
     }
+    if (peer.equals(self)) {
+      return replicas
+          .find(replica)
+          .filter(ReplicaCheckpointStore::isCurrent)
+          .map(this::hold)
+          .orElseGet(() -> CompletableFuture.failedFuture(failure))
+          .exceptionallyCompose(why -> hold(replica, peers, why));
+    }
+    var files = others.orElseThrow();
     long hold = ReplicaCheckpointStore.FIRST_HOLD | (ids.get().getMostSignificantBits() >>> 2);
     return files
         .freeze(peer, replica, hold)
         .<PinnedReplicaFiles>thenApply(
             manifest -> new PinnedReplicaFiles.Remote(files, peer, replica, hold, manifest))
-        .exceptionallyCompose(why -> hold(files, replica, peers, why));
+        .exceptionallyCompose(why -> hold(replica, peers, why));
   }
 }

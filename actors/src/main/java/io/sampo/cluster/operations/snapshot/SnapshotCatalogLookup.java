@@ -16,15 +16,14 @@ final class SnapshotCatalogLookup {
         .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(nameOrAlias)));
   }
 
-  /** Returns the entry, or rejects the request if the collection is being resharded. */
-  static CollectionEntry requireNotResharding(CollectionEntry entry) {
+  /** Rejects the request if the collection is being resharded. */
+  static void requireNotResharding(CollectionEntry entry) {
     if (entry.resharding() != null) {
       throw new RejectedException(
           new Rejection.Precondition(
               "the number of shards of collection %s changes just now; try again when that is over"
                   .formatted(entry.name())));
     }
-    return entry;
   }
 
   static void require(CollectionEntry entry, ShardId shard) {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.snapshot;
 
+import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.actor.ReplicaHandle;
@@ -30,35 +31,39 @@ import java.util.stream.Collectors;
  *
  * @param frozen a folder on the same file system as the shards, for hard links; emptied at startup
  */
-record SnapshotCreator(ReplicaRegistry replicas, Path frozen) {
+record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path frozen) {
   private static final Disk DISK = LocalDisk.INSTANCE;
+
+  /** Enough for every stage of a resharding to begin during an attempt. */
+  private static final int MAX_ATTEMPTS = 7;
 
   /** A collection and its local Active replicas. */
   private record Part(CollectionEntry entry, Map<ShardId, ReplicaHandle> replicas) {}
 
   private record Frozen(String name, ShardSnapshotFiles files) {}
 
+  private record Capture(SnapshotHeader header, List<Part> parts, List<Frozen> shards) {}
+
   /** Writes a snapshot archive to a new file. */
-  SnapshotWriter.WrittenSnapshot write(SnapshotScope scope, CatalogState state, Path file) {
-    var parts = parts(scope, state);
+  SnapshotWriter.WrittenSnapshot write(SnapshotScope scope, Path file) {
     var folder = frozen.resolve(String.valueOf(file.getFileName()));
     try {
-      return write(header(scope, state, parts), freeze(parts, folder), Set.of(), file);
+      var capture = capture(scope, folder);
+      return write(capture.header(), capture.shards(), Set.of(), file);
     } finally {
       DISK.delete(folder);
     }
   }
 
   /** Creates a snapshot as a folder instead of an archive, hard-linking immutable segment files. */
-  UnpackedSnapshot link(SnapshotScope scope, CatalogState state, Path into) {
-    var parts = parts(scope, state);
+  UnpackedSnapshot link(SnapshotScope scope, Path into) {
     var folder = frozen.resolve(String.valueOf(into.getFileName()));
     try {
+      var capture = capture(scope, folder);
       var names = new ArrayList<>(List.of(SnapshotHeader.NAME));
       DISK.createFolder(into);
-      DISK.replaceWithoutSync(
-          into.resolve(SnapshotHeader.NAME), header(scope, state, parts).toBytes());
-      for (var shard : freeze(parts, folder)) {
+      DISK.replaceWithoutSync(into.resolve(SnapshotHeader.NAME), capture.header().toBytes());
+      for (var shard : capture.shards()) {
         link(shard.files(), into.resolve(shard.name()));
         shard.files().lengths().keySet().forEach(name -> names.add(shard.name() + "/" + name));
       }
@@ -85,13 +90,13 @@ record SnapshotCreator(ReplicaRegistry replicas, Path frozen) {
    * nothing if it is up to date.
    */
   Optional<SnapshotWriter.WrittenSnapshot> writePartial(
-      SnapshotScope.OfShard scope, CatalogState state, ShardManifest known, Path file) {
-    var parts = parts(scope, state);
+      SnapshotScope.OfShard scope, ShardManifest known, Path file) {
     var folder = frozen.resolve(String.valueOf(file.getFileName()));
     try {
-      var shard = freeze(parts, folder).getFirst();
+      var capture = capture(scope, folder);
+      var shard = capture.shards().getFirst();
       var files = ShardSnapshotFileEntry.of(DISK.read(shard.files().manifest()));
-      if (known.isUpToDateWith(ShardManifest.of(files, parts.getFirst().entry()))) {
+      if (known.isUpToDateWith(ShardManifest.of(files, capture.parts().getFirst().entry()))) {
         return Optional.empty();
       }
       var left =
@@ -99,11 +104,28 @@ record SnapshotCreator(ReplicaRegistry replicas, Path frozen) {
               .filter(one -> known.files().contains(one.key()))
               .map(ShardSnapshotFileEntry::path)
               .collect(Collectors.toSet());
-      var header = header(SnapshotHeader.Kind.PARTIAL, header(scope, state, parts).collections());
+      var header = header(SnapshotHeader.Kind.PARTIAL, capture.header().collections());
       return Optional.of(write(header, List.of(shard), left, file));
     } finally {
       DISK.delete(folder);
     }
+  }
+
+  /**
+   * Hard-links the files into {@code folder}, and starts over if a resharding advances meanwhile.
+   */
+  private Capture capture(SnapshotScope scope, Path folder) {
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      var state = catalog.state();
+      var parts = parts(scope, state);
+      var shards = freeze(parts, folder);
+      if (parts.stream()
+          .allMatch(part -> ReadableShards.areUnchanged(part.entry(), catalog.state()))) {
+        return new Capture(header(scope, state, parts), parts, shards);
+      }
+      DISK.delete(folder);
+    }
+    throw ReadableShards.changed();
   }
 
   /** Writes an archive, omitting the files named in {@code left}. */
@@ -140,13 +162,16 @@ record SnapshotCreator(ReplicaRegistry replicas, Path frozen) {
       case SnapshotScope.OfShard _ -> header(SnapshotHeader.Kind.SHARD, contents);
       case SnapshotScope.OfNode _ ->
           new SnapshotHeader(
-              SnapshotHeader.FORMAT, SnapshotHeader.Kind.NODE, contents, state.aliases());
+              SnapshotHeader.formatOf(contents),
+              SnapshotHeader.Kind.NODE,
+              contents,
+              state.aliases());
     };
   }
 
   private static SnapshotHeader header(
       SnapshotHeader.Kind kind, List<SnapshotHeader.Content> contents) {
-    return new SnapshotHeader(SnapshotHeader.FORMAT, kind, contents, Map.of());
+    return new SnapshotHeader(SnapshotHeader.formatOf(contents), kind, contents, Map.of());
   }
 
   private List<Part> parts(SnapshotScope scope, CatalogState state) {
@@ -154,8 +179,14 @@ record SnapshotCreator(ReplicaRegistry replicas, Path frozen) {
       case SnapshotScope.OfCollection(var name) ->
           List.of(part(SnapshotCatalogLookup.entry(state, name)));
       case SnapshotScope.OfShard(var name, var shard) -> {
-        var entry =
-            SnapshotCatalogLookup.requireNotResharding(SnapshotCatalogLookup.entry(state, name));
+        var entry = SnapshotCatalogLookup.entry(state, name);
+        if (!ReadableShards.of(entry).contains(shard)) {
+          throw new RejectedException(
+              new Rejection.BadInput(
+                  "Shard "
+                      + shard
+                      + " is being added or removed; the other shards have its points"));
+        }
         var replica =
             complete(entry, shard)
                 .orElseThrow(
@@ -170,9 +201,10 @@ record SnapshotCreator(ReplicaRegistry replicas, Path frozen) {
   }
 
   private Part part(CollectionEntry entry) {
-    SnapshotCatalogLookup.requireNotResharding(entry);
+
     var here = new LinkedHashMap<ShardId, ReplicaHandle>();
-    entry.shardIds().forEach(shard -> complete(entry, shard).ifPresent(at -> here.put(shard, at)));
+    ReadableShards.of(entry)
+        .forEach(shard -> complete(entry, shard).ifPresent(at -> here.put(shard, at)));
     return new Part(entry, here);
   }
 

@@ -1,16 +1,23 @@
 package io.sampo.cluster.operations.snapshot;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.control.placement.HashRing;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The metadata of a snapshot, stored as the first file of the archive.
@@ -22,6 +29,9 @@ record SnapshotHeader(
     int format, Kind kind, List<Content> collections, Map<String, String> aliases) {
   static final String NAME = "snapshot.json";
   static final int FORMAT = 1;
+
+  /** The format of content with foreign points, which older releases would restore twice. */
+  static final int FOREIGN_POINTS_FORMAT = 2;
 
   private static final ObjectMapper JSON = CatalogCodec.newMapper();
 
@@ -39,6 +49,8 @@ record SnapshotHeader(
    *
    * @param indexes payload indexes by path
    * @param shardCount the collection's total number of shards, including those not in the snapshot
+   * @param foreignPoints true if shards may store points that they do not own, as during a
+   *     resharding
    */
   record Content(
       String name,
@@ -46,15 +58,40 @@ record SnapshotHeader(
       Map<String, FieldSchema> indexes,
       List<ShardKeyEntry> keys,
       int shardCount,
-      List<Integer> shards) {
+      List<Integer> shards,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean foreignPoints) {
+    /** Describes the collection as if it had only its {@link ReadableShards}. */
     static Content of(CollectionEntry entry, List<Integer> shards) {
+      var readable =
+          ReadableShards.of(entry).stream().map(ShardId::value).collect(Collectors.toSet());
       return new Content(
           entry.name(),
-          entry.config(),
+          entry.isKeyed() ? entry.config() : entry.config().withShardNumber(readable.size()),
           entry.indexes(),
-          entry.keys(),
-          entry.shards().size(),
-          shards);
+          entry.keys().stream()
+              .map(
+                  key ->
+                      new ShardKeyEntry(
+                          key.key(), key.shards().stream().filter(readable::contains).toList()))
+              .toList(),
+          readable.size(),
+          shards,
+          entry.resharding() != null);
+    }
+
+    /** Returns a test for the stored points of a shard that are to be restored. */
+    Predicate<PointId> ownedBy(int shard) {
+      if (!foreignPoints) {
+        return _ -> true;
+      }
+      var ring =
+          new HashRing(
+              keys.stream()
+                  .filter(key -> key.shards().contains(shard))
+                  .map(ShardKeyEntry::shardIds)
+                  .findFirst()
+                  .orElseGet(() -> IntStream.range(0, shardCount).mapToObj(ShardId::new).toList()));
+      return id -> ring.owner(id).value() == shard;
     }
   }
 
@@ -64,6 +101,19 @@ record SnapshotHeader(
    */
   static String folder(int collection, int shard) {
     return "collections/" + collection + "/" + shard;
+  }
+
+  /** Returns the oldest format that can hold these collections. */
+  static int formatOf(List<Content> collections) {
+    return collections.stream().anyMatch(Content::foreignPoints) ? FOREIGN_POINTS_FORMAT : FORMAT;
+  }
+
+  static void requireReadable(int format) throws BadSnapshotException {
+    if (format < FORMAT || format > FOREIGN_POINTS_FORMAT) {
+      throw new BadSnapshotException(
+          "it has format %d, and this version of Sampo reads up to %d"
+              .formatted(format, FOREIGN_POINTS_FORMAT));
+    }
   }
 
   byte[] toBytes() {
@@ -77,11 +127,7 @@ record SnapshotHeader(
   static SnapshotHeader read(byte[] bytes) throws BadSnapshotException {
     try {
       var json = JSON.readTree(bytes);
-      int format = json.path("format").asInt();
-      if (format < 1 || format > FORMAT) {
-        throw new BadSnapshotException(
-            "it has format %d, and this version of Sampo reads up to %d".formatted(format, FORMAT));
-      }
+      requireReadable(json.path("format").asInt());
       var header = JSON.treeToValue(json, SnapshotHeader.class);
       SnapshotHeaderValidator.check(header);
       return header;

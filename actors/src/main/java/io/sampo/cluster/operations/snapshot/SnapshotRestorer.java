@@ -7,9 +7,8 @@ import io.sampo.cluster.data.collection.ShardRestoreWriter;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.operations.snapshot.SnapshotHeader.Content;
-import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.EngineFactory;
-import io.sampo.storage.engine.ShardSnapshotInstaller;
 import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
@@ -22,7 +21,6 @@ import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import io.sampo.storage.snapshot.Sha256;
 import io.sampo.storage.snapshot.SnapshotReader;
-import io.sampo.transfer.files.LocalReplicaFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -41,9 +39,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Restores snapshots in two phases. The first extracts the archive and changes nothing: it
  * validates the header, compatibility with existing collections, all checksums and every shard. The
- * second creates missing collections, shard keys and indexes, and fills the shards. A shard whose
- * only replica is local adopts the snapshot's files and indexes; other shards receive the points as
- * replicated writes. Methods block.
+ * second creates missing collections, shard keys and indexes, and fills the shards. A shard adopts
+ * the snapshot's files and indexes where its {@link RestoreSource} can install them, and otherwise
+ * receives the points as replicated writes. Methods block.
  */
 record SnapshotRestorer(
     PeerId self,
@@ -51,7 +49,7 @@ record SnapshotRestorer(
     CollectionsApi collections,
     ShardRestoreWriter restoration,
     LostShardRecreator lost,
-    LocalReplicaFiles files,
+    SoleReplicaFiles files,
     EngineFactory shards) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotRestorer.class);
 
@@ -117,16 +115,31 @@ record SnapshotRestorer(
       if (header.kind() == SnapshotHeader.Kind.PARTIAL) {
         dropOtherIndexes(wanted.getFirst());
       }
-      restore(wanted, header.aliases(), folder, recovery);
+      restore(wanted, header.aliases(), new Extracted(folder, files), recovery);
     } catch (BadSnapshotException e) {
       throw broken(e);
     }
   }
 
-  /** Restores shards that are already extracted and validated, then the aliases. */
+  private record Extracted(Path root, SoleReplicaFiles files) implements RestoreSource {
+    @Override
+    public Path folder(RestorePlan plan, int shard) {
+      return root.resolve(SnapshotHeader.folder(plan.place(), shard));
+    }
+
+    @Override
+    public boolean install(RestorePlan plan, int shard, ReplicaId target) {
+      return files.replace(target, folder(plan, shard));
+    }
+  }
+
+  /** Restores shards that are already validated, then the aliases. */
   void restore(
-      List<RestorePlan> wanted, Map<String, String> aliases, Path folder, RestoreOptions recovery) {
-    wanted.forEach(one -> restore(one, folder, recovery));
+      List<RestorePlan> wanted,
+      Map<String, String> aliases,
+      RestoreSource source,
+      RestoreOptions recovery) {
+    wanted.forEach(one -> restore(one, source, recovery));
     restoreAliases(aliases);
   }
 
@@ -169,15 +182,16 @@ record SnapshotRestorer(
         shard -> othersCount && hasRemoteActiveReplica(before, shard));
   }
 
-  private void restore(RestorePlan wanted, Path folder, RestoreOptions recovery) {
+  private void restore(RestorePlan wanted, RestoreSource source, RestoreOptions recovery) {
     var content = wanted.content();
     var prepared = prepare(wanted, recovery);
     var entry = prepared.entry();
+    boolean takesFiles = !content.foreignPoints() && entry.indexes().equals(content.indexes());
     var renumbered = wanted.renumbered(entry);
     for (var key : renumbered) {
       var targets = entry.key(key.key()).orElseThrow().shardIds();
       if (targets.stream().noneMatch(prepared.keeps())) {
-        divide(wanted, key, entry, targets, folder);
+        divide(wanted, key, entry, targets, source);
       }
     }
     for (int shard : wanted.shards()) {
@@ -188,12 +202,10 @@ record SnapshotRestorer(
       if (prepared.keeps().test(target)) {
         continue;
       }
-      var copy = folder.resolve(SnapshotHeader.folder(wanted.place(), shard));
-      if (takesFiles(entry, target, content) && ShardSnapshotInstaller.isComplete(copy)) {
-        join(files.adopt(entry.replica(target), copy, () -> true));
-      } else {
-        try (var engine = shards.open(copy, content.config())) {
-          restoration.fill(entry, target, engine.view());
+      if (!takesFiles || !source.install(wanted, shard, entry.replica(target))) {
+        try (var engine = shards.open(source.folder(wanted, shard), content.config())) {
+          restoration.fill(
+              entry, target, new ShardRestoreWriter.Source(engine.view(), content.ownedBy(shard)));
         }
       }
       LOG.info("Restored shard {} of collection {}", target, entry.name());
@@ -206,36 +218,23 @@ record SnapshotRestorer(
       ShardKeyEntry key,
       CollectionEntry entry,
       List<ShardId> targets,
-      Path folder) {
+      RestoreSource source) {
+    var points = new ArrayList<ShardRestoreWriter.Source>();
     var opened = new ArrayList<ShardEngine>();
     try {
       for (int shard : key.shards()) {
         if (wanted.shards().contains(shard)) {
-          var copy = folder.resolve(SnapshotHeader.folder(wanted.place(), shard));
-          opened.add(shards.open(copy, wanted.content().config()));
+          opened.add(shards.open(source.folder(wanted, shard), wanted.content().config()));
+          points.add(
+              new ShardRestoreWriter.Source(
+                  opened.getLast().view(), wanted.content().ownedBy(shard)));
         }
       }
-      restoration.fill(
-          entry,
-          targets,
-          opened.stream().map(ShardEngine::view).toList(),
-          opened.size() == targets.size());
+      restoration.fill(entry, targets, points, opened.size() == targets.size());
       LOG.info("Restored shard key {} of collection {}", key.key().shown(), entry.name());
     } finally {
       opened.forEach(ShardEngine::close);
     }
-  }
-
-  /**
-   * Returns true if the shard can adopt the snapshot's files: its only replica is local and Active,
-   * and the payload indexes match.
-   */
-  private boolean takesFiles(CollectionEntry entry, ShardId shard, Content content) {
-    return entry
-            .shards()
-            .getOrDefault(shard.value(), Map.of())
-            .equals(Map.of(self.value(), ReplicaState.ACTIVE))
-        && entry.indexes().equals(content.indexes());
   }
 
   void restoreAliases(Map<String, String> aliases) {

@@ -1,15 +1,19 @@
 package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.control.coordinator.ScheduledWork;
 import io.sampo.cluster.data.collection.ShardRestoreWriter;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.operations.diagnostics.PeerQueries;
+import io.sampo.cluster.operations.schedule.BackupScheduler;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi.Download;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi.Stored;
 import io.sampo.cluster.operations.telemetry.SnapshotCounts;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.port.EngineFactory;
+import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
@@ -78,6 +82,7 @@ public final class SnapshotService implements SnapshotsApi {
       LostShardRecreator lost,
       LocalReplicaFiles files,
       Optional<RemoteFileDownloader> others,
+      ClusterAccess cluster,
       EngineFactory shards,
       MemoryBudget memory,
       SnapshotCounts counts,
@@ -86,7 +91,19 @@ public final class SnapshotService implements SnapshotsApi {
       Executor shortTasks,
       Executor longTasks) {}
 
+  /**
+   * What backups need to work across peers.
+   *
+   * @param fileTasks uploads and downloads shards; separate from the long tasks, which wait for it
+   */
+  public record ClusterAccess(
+      MetadataGateway gateway,
+      ClusterMembershipView members,
+      PeerQueries queries,
+      Executor fileTasks) {}
+
   private final Dependencies dependencies;
+  private final TemporaryFiles temporary;
   private final SnapshotStore store;
   private final SnapshotNames names;
   private final SnapshotCreator creator;
@@ -103,6 +120,11 @@ public final class SnapshotService implements SnapshotsApi {
 
   private SnapshotService(Dependencies dependencies, Path frozen) {
     this.dependencies = dependencies;
+    this.temporary =
+        new TemporaryFiles(
+            dependencies.settings().folder().resolve("tmp").resolve("unfinished"),
+            dependencies.self(),
+            dependencies.ids());
     var bucket = dependencies.settings().bucket().map(S3SnapshotStore::open);
     this.store =
         bucket
@@ -110,7 +132,7 @@ public final class SnapshotService implements SnapshotsApi {
             .orElseGet(() -> FolderSnapshotStore.open(dependencies.settings().folder()));
     this.names = new SnapshotNames(dependencies.self(), bucket.isPresent());
     this.download = new SnapshotDownload(DOWNLOAD_TIMEOUT);
-    this.creator = new SnapshotCreator(dependencies.replicas(), frozen);
+    this.creator = new SnapshotCreator(dependencies.catalog(), dependencies.replicas(), frozen);
     this.restorer =
         new SnapshotRestorer(
             dependencies.self(),
@@ -118,13 +140,14 @@ public final class SnapshotService implements SnapshotsApi {
             dependencies.collections(),
             dependencies.restoration(),
             dependencies.lost(),
-            dependencies.files(),
+            new SoleReplicaFiles(dependencies.self(), dependencies.catalog(), dependencies.files()),
             dependencies.shards());
     var holds =
         new ReplicaFilePinner(
             dependencies.self(),
             dependencies.replicas(),
             dependencies.others(),
+            dependencies.cluster().members()::isAlive,
             frozen,
             dependencies.ids());
     this.partial =
@@ -132,29 +155,28 @@ public final class SnapshotService implements SnapshotsApi {
             dependencies.catalog(),
             holds,
             download,
-            this::tempFolder,
+            temporary::folder,
             (shard, archive, own) -> restore(shard, archive, SNAPSHOT_PRIORITY, own));
     this.backups =
         new BackupService(
-            new BackupService.Dependencies(
-                dependencies.self(),
-                dependencies.catalog(),
-                store,
-                holds,
-                restorer,
-                restoring,
-                dependencies.memory(),
-                this::temporary,
-                this::now,
-                dependencies.shortTasks(),
-                dependencies.longTasks()));
+            dependencies,
+            new BackupRepository(store, temporary, dependencies.memory()),
+            holds,
+            restorer,
+            restoring);
   }
 
   /** Opens the service and deletes temporary files left by a previous run. */
   public static SnapshotService open(Dependencies dependencies) {
     var snapshots = new SnapshotService(dependencies, dependencies.files().frozen());
-    DISK.delete(snapshots.unfinished());
+    snapshots.temporary.deleteLeftovers(dependencies.cluster().members().known());
+    snapshots.backups.serve();
     return snapshots;
+  }
+
+  /** Creates the runner of the backup schedules. A node has one. */
+  public ScheduledWork newScheduler() {
+    return new BackupScheduler(backups.schedules(), new ScheduledBackups(backups));
   }
 
   @Override
@@ -206,8 +228,7 @@ public final class SnapshotService implements SnapshotsApi {
         () -> {
           var state = dependencies.catalog().state();
           var scope = SnapshotCatalogLookup.known(state, wanted);
-          return temporaryDownload(scope, file -> Optional.of(written(scope, state, file)))
-              .orElseThrow();
+          return temporaryDownload(scope, file -> Optional.of(written(scope, file))).orElseThrow();
         },
         dependencies.longTasks());
   }
@@ -215,7 +236,7 @@ public final class SnapshotService implements SnapshotsApi {
   /** Writes a snapshot to a temporary file that is deleted once it has been downloaded. */
   private Optional<Download> temporaryDownload(
       SnapshotScope scope, Function<Path, Optional<SnapshotWriter.WrittenSnapshot>> write) {
-    var file = temporary();
+    var file = temporary.next();
     try {
       return write
           .apply(file)
@@ -250,7 +271,7 @@ public final class SnapshotService implements SnapshotsApi {
           var state = dependencies.catalog().state();
           return temporaryDownload(
               SnapshotCatalogLookup.known(state, shard),
-              file -> creator.writePartial(shard, state, known, file));
+              file -> creator.writePartial(shard, known, file));
         },
         dependencies.longTasks());
   }
@@ -266,31 +287,30 @@ public final class SnapshotService implements SnapshotsApi {
         dependencies.longTasks());
   }
 
-  private SnapshotWriter.WrittenSnapshot written(
-      SnapshotScope scope, CatalogState state, Path file) {
-    return counted(scope, () -> creator.write(scope, state, file));
+  private SnapshotWriter.WrittenSnapshot written(SnapshotScope scope, Path file) {
+    return counted(scope, () -> creator.write(scope, file));
   }
 
   private <T> T counted(SnapshotScope scope, Supplier<T> make) {
     return scope.named().map(name -> dependencies.counts().creating(name, make)).orElseGet(make);
   }
 
-  private SnapshotEntry make(SnapshotScope scope, CatalogState state, Path file) {
+  private SnapshotEntry make(SnapshotScope scope, Path file) {
     var shelf = new SnapshotDirectory(store, SnapshotNames.folder(scope));
     if (dependencies.settings().linked()) {
-      var unpacked = counted(scope, () -> creator.link(scope, state, file));
+      var unpacked = counted(scope, () -> creator.link(scope, file));
       return named(shelf, scope, name -> shelf.add(unpacked, name));
     }
-    var written = written(scope, state, file);
+    var written = written(scope, file);
     return named(shelf, scope, name -> shelf.add(file, name, written.sha256()));
   }
 
   private SnapshotEntry createNow(SnapshotScope wanted) {
     var state = dependencies.catalog().state();
     var scope = SnapshotCatalogLookup.known(state, wanted);
-    var file = temporary();
+    var file = temporary.next();
     try {
-      var entry = make(scope, state, file);
+      var entry = make(scope, file);
       LOG.info("Created snapshot {} of {} bytes", entry.name(), entry.sizeBytes());
       return entry;
     } finally {
@@ -303,7 +323,7 @@ public final class SnapshotService implements SnapshotsApi {
       SnapshotScope scope, SnapshotSource source, RestoreOptions recovery) {
     return switch (source) {
       case SnapshotSource.Upload(var write) ->
-          runShortTask(this::temporary)
+          runShortTask(temporary::next)
               .thenCompose(
                   file ->
                       write
@@ -336,7 +356,7 @@ public final class SnapshotService implements SnapshotsApi {
   private void restoreFrom(URI from, SnapshotScope scope, RestoreOptions recovery) {
     if (SnapshotLocation.isRemote(from)) {
       requireFetching();
-      restoreDownload(download.fetch(from, recovery.apiKey(), tempFolder()), scope, recovery);
+      restoreDownload(download.fetch(from, recovery.apiKey(), temporary.folder()), scope, recovery);
     } else if (SnapshotLocation.isInBucket(from, dependencies.settings().bucket())) {
       restoreDownload(openInBucket(from), scope, recovery);
     } else {
@@ -349,7 +369,7 @@ public final class SnapshotService implements SnapshotsApi {
    * Qdrant snapshot needs random access, so it is first saved to a temporary file.
    */
   private void restoreDownload(InputStream content, SnapshotScope scope, RestoreOptions recovery) {
-    var file = temporary();
+    var file = temporary.next();
     try (var in = new PushbackInputStream(content, QdrantData.PROBE_BYTES)) {
       var start = in.readNBytes(QdrantData.PROBE_BYTES);
       in.unread(start);
@@ -393,7 +413,7 @@ public final class SnapshotService implements SnapshotsApi {
           new Rejection.BadRequest(
               "Snapshot file \"" + SnapshotUrls.redacted(from) + "\" does not exist"));
     }
-    return download.guarded(from, store.read(name), tempFolder(), () -> {});
+    return download.guarded(from, store.read(name), temporary.folder(), () -> {});
   }
 
   private void restore(SnapshotScope scope, InputStream archive, RestoreOptions recovery) {
@@ -424,7 +444,7 @@ public final class SnapshotService implements SnapshotsApi {
 
   /** Runs a restore with a temporary folder and a memory reservation, and counts it as running. */
   private void runRestore(SnapshotScope scope, BiConsumer<Path, Reservation> restore) {
-    var folder = temporary();
+    var folder = temporary.next();
     try (var memory = dependencies.memory().open(MemoryBudget.Use.REQUEST)) {
       Runnable work = () -> restore.accept(folder, memory);
       scope
@@ -442,20 +462,6 @@ public final class SnapshotService implements SnapshotsApi {
         .resolve(nameOrAlias)
         .map(CollectionEntry::name)
         .orElse(nameOrAlias);
-  }
-
-  private Path unfinished() {
-    return dependencies.settings().folder().resolve("tmp").resolve("unfinished");
-  }
-
-  /** Creates and returns the folder for unfinished or unverified snapshots. */
-  private Path tempFolder() {
-    DISK.createFolder(unfinished());
-    return unfinished();
-  }
-
-  private Path temporary() {
-    return tempFolder().resolve(dependencies.ids().get().toString());
   }
 
   private SnapshotEntry named(

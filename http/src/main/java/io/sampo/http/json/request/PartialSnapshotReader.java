@@ -6,10 +6,9 @@ import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
 import java.net.URI;
 import java.util.HashSet;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads partial snapshot requests and backup requests. */
+/** Reads partial snapshot requests. */
 public final class PartialSnapshotReader {
   private PartialSnapshotReader() {}
 
@@ -32,15 +31,5 @@ public final class PartialSnapshotReader {
     return new Source(
         fields.required("peer_url", SnapshotRecoveryReader::location),
         fields.optional("api_key", JsonValueConverters::text));
-  }
-
-  /** Reads the collection names of a backup request. An empty list means all collections. */
-  public static List<String> collections(Json json) {
-    return JsonObjectAccessor.of(json, "BackupRequest")
-        .only("collections")
-        .or(
-            "collections",
-            names -> JsonValueConverters.list(names, JsonValueConverters::text),
-            List.of());
   }
 }

@@ -1,0 +1,40 @@
+package io.sampo.cluster.operations.snapshot;
+
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.operations.resharding.ReshardingHashRings;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import java.util.List;
+
+/**
+ * The shards that a snapshot or backup takes: those that serve reads. During a resharding they hold
+ * every point, and may also store copies of points that other shards own.
+ */
+final class ReadableShards {
+  private ReadableShards() {}
+
+  static List<ShardId> of(CollectionEntry entry) {
+    var rings = ReshardingHashRings.of(entry);
+    return entry.shardIds().stream()
+        .filter(
+            shard ->
+                rings.stream()
+                    .allMatch(both -> !both.concerns(shard) || both.readers().contains(shard)))
+        .toList();
+  }
+
+  /**
+   * Returns true if no resharding of the collection has started, advanced or ended in {@code now}.
+   * Otherwise points may have left a shard before its files were pinned.
+   */
+  static boolean areUnchanged(CollectionEntry entry, CatalogState now) {
+    return now.collection(entry.uuid()).stream().allMatch(entry::isDividedLike);
+  }
+
+  static RejectedException changed() {
+    return new RejectedException(
+        new Rejection.ShardUnavailable("a resharding changed the shards meanwhile; try again"));
+  }
+}

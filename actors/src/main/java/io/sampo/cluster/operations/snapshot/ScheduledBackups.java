@@ -1,0 +1,65 @@
+package io.sampo.cluster.operations.snapshot;
+
+import io.sampo.cluster.operations.schedule.BackupScheduler;
+import io.sampo.cluster.operations.schedule.StoredSchedule;
+import io.sampo.cluster.operations.snapshot.BackupsApi.Backup;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.shard.Failures;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The steps of a scheduled run: create, verify, and apply the retention. */
+record ScheduledBackups(BackupService backups) implements BackupScheduler.Steps {
+  @Override
+  public CompletionStage<String> backUp(StoredSchedule stored) {
+    var created = backups.create(stored).thenApply(Backup::name);
+    return stored.schedule().verify() ? created.thenCompose(this::verified) : created;
+  }
+
+  /** Deletes a backup that cannot be restored, so that it never displaces a good one. */
+  private CompletionStage<String> verified(String backup) {
+    return backups
+        .verify(backup)
+        .thenApply(_ -> backup)
+        .exceptionallyCompose(
+            failure ->
+                Failures.cause(failure) instanceof RejectedException e
+                        && e.rejection() instanceof Rejection.BadInput
+                    ? backups
+                        .delete(backup)
+                        .thenCompose(_ -> CompletableFuture.failedStage(failure))
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  @Override
+  public CompletionStage<Void> expire(StoredSchedule stored, String newest) {
+    return backups
+        .list()
+        .thenCompose(
+            all -> {
+              CompletionStage<Boolean> deleted = CompletableFuture.completedStage(true);
+              for (var name :
+                  expired(all, stored.definition().id(), stored.schedule().keepLast(), newest)) {
+                deleted = deleted.thenCompose(_ -> backups.delete(name));
+              }
+              return deleted.thenAccept(_ -> {});
+            });
+  }
+
+  /**
+   * Selects from backups that are sorted by age. {@code newest} stays even if a clock has sorted it
+   * elsewhere.
+   */
+  static List<String> expired(
+      List<Backup> oldestFirst, UUID schedule, long keepLast, String newest) {
+    return oldestFirst.reversed().stream()
+        .filter(backup -> backup.origin() != null && schedule.equals(backup.origin().scheduleId()))
+        .map(Backup::name)
+        .filter(name -> !name.equals(newest))
+        .skip(keepLast - 1)
+        .toList();
+  }
+}

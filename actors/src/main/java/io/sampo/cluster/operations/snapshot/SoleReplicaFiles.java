@@ -1,0 +1,46 @@
+package io.sampo.cluster.operations.snapshot;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.engine.ShardSnapshotInstaller;
+import io.sampo.storage.model.PeerId;
+import io.sampo.transfer.files.LocalReplicaFiles;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+
+/**
+ * Replaces the files of a local replica that is the only one of its shard. Any other replica would
+ * keep its points, and merge them back.
+ */
+record SoleReplicaFiles(PeerId self, Catalog catalog, LocalReplicaFiles files) {
+  /**
+   * Returns false, with nothing changed, if there is another replica or the copy is too old to
+   * install. Blocks.
+   */
+  boolean replace(ReplicaId id, Path copy) {
+    if (!isSole(id) || !ShardSnapshotInstaller.isComplete(copy)) {
+      return false;
+    }
+    try {
+      files.adopt(id, copy, () -> isSole(id)).toCompletableFuture().join();
+      return true;
+    } catch (CompletionException e) {
+      if (isSole(id)) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  private boolean isSole(ReplicaId id) {
+    return catalog
+        .state()
+        .collection(id.collection())
+        .filter(entry -> entry.resharding() == null)
+        .map(entry -> entry.shards().get(id.shard().value()))
+        .equals(Optional.of(Map.of(self.value(), ReplicaState.ACTIVE)));
+  }
+}

@@ -1,0 +1,143 @@
+package io.sampo.node.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.cluster.operations.schedule.BackupSchedule;
+import io.sampo.node.admin.AdminException;
+import io.sampo.node.admin.BackupClient;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code sampo backup schedule} command and its subcommands. */
+@Command(
+    name = "schedule",
+    description = "Set, list and delete backup schedules.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      BackupScheduleCommands.Put.class,
+      BackupScheduleCommands.ListAll.class,
+      BackupScheduleCommands.Delete.class
+    })
+final class BackupScheduleCommands {
+  private BackupScheduleCommands() {}
+
+  @Command(name = "set", description = "Create or replace a schedule. A new one runs at once.")
+  static final class Put extends ClientCommand {
+    @Parameters(
+        index = "0",
+        paramLabel = "SCHEDULE",
+        converter = NameConverter.class,
+        description = "A name, such as nightly.")
+    private String name = "";
+
+    @Parameters(
+        index = "1..*",
+        paramLabel = "COLLECTION",
+        converter = NameConverter.class,
+        description = "Collections to back up. Default: all")
+    private List<String> collections = new ArrayList<>();
+
+    @Option(
+        names = "--every",
+        required = true,
+        paramLabel = "TIME",
+        description = "The interval, such as 6h or 1d.")
+    private Duration interval = Duration.ZERO;
+
+    @Option(
+        names = "--offset",
+        paramLabel = "TIME",
+        description = "Delays each run. With --every 1d, 3h means 03:00 UTC.")
+    private Duration offset = Duration.ZERO;
+
+    @Option(
+        names = "--keep",
+        paramLabel = "N",
+        description = "How many backups to retain. Default: " + BackupSchedule.DEFAULT_KEEP_LAST)
+    private long keep = BackupSchedule.DEFAULT_KEEP_LAST;
+
+    @Option(names = "--verify", description = "Verify each backup before older ones expire.")
+    private boolean verify;
+
+    @Override
+    CommandExit run(Session session) throws AdminException, InterruptedException {
+      new BackupClient(session.client())
+          .putSchedule(
+              name,
+              Map.of(
+                  "collections",
+                  collections,
+                  "interval_sec",
+                  interval.toSeconds(),
+                  "offset_sec",
+                  offset.toSeconds(),
+                  "keep_last",
+                  keep,
+                  "verify",
+                  verify));
+      return session.succeed(
+          Map.of("schedule", name),
+          "Schedule %s runs every %s and retains %s."
+              .formatted(
+                  name, DurationConverter.format(interval), TerminalText.count(keep, "backup")));
+    }
+  }
+
+  @Command(name = "list", description = "List schedules and their last backups.")
+  static final class ListAll extends ClientCommand {
+    @Override
+    CommandExit run(Session session) throws AdminException, InterruptedException {
+      var schedules = new BackupClient(session.client()).schedules();
+      var table =
+          new Table("NAME", "EVERY", "KEEP", "STATE", "LAST BACKUP", "NEXT RUN", "COLLECTIONS")
+              .alignRight("EVERY", "KEEP");
+      for (var schedule : schedules) {
+        var name = schedule.path("name").asText();
+        var collections = schedule.path("collections").valueStream().map(JsonNode::asText).toList();
+        table.add(
+            name,
+            DurationConverter.format(Duration.ofSeconds(schedule.path("interval_sec").asLong())),
+            schedule.path("keep_last").asText(),
+            state(schedule),
+            schedule.path("last_backup").asText("-"),
+            schedule.path("next_run_at").asText(),
+            collections.isEmpty() ? "(all)" : TerminalText.list(collections));
+        if (schedule.has("last_error")) {
+          session.terminal().note(name + ": " + schedule.path("last_error").asText());
+        }
+      }
+      if (schedules.isEmpty()) {
+        session.terminal().note("No schedules. Create one with 'sampo backup schedule set'.");
+      }
+      session.result(schedules, table.lines());
+      return CommandExit.OK;
+    }
+
+    private static String state(JsonNode schedule) {
+      if (schedule.path("overdue").asBoolean()) {
+        return "overdue";
+      }
+      return schedule.has("last_error") ? "failing" : "ok";
+    }
+  }
+
+  @Command(name = "delete", description = "Delete a schedule. Its backups remain.")
+  static final class Delete extends ClientCommand {
+    @Parameters(
+        paramLabel = "SCHEDULE",
+        converter = NameConverter.class,
+        description = "A name from 'sampo backup schedule list'.")
+    private String name = "";
+
+    @Override
+    CommandExit run(Session session) throws AdminException, InterruptedException {
+      new BackupClient(session.client()).deleteSchedule(name);
+      return session.succeed(
+          Map.of("deleted", name), "Deleted schedule " + name + ". Its backups remain.");
+    }
+  }
+}
