@@ -277,6 +277,8 @@ cluster:
   consensus:
     # Time without a heartbeat after which a peer is considered down.
     silence_limit_ms: 1500
+    # Maximum number of Raft voters; the other peers are learners. Use one odd number on all peers.
+    max_voters: 5
     # How long a joining peer waits for the bootstrap peer.
     bootstrap_timeout_sec: 15
     # Number of applied entries after which the Raft log is compacted. 0 means never.

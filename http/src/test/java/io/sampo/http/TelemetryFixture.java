@@ -143,9 +143,9 @@ public final class TelemetryFixture {
     var cluster = new FakeCluster();
     var peers =
         new TreeMap<PeerId, ClusterStatus.Peer>((a, b) -> Long.compare(a.value(), b.value()));
-    peers.put(SELF, new ClusterStatus.Peer("http://one:6335/", "1.19.0"));
-    peers.put(OTHER, new ClusterStatus.Peer("http://two:6335/", "1.19.0"));
-    peers.put(THIRD, new ClusterStatus.Peer("http://three:6335/", "1.18.0"));
+    peers.put(SELF, new ClusterStatus.Peer("http://one:6335/", "1.19.0", true));
+    peers.put(OTHER, new ClusterStatus.Peer("http://two:6335/", "1.19.0", true));
+    peers.put(THIRD, new ClusterStatus.Peer("http://three:6335/", "1.18.0", true));
     cluster.status =
         Optional.of(
             new ClusterStatus(

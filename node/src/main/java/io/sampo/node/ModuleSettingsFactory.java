@@ -114,6 +114,7 @@ final class ModuleSettingsFactory {
         peering.bootstrap().map(ModuleSettingsFactory::text),
         peering.reinit(),
         cluster.silenceLimit(),
+        cluster.maxVoters(),
         cluster.compactEntries(),
         cluster.bootstrapTimeout(),
         Version.WIRE,

@@ -106,7 +106,7 @@ final class FullScrape {
 
   private static ClusterStatus cluster() {
     var peers = new TreeMap<PeerId, ClusterStatus.Peer>(ReplicaSet.BY_ID);
-    peers.put(SELF, new ClusterStatus.Peer("", ""));
+    peers.put(SELF, new ClusterStatus.Peer("", "", true));
     return new ClusterStatus(
         SELF,
         peers,

@@ -70,6 +70,7 @@ class LocalAddressProbeTest {
         Duration.ofMillis(300),
         100,
         Duration.ofMillis(1500),
+        5,
         Duration.ofMinutes(1),
         Duration.ofSeconds(2),
         true);

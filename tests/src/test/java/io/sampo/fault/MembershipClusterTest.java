@@ -8,6 +8,7 @@ import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -139,6 +140,26 @@ class MembershipClusterTest {
     assertThat(collection.number(going, 1)).isEmpty();
     assertThat(collection.upsert(going, 1, 3, "weak").toString()).contains("was removed");
     assertThat(collection.number(asked, 1)).contains(2L);
+  }
+
+  @Test
+  @Tag("long")
+  void aRemovalThatWouldCostTheMajorityIsRejected() {
+    var cluster = clusters.direct(3);
+    cluster.start();
+    var asked = cluster.peer(0);
+    var path = "/cluster/peer/" + ShardCommands.id(cluster.peer(1));
+    cluster.peer(2).kill();
+    cluster.awaitTrue(
+        "a peer that is down",
+        READY_LIMIT,
+        () -> asked.get("/cluster/overview").toString().contains("\"up\":false"));
+
+    for (var query : List.of("", "?force=true")) {
+      assertThat(asked.send("DELETE", path + query, Optional.empty(), LIMIT).toString())
+          .contains("400", "no majority of the remaining voters is up");
+    }
+    assertThat(asked.view().orElseThrow().peers()).hasSize(3);
   }
 
   @Test

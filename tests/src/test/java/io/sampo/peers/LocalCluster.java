@@ -27,6 +27,7 @@ public final class LocalCluster implements AutoCloseable {
   private static final Duration CREATE_LIMIT = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofMillis(50);
   private static final int LAST_LINES = 60;
+  private static final int MAX_VOTERS = 5;
   private static final Pattern HOSTED =
       Pattern.compile(
           "^(\\S+Z) +INFO io\\.sampo\\.cluster\\.(?:control\\.)?coordinator\\S*: .*"
@@ -244,7 +245,8 @@ public final class LocalCluster implements AutoCloseable {
         && views.stream().map(ClusterView::peers).distinct().count() == 1
         && views.stream().map(ClusterView::term).distinct().count() == 1
         && views.stream().anyMatch(ClusterView::leads)
-        && views.stream().allMatch(view -> view.voter() && view.thread().equals("working"))
+        && views.stream().filter(ClusterView::voter).count() == Math.min(views.size(), MAX_VOTERS)
+        && views.stream().allMatch(view -> view.thread().equals("working"))
         && views.getFirst().peers().size() >= running.size()
         && running.stream().allMatch(Peer::isReady);
   }

@@ -12,12 +12,14 @@ import io.sampo.cluster.control.coordinator.PeerProtocolCheck;
 import io.sampo.cluster.control.coordinator.ScheduledWork;
 import io.sampo.cluster.control.formation.ControlPlane;
 import io.sampo.cluster.control.formation.Heartbeat;
+import io.sampo.cluster.control.formation.HeartbeatExchange;
 import io.sampo.cluster.control.formation.HeartbeatSender;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.control.membership.CollectionClusterReporter;
 import io.sampo.cluster.control.membership.DistributedClusterApi;
+import io.sampo.cluster.control.membership.MembershipChangePlanner;
 import io.sampo.cluster.control.membership.MembershipService;
 import io.sampo.cluster.control.membership.PeerStatusService;
 import io.sampo.cluster.control.membership.ReadinessCheck;
@@ -40,7 +42,6 @@ import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
 import io.sampo.cluster.operations.upkeep.IssueRegistry;
 import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.operations.upkeep.PeerQuotaChecker;
-import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.actor.ReplicaRegistry;
@@ -53,7 +54,6 @@ import io.sampo.transfer.files.LocalReplicaFiles;
 import io.sampo.transfer.files.RemoteFileDownloader;
 import io.sampo.transfer.files.TransferRateLimiter;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -78,6 +78,8 @@ final class ClusterMetadataPlane implements MetadataPlane {
   private final MetadataGateway gateway;
   private final PeerLivenessTracker liveness;
   private final ControlPlane<Coordinator.Command> control;
+  private final RegisteredPeers registered;
+  private final HeartbeatExchange heartbeats;
   private final HeartbeatSender heartbeatSender;
   private final MembershipService membership;
   private final LocalNode.Settings settings;
@@ -125,6 +127,8 @@ final class ClusterMetadataPlane implements MetadataPlane {
     this.transport = transport;
     this.setup = setup;
     this.joined = joined;
+    this.registered = new RegisteredPeers(self, metadata, network);
+    this.heartbeats = new HeartbeatExchange(liveness, registered);
     this.throttle = new TransferRateLimiter(setup.transferBytesPerSecond(), settings.nanoTime());
     this.readers = new AnnouncedProtocolCheck(self, metadata, network);
     this.calls = new RemoteCallRecorder(settings.clock(), settings.nanoTime());
@@ -156,6 +160,7 @@ final class ClusterMetadataPlane implements MetadataPlane {
                 group,
                 new RaftControlClusterLog(group, metadata, log),
                 liveness,
+                this::belongsInControlCluster,
                 settings.nanoTime(),
                 settings.metrics()::controlPlaneRestarted));
     this.gateway =
@@ -165,7 +170,7 @@ final class ClusterMetadataPlane implements MetadataPlane {
                 network,
                 this::coordinate,
                 control::isIn,
-                () -> control.relayPeer().flatMap(this::address)),
+                () -> control.relayPeer().flatMap(registered::address)),
             readers,
             metadata.catalog(),
             self,
@@ -176,14 +181,21 @@ final class ClusterMetadataPlane implements MetadataPlane {
     this.heartbeatSender =
         HeartbeatSender.start(
             network,
-            liveness,
+            heartbeats,
             transport::recordHeartbeat,
-            this::heartbeat,
-            this::others,
+            this::beat,
             settings.clock(),
             settings.nanoTime());
     // Send a heartbeat early: creating a collection waits until all peers report that they know it.
-    metadata.catalog().listenToCollections(_ -> heartbeatSender.soon());
+    // Relayed heartbeats keep their pace, so that a burst of changes does not multiply them.
+    metadata
+        .catalog()
+        .listenToCollections(
+            _ -> {
+              if (!isRelayed()) {
+                heartbeatSender.soon();
+              }
+            });
     this.membership =
         MembershipService.start(
             new MembershipService.Dependencies(
@@ -193,6 +205,11 @@ final class ClusterMetadataPlane implements MetadataPlane {
                 metadata,
                 network,
                 cluster,
+                new MembershipChangePlanner(
+                    setup.maxVoters(),
+                    setup.failureTimeout(),
+                    registered::isUpgraded,
+                    settings.nanoTime()),
                 peer -> peers().isAlive(peer),
                 care::replace),
             joins);
@@ -241,7 +258,8 @@ final class ClusterMetadataPlane implements MetadataPlane {
 
   @Override
   public Optional<PeerId> coordinatorHost() {
-    return control.singletonHost().map(MemberId::peer);
+    var host = belongsInControlCluster() ? control.singletonHost() : heartbeats.coordinator();
+    return host.map(MemberId::peer);
   }
 
   @Override
@@ -335,6 +353,7 @@ final class ClusterMetadataPlane implements MetadataPlane {
                 readiness,
                 report,
                 balancing,
+                () -> care.voters(group),
                 new TransferProgressTracker(
                     metadata.catalog(),
                     replicas,
@@ -354,8 +373,23 @@ final class ClusterMetadataPlane implements MetadataPlane {
     CompletableFuture.runAsync(control::close);
   }
 
-  private Heartbeat heartbeat() {
+  private boolean isRelayed() {
+    return HeartbeatExchange.isRelayed(registered.count());
+  }
+
+  private boolean belongsInControlCluster() {
+    return !isRelayed() || group.view().votes();
+  }
+
+  private void beat() {
+    long now = settings.nanoTime().getAsLong();
+    liveness.tick(now);
+    network.onHeartbeat(isRelayed());
     var view = group.view();
+    heartbeats.beat(heartbeat(view), view, control.singletonHost(), now);
+  }
+
+  private Heartbeat heartbeat(RaftMemberStatus view) {
     return new Heartbeat(
         view.self(),
         settings.clock().instant().toEpochMilli(),
@@ -372,26 +406,16 @@ final class ClusterMetadataPlane implements MetadataPlane {
     this.cold = cold;
   }
 
-  private Collection<PeerAddress> others() {
-    return metadata.state().peers().known().entrySet().stream()
-        .filter(entry -> entry.getKey() != self.value())
-        .map(entry -> PeerAddress.of(entry.getValue().uri()))
-        .toList();
-  }
-
   private CompletionStage<RaftGroup.Applied> propose(
       PeerNetwork network, MemberId leader, byte[] operation, Duration limit) {
-    return address(leader)
+    return registered
+        .address(leader)
         .map(at -> ProposalForwarding.ask(network, at, operation, limit))
         .orElseGet(
             () ->
                 CompletableFuture.failedFuture(
                     new ConsensusException(
                         ConsensusException.Kind.NOT_NOW, "no address of " + leader)));
-  }
-
-  private Optional<PeerAddress> address(MemberId member) {
-    return metadata.state().peers().uriOf(member).map(PeerAddress::of);
   }
 
   private ActorRef<Coordinator.Command> singleton(ActorSystem<Void> system) {

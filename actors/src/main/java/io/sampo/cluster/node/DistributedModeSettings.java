@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param reinit true to discard the Raft state, and then rejoin through the bootstrap peer or,
  *     without one, continue as the only member
  * @param failureTimeout the failure timeout, after which a silent peer counts as lost
+ * @param maxVoters the limit on Raft voters that this peer applies as leader
  * @param compactEntries log entries between Raft snapshots; 0 means the maximum
  * @param bootstrapTimeout how long to keep trying the bootstrap peer
  * @param version the version reported to clients
@@ -29,6 +30,7 @@ public record DistributedModeSettings(
     Optional<String> bootstrap,
     boolean reinit,
     Duration failureTimeout,
+    int maxVoters,
     long compactEntries,
     Duration bootstrapTimeout,
     String version,

@@ -68,12 +68,7 @@ final class RecoveryAndBalancerWiring {
                 settings.mode().listener(),
                 metadata,
                 peer -> silence(peer).isPresent(),
-                () ->
-                    new Voters(
-                        group.view().voters().stream()
-                            .map(MemberId::peer)
-                            .collect(Collectors.toSet()),
-                        Set.copyOf(peers.alive())),
+                () -> voters(group),
                 peers::isRemoved,
                 propose,
                 uses,
@@ -82,6 +77,12 @@ final class RecoveryAndBalancerWiring {
     started.start();
     balancer = started;
     return started;
+  }
+
+  Voters voters(RaftGroup group) {
+    return new Voters(
+        group.view().voters().stream().map(MemberId::peer).collect(Collectors.toSet()),
+        Set.copyOf(peers.alive()));
   }
 
   RecoveryScheduler.Dependencies recoveries() {

@@ -9,12 +9,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
  * Fails pending requests to a dead peer long before they time out. A peer counts as dead if its
- * heartbeats stop or its port refuses connections. Pauses of this process are detected and not
- * blamed on other peers. Thread-safe.
+ * heartbeats stop or its port refuses connections. Where heartbeats are relayed, pings take their
+ * place while a request is pending. Pauses of this process are detected and not blamed on other
+ * peers. Thread-safe.
  */
 final class FailureDetector {
   /** How long a request is pending before its peer's liveness is checked; most complete sooner. */
@@ -38,12 +40,15 @@ final class FailureDetector {
 
   private final LongSupplier nanoTime;
   private final Executor probeExecutor;
+  private final Consumer<PeerAddress> ping;
   private final Map<PeerAddress, PeerContact> peers = new ConcurrentHashMap<>();
   private volatile long lastStallNanos;
   private volatile boolean stalled;
+  private volatile boolean usesPings;
 
   /** The last contact with one peer, and the result of the last port probe. */
   private static final class PeerContact {
+    final PingSchedule pings = new PingSchedule();
     volatile long nanos;
     volatile boolean trying;
     volatile long rejectedNanos;
@@ -55,9 +60,14 @@ final class FailureDetector {
   }
 
   /** Creates a detector; {@code probeExecutor} runs the port probes, which block briefly. */
-  FailureDetector(LongSupplier nanoTime, Executor probeExecutor) {
+  FailureDetector(LongSupplier nanoTime, Executor probeExecutor, Consumer<PeerAddress> ping) {
     this.nanoTime = nanoTime;
     this.probeExecutor = probeExecutor;
+    this.ping = ping;
+  }
+
+  void usePings(boolean enabled) {
+    usesPings = enabled;
   }
 
   /** Records that a frame has arrived from a peer. */
@@ -92,12 +102,16 @@ final class FailureDetector {
     }
     boolean grace = stalled && now - lastStallNanos < GRACE.toNanos();
     var known = peers.computeIfAbsent(peer, _ -> new PeerContact(askedNanos));
-    long silence = now - known.nanos;
+    if (usesPings && known.pings.takeDue(known.nanos, now)) {
+      ping.accept(peer);
+    }
+    long silentSinceNanos = known.pings.silentSinceNanos(known.nanos);
+    long silence = now - silentSinceNanos;
     if (!grace && silence >= SILENCE.toNanos()) {
       request.completeExceptionally(new PeerRequestException(peer + " sends no heartbeats"));
       return;
     }
-    if (known.rejected && known.rejectedNanos - known.nanos > 0) {
+    if (known.rejected && known.rejectedNanos - silentSinceNanos > 0) {
       request.completeExceptionally(new PeerRequestException("connection refused by " + peer));
       return;
     }

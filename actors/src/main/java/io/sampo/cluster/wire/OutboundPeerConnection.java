@@ -26,6 +26,8 @@ final class OutboundPeerConnection {
    */
   private static final Duration MIN_CONNECTION_LIFETIME = Duration.ofSeconds(1);
 
+  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
+
   /**
    * The dependencies that all outgoing peer connections share.
    *
@@ -43,6 +45,7 @@ final class OutboundPeerConnection {
   private final Dependencies dependencies;
   private final BiConsumer<Long, String> lost;
   private @Nullable Connection current;
+  private long usedNanos;
   private long rejectedNanos;
   private boolean rejected;
   private boolean closed;
@@ -91,6 +94,7 @@ final class OutboundPeerConnection {
       if (connection == null) {
         return false;
       }
+      usedNanos = dependencies.nanoTime().getAsLong();
       connection.awaited.addAll(responses);
       handler = connection.handler;
       if (handler == null) {
@@ -98,6 +102,18 @@ final class OutboundPeerConnection {
       }
     }
     return handler.send(frames); // outside the lock, because it may copy them into the socket
+  }
+
+  /** Closes a connection that is unused and awaits no response. The next message reconnects. */
+  synchronized void disconnectIfIdle() {
+    var connection = current;
+    if (connection != null
+        && connection.handler != null
+        && connection.awaited.isEmpty()
+        && dependencies.nanoTime().getAsLong() - usedNanos > IDLE_TIMEOUT.toNanos()) {
+      current = null;
+      connection.handler.close();
+    }
   }
 
   /** Stops tracking the response with this correlation id, which has arrived or timed out. */

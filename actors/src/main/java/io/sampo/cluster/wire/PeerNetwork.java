@@ -54,7 +54,7 @@ public final class PeerNetwork implements AutoCloseable {
   private record Destination(PeerAddress address, PeerRpcService.Lane lane) {}
 
   private PeerNetwork(NetworkSettings settings, LongSupplier nanoTime) {
-    this.failureDetector = new FailureDetector(nanoTime, Thread::startVirtualThread);
+    this.failureDetector = new FailureDetector(nanoTime, Thread::startVirtualThread, this::ping);
     this.auth = settings.auth();
     this.sockets =
         new PeerSocketManager(
@@ -130,6 +130,22 @@ public final class PeerNetwork implements AutoCloseable {
   /** Registers a request handler that sends two responses per request. It must not block. */
   public void onSteps(PeerRpcService service, Function<byte[], TwoPhaseResponse> responses) {
     services.serve(service, (_, body) -> Responses.twice(responses.apply(body)));
+  }
+
+  /**
+   * Adapts to the way in which heartbeats travel; call it once per heartbeat. If they are relayed,
+   * most peers are silent unless pinged, and unused connections are closed, because their
+   * keep-alive traffic would grow with the cluster.
+   */
+  public void onHeartbeat(boolean relayed) {
+    failureDetector.usePings(relayed);
+    if (relayed) {
+      links.values().forEach(OutboundPeerConnection::disconnectIfIdle);
+    }
+  }
+
+  private void ping(PeerAddress to) {
+    link(to, PeerRpcService.Lane.SMALL).send(List.of(Frame.probe()), List.of());
   }
 
   /** Sends a one-way message, which may be lost. */

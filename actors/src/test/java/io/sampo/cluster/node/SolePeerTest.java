@@ -12,6 +12,7 @@ import io.sampo.cluster.operations.telemetry.TestInstruments;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -30,7 +31,7 @@ class SolePeerTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final PeerId SELF = new PeerId(4711);
   private static final String URI = "http://127.0.0.1:6335";
-  private static final ClusterStatus.Peer KNOWN = new ClusterStatus.Peer(URI + "/", "1.19.0");
+  private static final ClusterStatus.Peer KNOWN = new ClusterStatus.Peer(URI + "/", "1.19.0", true);
 
   @TempDir Path storage = Path.of(".");
 
@@ -64,6 +65,7 @@ class SolePeerTest {
             Optional.empty(),
             reinit,
             Duration.ofSeconds(2),
+            5,
             128,
             Duration.ofSeconds(5),
             "1.19.0",

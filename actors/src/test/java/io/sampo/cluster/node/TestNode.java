@@ -126,6 +126,7 @@ record TestNode(
             bootstrap,
             false,
             Duration.ofSeconds(2),
+            5,
             128,
             Duration.ofSeconds(10),
             "1.20.0",

@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -441,5 +442,17 @@ class PeerNetworkTest {
       }
     }
     assertThat(get(ask(PeerRpcService.JOIN, new byte[3], PATIENCE))).hasSize(3);
+  }
+
+  @Test
+  @Tag("long")
+  void pingsKeepASlowRequestAliveWhenHeartbeatsAreRelayed() throws Exception {
+    var late = CompletableFuture.delayedExecutor(2 * SILENCE.toMillis(), TimeUnit.MILLISECONDS);
+    other
+        .network()
+        .onRequest(PeerRpcService.SHARD, body -> CompletableFuture.supplyAsync(() -> body, late));
+    one.network().onHeartbeat(true);
+
+    assertThat(get(ask(PeerRpcService.SHARD, new byte[] {7}, PATIENCE))).containsExactly(7);
   }
 }

@@ -294,7 +294,7 @@ class ClusterRoutesTest {
   private static ClusterStatus status(
       RaftInfo raft, ConsensusThread thread, Map<String, RaftSendFailures> failures) {
     SortedMap<PeerId, ClusterStatus.Peer> peers = byId();
-    peers.put(ONE, new ClusterStatus.Peer("http://127.0.0.1:21100/", "1.19.0"));
+    peers.put(ONE, new ClusterStatus.Peer("http://127.0.0.1:21100/", "1.19.0", true));
     return new ClusterStatus(ONE, peers, raft, thread, failures);
   }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Collects a {@link ClusterReport} from one node. A read-only API key is enough. */
 public final class ClusterInspector {
@@ -24,6 +25,7 @@ public final class ClusterInspector {
   private final RestClient client;
   private final Membership cluster;
   private final JsonNode peerTelemetry;
+  private final Set<Long> learners;
   private final JsonNode issues;
   private final Set<String> issueIds;
   private final List<Problem> problems = new ArrayList<>();
@@ -36,8 +38,31 @@ public final class ClusterInspector {
         cluster.enabled()
             ? client.get("/cluster/telemetry?timeout=" + PEER_TIMEOUT_SECONDS).at("/cluster/peers")
             : MissingNode.getInstance();
+    learners = learners(client, peerTelemetry);
     issues = client.get("/issues").path("issues");
     issueIds = Set.copyOf(issues.findValuesAsText("id"));
+  }
+
+  /** Returns the peers without a vote. Only the overview tells that of a peer that is down. */
+  private static Set<Long> learners(RestClient client, JsonNode peerTelemetry)
+      throws AdminException, InterruptedException {
+    if (peerTelemetry.valueStream().allMatch(peer -> peer.at("/details/is_voter").asBoolean())) {
+      return Set.of();
+    }
+    try {
+      return client
+          .get("/cluster/overview")
+          .path("peers")
+          .valueStream()
+          .filter(peer -> !peer.path("voter").asBoolean(true))
+          .map(peer -> peer.path("peer_id").asLong())
+          .collect(Collectors.toSet());
+    } catch (AdminException e) {
+      if (e.kind() != Kind.BAD_RESPONSE) {
+        throw e;
+      }
+      return Set.of(); // an earlier release lacks the route, and all its peers vote
+    }
   }
 
   /** Reports on the peers and the named collections, or all collections if the list is empty. */
@@ -94,6 +119,7 @@ public final class ClusterInspector {
         uri,
         isUp(id),
         role.isTextual() ? role.asText().toLowerCase(Locale.ROOT) : null,
+        !learners.contains(id),
         id == cluster.self(),
         draining,
         replicas);

@@ -15,6 +15,7 @@ public record ClusterReport(
    * A member of the cluster.
    *
    * @param role its Raft role, or null if it is down
+   * @param voter false for a learner
    * @param connected true for the peer that responded
    * @param replicas how many replicas of the reported collections it holds
    */
@@ -23,6 +24,7 @@ public record ClusterReport(
       String uri,
       boolean up,
       @Nullable String role,
+      boolean voter,
       boolean connected,
       boolean draining,
       long replicas) {}

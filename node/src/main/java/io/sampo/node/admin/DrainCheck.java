@@ -13,7 +13,7 @@ public record DrainCheck(ClusterReport cluster, ClusterReport.Peer peer) {
         .toList();
   }
 
-  /** Returns true if a majority of the peers is up, both before and after the removal. */
+  /** Returns true if a majority of the voters is up, both before and after the removal. */
   public boolean keepsQuorum() {
     return HealthRules.hasQuorum(cluster.peers()) && HealthRules.hasQuorum(remaining());
   }

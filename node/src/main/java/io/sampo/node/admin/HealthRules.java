@@ -17,7 +17,8 @@ final class HealthRules {
   private HealthRules() {}
 
   static boolean hasQuorum(List<ClusterReport.Peer> peers) {
-    return peers.stream().filter(ClusterReport.Peer::up).count() > peers.size() / 2;
+    var voters = peers.stream().filter(ClusterReport.Peer::voter).toList();
+    return voters.stream().filter(ClusterReport.Peer::up).count() > voters.size() / 2;
   }
 
   static List<Problem> ofCluster(Membership cluster, List<ClusterReport.Peer> peers) {

@@ -44,7 +44,7 @@ record ClusterStatusFormatter(ClusterReport report) {
           peer.id(),
           peer.uri(),
           state,
-          Objects.requireNonNullElse(peer.role(), NONE),
+          peer.voter() ? Objects.requireNonNullElse(peer.role(), NONE) : "learner",
           peer.replicas());
     }
     return table.lines();

@@ -24,6 +24,7 @@ import java.util.OptionalLong;
  * @param bootstrapTimeout how long to wait for the bootstrap peer
  * @param maxMessageQueue maximum number of Raft messages queued for one peer
  * @param silenceLimit time without a heartbeat after which a peer is considered lost
+ * @param maxVoters maximum number of Raft voters
  * @param requestTimeout timeout of a request between peers
  * @param connectTimeout timeout for connecting to a peer
  * @param resharding whether clients may change the number of shards
@@ -44,6 +45,7 @@ public record ClusterSettings(
     Duration bootstrapTimeout,
     int maxMessageQueue,
     Duration silenceLimit,
+    int maxVoters,
     Duration requestTimeout,
     Duration connectTimeout,
     boolean resharding) {

@@ -323,6 +323,7 @@ final class ConfigKeyRegistry {
         new ConfigValueType.IntegerRange(500, 60_000),
         1500L,
         EFFECTIVE);
+    add("cluster.consensus.max_voters", new ConfigValueType.IntegerRange(3, 9), 5L, EFFECTIVE);
     add("cluster.grpc_timeout_ms", new ConfigValueType.IntegerRange(1, 86_400_000), 60_000L, LATER);
     add(
         "cluster.connection_timeout_ms",

@@ -104,6 +104,7 @@ public final class ConfigLoader {
         Duration.ofSeconds(from.whole("cluster.consensus.bootstrap_timeout_sec")),
         (int) from.whole("cluster.consensus.max_message_queue_size"),
         Duration.ofMillis(from.whole("cluster.consensus.silence_limit_ms")),
+        (int) from.whole("cluster.consensus.max_voters"),
         Duration.ofMillis(from.whole("cluster.grpc_timeout_ms")),
         Duration.ofMillis(from.whole("cluster.connection_timeout_ms")),
         from.flag("cluster.resharding_enabled"));

@@ -137,4 +137,14 @@ class ClusterCommandsTest {
 
     assertThat(server.writes()).endsWith("DELETE /cluster/peer/3/drain");
   }
+
+  @Test
+  void learnersDoNotCountTowardsTheQuorum() throws Exception {
+    cluster("1", "1:Active 2:Active");
+    server.results(
+        "GET /cluster/overview",
+        "{'peers': [{'peer_id': 2, 'voter': false}, {'peer_id': 3, 'voter': false}]}");
+
+    assertThat(run("status").out()).contains("Cluster is degraded", "learner");
+  }
 }

@@ -406,6 +406,7 @@ class ConfigLoaderTest {
                 Duration.ofSeconds(15),
                 100,
                 Duration.ofMillis(1500),
+                5,
                 Duration.ofMinutes(1),
                 Duration.ofSeconds(2),
                 true));

@@ -37,7 +37,7 @@ final class ElectionWorkarounds {
   /** Restarts a stuck election or steps down without a quorum. Called once per heartbeat. */
   void beat() {
     if (guards.contains(MicroRaftWorkaround.LOST_CANDIDACY)
-        && state.role() == RaftRole.FOLLOWER
+        && (state.role() == RaftRole.FOLLOWER || state.role() == RaftRole.LEARNER)
         && state.preCandidateState() != null) {
       restartElection();
     }
@@ -73,7 +73,7 @@ final class ElectionWorkarounds {
 
   /**
    * Starts a pre-vote if the leader has timed out. MicroRaft skips this step while it believes that
-   * an earlier pre-vote is still running.
+   * an earlier pre-vote is still running. A learner only forgets the leader.
    */
   private void restartElection() {
     var leader = state.leader();
@@ -82,7 +82,7 @@ final class ElectionWorkarounds {
             || !state.committedGroupMembers().isKnownMember(leader))) {
       counters.hit(MicroRaftWorkaround.LOST_CANDIDACY);
       node.leader(null);
-      if (!state.remoteVotingMembers().isEmpty()) {
+      if (state.role() == RaftRole.FOLLOWER && !state.remoteVotingMembers().isEmpty()) {
         node.runPreVote();
       }
     }

@@ -5,9 +5,11 @@ import io.microraft.RaftRole;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.RaftState;
 import io.microraft.impl.task.MembershipChangeTask;
+import io.microraft.impl.task.ReplicateTask;
 import io.microraft.impl.task.TransferLeadershipTask;
 import io.microraft.impl.util.OrderedFuture;
 import io.sampo.cluster.control.consensus.ConsensusException.Kind;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates and runs membership changes and leadership transfers. Confined to the Raft thread. */
 final class MembershipChanger {
-  private static final int MAX_LEARNERS = 2;
 
   private final RaftNodeImpl node;
   private final RaftMemberEndpoint self;
@@ -40,31 +41,54 @@ final class MembershipChanger {
 
   /** Starts a change. The future fails with {@link ConsensusException} if it is not allowed. */
   CompletableFuture<?> make(MembershipChange change) {
-    if (state.role() == RaftRole.LEADER) {
-      if (change.equals(new MembershipChange.Remove(self.member()))
-          && guards.contains(MicroRaftWorkaround.LEAVING_LEADER)) {
-        counters.hit(MicroRaftWorkaround.LEAVING_LEADER);
-        return handOver();
-      }
-      var rejection = validate(change);
-      if (rejection != null) {
-        return CompletableFuture.failedFuture(rejection);
-      }
+    if (state.role() != RaftRole.LEADER) {
+      return CompletableFuture.failedFuture(node.newNotLeaderException());
     }
-    var mode =
-        switch (change) {
-          case MembershipChange.AddLearner _ -> MembershipChangeMode.ADD_LEARNER;
-          case MembershipChange.Promote _ -> MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER;
-          case MembershipChange.Remove _ -> MembershipChangeMode.REMOVE_MEMBER;
-        };
+    if (change.equals(new MembershipChange.Remove(self.member()))
+        && guards.contains(MicroRaftWorkaround.LEAVING_LEADER)) {
+      counters.hit(MicroRaftWorkaround.LEAVING_LEADER);
+      return handOver();
+    }
+    var rejection = validate(change);
+    if (rejection != null) {
+      return CompletableFuture.failedFuture(rejection);
+    }
+    var member = new RaftMemberEndpoint(change.member());
+    return switch (change) {
+      case MembershipChange.AddLearner _, MembershipChange.Demote _ -> makeLearner(member);
+      case MembershipChange.Promote _ ->
+          run(member, MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER);
+      case MembershipChange.Remove _ -> run(member, MembershipChangeMode.REMOVE_MEMBER);
+    };
+  }
+
+  private CompletableFuture<?> run(RaftMemberEndpoint member, MembershipChangeMode mode) {
     var future = new OrderedFuture<Object>();
     new MembershipChangeTask(
-            node,
-            future,
-            new RaftMemberEndpoint(change.member()),
-            mode,
-            state.committedGroupMembers().getLogIndex())
+            node, future, member, mode, state.committedGroupMembers().getLogIndex())
         .run();
+    return future;
+  }
+
+  /**
+   * Appends the membership entry directly, because MicroRaft's own task allows two learners and no
+   * demotion. {@link ReplicateTask} still admits only one uncommitted change.
+   */
+  private CompletableFuture<?> makeLearner(RaftMemberEndpoint member) {
+    var members = new LinkedHashSet<>(state.members());
+    members.add(member);
+    var voters = new LinkedHashSet<>(state.votingMembers());
+    voters.remove(member);
+    var operation =
+        RaftModelCodec.MODELS
+            .createUpdateRaftGroupMembersOpBuilder()
+            .setMembers(members)
+            .setVotingMembers(voters)
+            .setEndpoint(member)
+            .setMode(MembershipChangeMode.ADD_LEARNER)
+            .build();
+    var future = new OrderedFuture<Object>();
+    new ReplicateTask(node, operation, future).run();
     return future;
   }
 
@@ -92,15 +116,25 @@ final class MembershipChanger {
   }
 
   private @Nullable ConsensusException validate(MembershipChange change) {
-    var now = state.effectiveGroupMembers();
+    var member = new RaftMemberEndpoint(change.member());
     return switch (change) {
       case MembershipChange.AddLearner _
-          when now.getMembers().size() - now.getVotingMembers().size() >= MAX_LEARNERS ->
-          new ConsensusException(Kind.NOT_NOW, "there are two learners already");
+          when state.isKnownMember(member) || state.initialMembers().isKnownMember(member) ->
+          new ConsensusException(Kind.REFUSED, change.member() + " has joined before");
       case MembershipChange.AddLearner _, MembershipChange.Remove _ -> null;
-      case MembershipChange.Promote(var member) ->
-          validatePromotion(new RaftMemberEndpoint(member));
+      case MembershipChange.Promote _ -> validatePromotion(member);
+      case MembershipChange.Demote _ -> validateDemotion(member);
     };
+  }
+
+  /**
+   * One of two voters cannot be demoted. If only it stored the entry, it would not stand for
+   * election, and would deny its vote to the other, whose log is shorter (Raft thesis §4.2.2).
+   */
+  private @Nullable ConsensusException validateDemotion(RaftMemberEndpoint voter) {
+    return voter.equals(self) || !state.isVotingMember(voter) || state.votingMemberCount() <= 2
+        ? new ConsensusException(Kind.REFUSED, voter.member() + " cannot be demoted")
+        : null;
   }
 
   private @Nullable ConsensusException validatePromotion(RaftMemberEndpoint learner) {

@@ -345,7 +345,10 @@ final class MicroRaftInstance implements MicroRaftExecutor.TaskRunner {
     return switch (state.role()) {
       case LEADER -> RaftMemberStatus.Role.LEADER;
       case CANDIDATE -> RaftMemberStatus.Role.CANDIDATE;
-      case FOLLOWER -> RaftMemberStatus.Role.FOLLOWER;
+      case FOLLOWER ->
+          RaftMessageFilter.isDemoted(state)
+              ? RaftMemberStatus.Role.LEARNER
+              : RaftMemberStatus.Role.FOLLOWER;
       case LEARNER -> RaftMemberStatus.Role.LEARNER;
     };
   }

@@ -2,6 +2,7 @@ package io.sampo.cluster.control.consensus;
 
 import static io.sampo.cluster.control.consensus.RaftModelCodec.MODELS;
 
+import io.microraft.RaftEndpoint;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotChunk;
@@ -114,7 +115,24 @@ final class MicroRaftStore implements RaftStore {
             .setVoting(votes(new RaftMemberEndpoint(start.self()), firstMembers, snapshot))
             .build();
     return new RestoredRaftState(
-        local, firstMembers, RaftStoreCodec.term(store), snapshot, entries);
+        local,
+        initialMembers(local.getLocalEndpoint(), firstMembers, snapshot),
+        RaftStoreCodec.term(store),
+        snapshot,
+        entries);
+  }
+
+  /**
+   * Hides from MicroRaft that this member founded the group, if the snapshot shows it demoted.
+   * MicroRaft would repeat the demotion while restoring, before it can write to its store.
+   */
+  private static RaftGroupMembersView initialMembers(
+      RaftEndpoint self, RaftGroupMembersView firstMembers, @Nullable SnapshotEntry snapshot) {
+    if (snapshot == null || !firstMembers.getVotingMembers().contains(self)) {
+      return firstMembers;
+    }
+    var voters = List.copyOf(snapshot.getGroupMembersView().getVotingMembers());
+    return voters.contains(self) ? firstMembers : RaftStoreCodec.view(voters, voters);
   }
 
   private byte[] stored(byte[] key) {
@@ -141,7 +159,7 @@ final class MicroRaftStore implements RaftStore {
     var before = firstMembers.getVotingMembers().contains(self);
     var votes = snapshot.getGroupMembersView().getVotingMembers().contains(self);
     if (votes == noted
-        || votes == before
+        || !(votes || before)
         || !guards.contains(MicroRaftWorkaround.VOTER_BY_SNAPSHOT)) {
       return noted;
     }

@@ -108,7 +108,13 @@ enum MicroRaftWorkaround {
    * The node cannot restart if it crashed after installing a snapshot that makes it a voter but
    * before persisting its voting flag. Fixed in {@link MicroRaftStore}.
    */
-  VOTER_BY_SNAPSHOT;
+  VOTER_BY_SNAPSHOT,
+
+  /**
+   * A voter that a log entry demotes still stands for election and counts its own vote, so it can
+   * win without a majority. Fixed in {@link RaftMessageFilter}.
+   */
+  DEMOTED_CANDIDATE;
 
   static final Set<MicroRaftWorkaround> ALL = Set.copyOf(EnumSet.allOf(MicroRaftWorkaround.class));
 }

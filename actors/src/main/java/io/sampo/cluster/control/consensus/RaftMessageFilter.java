@@ -19,6 +19,7 @@ import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.InstallSnapshotResponse;
 import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
+import io.microraft.model.message.TriggerLeaderElectionRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -55,6 +56,11 @@ final class RaftMessageFilter {
     if (RaftNodeStatus.isTerminal(node.getStatus())) {
       return;
     }
+    boolean startsElection =
+        message instanceof PreVoteResponse || message instanceof TriggerLeaderElectionRequest;
+    if (needed(MicroRaftWorkaround.DEMOTED_CANDIDATE, startsElection && isDemoted(state))) {
+      return;
+    }
     switch (message) {
       case AppendEntriesRequest request -> append(request);
       case InstallSnapshotRequest request -> snapshot(request);
@@ -64,6 +70,12 @@ final class RaftMessageFilter {
       case PreVoteResponse answer -> preVoted(answer);
       default -> node.handle(message); // MicroRaft checks the terms of votes itself
     }
+  }
+
+  /** Returns true if this member has no vote although MicroRaft still treats it as a follower. */
+  static boolean isDemoted(RaftState state) {
+
+    return state.role() == RaftRole.FOLLOWER && !state.isVotingMember(state.localEndpoint());
   }
 
   private boolean needed(MicroRaftWorkaround guard, boolean condition) {

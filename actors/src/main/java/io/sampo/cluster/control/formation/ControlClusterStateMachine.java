@@ -80,6 +80,9 @@ final class ControlClusterStateMachine {
 
     /** Replace the actor system with a new one. */
     record Recycle(String why) implements Action {}
+
+    /** Hand the hosted actors over, leave the Pekko cluster and start a new actor system. */
+    record Leave() implements Action {}
   }
 
   /** Returns true if this peer is Up in the most recently formed Pekko cluster. */
@@ -98,6 +101,18 @@ final class ControlClusterStateMachine {
                 seen.heartbeats().keySet().stream()
                     .filter(member -> !member.equals(self) && seen.isIn(member))
                     .min(Comparator.naturalOrder()));
+  }
+
+  /**
+   * Decides for a learner of a large cluster. It stays outside, so that Pekko's gossip and
+   * connections do not grow with the cluster, and reaches the coordinator through a member.
+   */
+  static Action stayOutside(Observation seen) {
+    return switch (seen.stage()) {
+      case OUTSIDE -> new Action.Wait("a learner");
+      case UP -> new Action.Leave();
+      case JOINING, GONE -> decide(seen);
+    };
   }
 
   static Action decide(Observation seen) {

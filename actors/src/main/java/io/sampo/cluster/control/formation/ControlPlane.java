@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -66,7 +67,8 @@ public final class ControlPlane<T> implements AutoCloseable {
    *
    * @param systems creates a new actor system
    * @param singleton starts the singleton and its proxy in an actor system
-   * @param restarted called whenever the actor system is replaced
+   * @param eligible false while this peer should stay out of the control cluster
+   * @param restarted called whenever the actor system is replaced after a failure
    */
   public record Dependencies<T>(
       Supplier<ActorSystem<Void>> systems,
@@ -74,6 +76,7 @@ public final class ControlPlane<T> implements AutoCloseable {
       RaftGroup group,
       ControlClusterLog log,
       PeerLivenessTracker liveness,
+      BooleanSupplier eligible,
       LongSupplier nanoTime,
       Runnable restarted) {}
 
@@ -230,7 +233,11 @@ public final class ControlPlane<T> implements AutoCloseable {
       now.stageNanos = nanos;
     }
     var seen = seen(now, stage, nanos);
-    act(now, ControlClusterStateMachine.decide(seen), seen.heartbeats(), nanos);
+    var action =
+        dependencies.eligible().getAsBoolean()
+            ? ControlClusterStateMachine.decide(seen)
+            : ControlClusterStateMachine.stayOutside(seen);
+    act(now, action, seen.heartbeats(), nanos);
     if (stage == Stage.UP && seen.raft().leads()) {
       down(now, nanos);
     }
@@ -297,6 +304,13 @@ public final class ControlPlane<T> implements AutoCloseable {
               to);
           await(dependencies.group().transferLeadership(to));
         }
+      }
+      case Action.Leave() -> {
+        LOG.info("Restarting the control plane: this peer is now a learner");
+        current = null;
+        leave(now);
+        end(now);
+        begin();
       }
       case Action.Recycle(var why) -> {
         LOG.info("Restarting the control plane: {}", why);

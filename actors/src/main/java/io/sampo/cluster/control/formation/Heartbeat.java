@@ -10,7 +10,8 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 
 /**
- * The status message that every peer sends to all others several times per second.
+ * The status message that every peer sends several times per second. It reaches all others,
+ * directly or through a {@link HeartbeatBundle}.
  *
  * @param from the sender's Raft member id
  * @param clockMillis the sender's wall clock
@@ -51,6 +52,14 @@ public record Heartbeat(
       long catalogIndex,
       Optional<Control> control) {
     this(from, clockMillis, logAgeMillis, led, catalogIndex, control, false, false);
+  }
+
+  /** Returns this heartbeat without the address of an actor system that cannot be joined. */
+  Heartbeat compact() {
+    var shorter =
+        control.map(now -> now.up() ? now : new Control("", now.uid(), now.formation(), false));
+    return new Heartbeat(
+        from, clockMillis, logAgeMillis, led, catalogIndex, shorter, opensNothing, cold);
   }
 
   /** Encodes the heartbeat. Newer formats may only append fields. */

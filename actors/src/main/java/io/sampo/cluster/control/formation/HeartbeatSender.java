@@ -6,12 +6,10 @@ import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Collection;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,9 +19,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class HeartbeatSender implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatSender.class);
-
-  /** The heartbeat interval. Several must fit in the failure timeout. */
-  private static final Duration PERIOD = Duration.ofMillis(250);
 
   /**
    * The delay before an extra heartbeat is sent. All requests for an extra heartbeat during this
@@ -38,33 +33,22 @@ public final class HeartbeatSender implements AutoCloseable {
    * Starts sending and receiving heartbeats.
    *
    * @param places receives each sender's member id and address
-   * @param own supplies this peer's current heartbeat
-   * @param others supplies the other peers' addresses
+   * @param beat sends one round of heartbeats
    */
   public static HeartbeatSender start(
       PeerNetwork network,
-      PeerLivenessTracker liveness,
+      HeartbeatExchange exchange,
       BiConsumer<MemberId, PeerAddress> places,
-      Supplier<Heartbeat> own,
-      Supplier<Collection<PeerAddress>> others,
+      Runnable beat,
       InstantSource clock,
       LongSupplier nanoTime) {
     network.onMessage(
         PeerRpcService.HEARTBEAT,
         (from, body) ->
-            Heartbeat.read(body)
-                .ifPresent(
-                    heartbeat -> {
-                      places.accept(heartbeat.from(), from);
-                      liveness.recordHeartbeat(
-                          heartbeat, nanoTime.getAsLong(), clock.instant().toEpochMilli());
-                    }));
-    return new HeartbeatSender(
-        () -> {
-          liveness.tick(nanoTime.getAsLong());
-          var body = own.get().toBytes();
-          others.get().forEach(to -> network.tell(to, PeerRpcService.HEARTBEAT, body));
-        });
+            exchange
+                .receive(body, nanoTime.getAsLong(), clock.millis())
+                .ifPresent(sender -> places.accept(sender, from)));
+    return new HeartbeatSender(beat);
   }
 
   @SuppressWarnings("ThreadPriorityCheck") // heartbeats must continue while all cores are busy
@@ -90,7 +74,7 @@ public final class HeartbeatSender implements AutoCloseable {
         LOG.error("Failed to send heartbeats; retrying", e);
       }
       try {
-        if (earlyRequests.tryAcquire(PERIOD.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (earlyRequests.tryAcquire(HeartbeatExchange.PERIOD.toMillis(), TimeUnit.MILLISECONDS)) {
           Thread.sleep(COALESCE_DELAY);
           earlyRequests.drainPermits();
         }

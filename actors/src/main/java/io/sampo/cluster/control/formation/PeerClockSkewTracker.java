@@ -66,11 +66,16 @@ public final class PeerClockSkewTracker {
     }
   }
 
-  /** Records the clock in a peer's heartbeat, which arrived at local time {@code ownMillis}. */
-  synchronized void recordHeartbeat(PeerId peer, long peerMillis, long ownMillis, long nowNanos) {
+  /** Records a peer's clock. The median follows with the next {@link #recordHeartbeat}. */
+  synchronized void recordClock(PeerId peer, long peerMillis, long nowNanos) {
     clocks
         .computeIfAbsent(peer, _ -> new Clock(nowNanos))
         .read(base(peerMillis, nowNanos), nowNanos);
+  }
+
+  /** Records the clock in a peer's heartbeat, which arrived at local time {@code ownMillis}. */
+  synchronized void recordHeartbeat(PeerId peer, long peerMillis, long ownMillis, long nowNanos) {
+    recordClock(peer, peerMillis, nowNanos);
     var others =
         clocks.values().stream()
             .filter(clock -> clock.isLive(nowNanos))

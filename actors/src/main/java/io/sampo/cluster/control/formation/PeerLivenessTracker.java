@@ -37,6 +37,11 @@ public final class PeerLivenessTracker {
   /** The window for estimating clock offsets. A clock change takes effect after two windows. */
   private static final Duration CLOCK_WINDOW = Duration.ofSeconds(5);
 
+  /**
+   * Extends the timeout of a relayed heartbeat: one interval per relay and one to switch relays.
+   */
+  private static final Duration RELAY_ALLOWANCE = HeartbeatExchange.PERIOD.multipliedBy(3);
+
   private final Duration failureTimeout;
   private final PeerClockSkewTracker clocks = new PeerClockSkewTracker();
   private final Map<Long, LastHeartbeat> recordHeartbeat = new HashMap<>();
@@ -56,6 +61,7 @@ public final class PeerLivenessTracker {
   private static final class LastHeartbeat {
     long nanos;
     Heartbeat heartbeat;
+    boolean relayed;
     long ledNanos;
     long windowFromNanos;
     long leastInWindowMillis = Long.MAX_VALUE;
@@ -110,14 +116,47 @@ public final class PeerLivenessTracker {
 
   /** Records a received heartbeat; {@code clockMillis} is this peer's wall clock. */
   public synchronized void recordHeartbeat(Heartbeat heartbeat, long nowNanos, long clockMillis) {
+    store(heartbeat, false, nowNanos, clockMillis);
+    clocks.recordHeartbeat(heartbeat.from().peer(), heartbeat.clockMillis(), clockMillis, nowNanos);
+  }
+
+  /**
+   * Records a relayed heartbeat unless a later one is known. The times are those of its arrival at
+   * the first relay, on this peer's clocks.
+   */
+  synchronized void recordRelayed(Heartbeat heartbeat, long nanos, long clockMillis) {
+    var known = recordHeartbeat.get(heartbeat.from().value());
+    // A second copy seems later by its time on the network, so compare the sender's clock too.
+    if (known == null
+        || (nanos - known.nanos > 0 && heartbeat.clockMillis() != known.heartbeat.clockMillis())) {
+      store(heartbeat, true, nanos, clockMillis);
+      clocks.recordClock(heartbeat.from().peer(), heartbeat.clockMillis(), nanos);
+    }
+  }
+
+  /** Returns the member's latest heartbeat with its age, if the member is alive. */
+  synchronized Optional<HeartbeatBundle.Relayed> toRelay(MemberId member, long nowNanos) {
+    return heartbeat(member, nowNanos)
+        .map(
+            last ->
+                new HeartbeatBundle.Relayed(
+                    last.compact(), (int) age(member, nowNanos).orElseThrow().toMillis()));
+  }
+
+  private boolean isRecent(LastHeartbeat known, long nowNanos) {
+    return nowNanos - known.nanos
+        < failureTimeout.toNanos() + (known.relayed ? RELAY_ALLOWANCE.toNanos() : 0);
+  }
+
+  private void store(Heartbeat heartbeat, boolean relayed, long nowNanos, long clockMillis) {
     var known =
         recordHeartbeat.computeIfAbsent(
             heartbeat.from().value(), _ -> new LastHeartbeat(heartbeat, nowNanos));
     known.nanos = nowNanos;
     known.heartbeat = heartbeat;
+    known.relayed = relayed;
     known.ledNanos = heartbeat.led() ? nowNanos : known.ledNanos;
     known.clock(clockMillis - heartbeat.clockMillis(), nowNanos);
-    clocks.recordHeartbeat(heartbeat.from().peer(), heartbeat.clockMillis(), clockMillis, nowNanos);
     heartbeat.control().ifPresent(control -> incarnations.put(control.uid(), heartbeat.from()));
   }
 
@@ -165,7 +204,7 @@ public final class PeerLivenessTracker {
     return isAwake(nowNanos)
         && (stalls == 0
             || recordHeartbeat.values().stream()
-                .filter(known -> nowNanos - known.nanos < failureTimeout.toNanos())
+                .filter(known -> isRecent(known, nowNanos))
                 .allMatch(
                     known -> known.heartbeat.clockMillis() + known.offsetMillis() >= wokeMillis));
   }
@@ -200,7 +239,7 @@ public final class PeerLivenessTracker {
     if (known == null || (stalls > 0 && nowNanos - graceUntilNanos < 0)) {
       return false;
     }
-    return nowNanos - known.nanos >= failureTimeout.toNanos()
+    return !isRecent(known, nowNanos)
         || nowNanos - known.ledNanos >= MAX_LEADERLESS_TIMEOUTS * failureTimeout.toNanos()
         || known.heartbeat.logAgeMillis() >= RAFT_STALL_TIMEOUT.toMillis();
   }
@@ -208,7 +247,7 @@ public final class PeerLivenessTracker {
   /** Returns true if the member's last heartbeat is within the failure timeout. */
   public synchronized boolean isAlive(MemberId member, long nowNanos) {
     var known = recordHeartbeat.get(member.value());
-    return known != null && nowNanos - known.nanos < failureTimeout.toNanos();
+    return known != null && isRecent(known, nowNanos);
   }
 
   /** Returns true if the member is alive and not in recovery mode. */
@@ -219,7 +258,7 @@ public final class PeerLivenessTracker {
   /** Returns the member's latest heartbeat if it is within the failure timeout. */
   public synchronized Optional<Heartbeat> heartbeat(MemberId member, long nowNanos) {
     var known = recordHeartbeat.get(member.value());
-    return known != null && nowNanos - known.nanos < failureTimeout.toNanos()
+    return known != null && isRecent(known, nowNanos)
         ? Optional.of(known.heartbeat)
         : Optional.empty();
   }

@@ -20,8 +20,8 @@ public record ClusterStatus(
     ConsensusThread thread,
     Map<String, RaftSendFailures> sendFailures) {
 
-  /** A peer's peer-to-peer URI, with a trailing slash, and the API version that it serves. */
-  public record Peer(String uri, String version) {}
+  /** A peer's peer-to-peer URI with a trailing slash, its API version, and whether it votes. */
+  public record Peer(String uri, String version, boolean voter) {}
 
   /**
    * The local Raft status.

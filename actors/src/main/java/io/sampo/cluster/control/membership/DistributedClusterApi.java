@@ -15,6 +15,7 @@ import io.sampo.cluster.control.metadata.RaftSendFailures;
 import io.sampo.cluster.operations.balance.BalanceMode;
 import io.sampo.cluster.operations.balance.BalanceReport;
 import io.sampo.cluster.operations.balance.Balancer;
+import io.sampo.cluster.operations.balance.core.Voters;
 import io.sampo.cluster.operations.schedule.StoredSchedule;
 import io.sampo.cluster.operations.upkeep.CatalogQuotaStore;
 import io.sampo.shard.model.ReplicaState;
@@ -56,6 +57,7 @@ public final class DistributedClusterApi implements ClusterApi {
       ReadinessCheck readiness,
       CollectionClusterReporter report,
       Balancer balancer,
+      Supplier<Voters> voters,
       TransferProgressTracker transfers,
       Supplier<Map<String, RaftSendFailures>> sendFailures) {}
 
@@ -65,6 +67,7 @@ public final class DistributedClusterApi implements ClusterApi {
 
   @Override
   public Optional<ClusterStatus> status() {
+    var voters = dependencies.group().view().voters();
     var peers =
         new TreeMap<PeerId, ClusterStatus.Peer>((a, b) -> Long.compare(a.value(), b.value()));
     dependencies
@@ -75,7 +78,9 @@ public final class DistributedClusterApi implements ClusterApi {
         .forEach(
             (peer, known) ->
                 peers.put(
-                    new PeerId(peer), new ClusterStatus.Peer(known.uri() + "/", known.version())));
+                    new PeerId(peer),
+                    new ClusterStatus.Peer(
+                        known.uri() + "/", known.version(), voters.contains(known.memberId()))));
     var failures = new HashMap<String, RaftSendFailures>();
     dependencies.sendFailures().get().forEach((uri, failed) -> failures.put(uri + "/", failed));
     return Optional.of(
@@ -104,6 +109,14 @@ public final class DistributedClusterApi implements ClusterApi {
     }
     if (known.known().size() == 1) {
       return rejected(new Rejection.BadRequest("Cannot remove the only peer of a cluster"));
+    }
+    if (!dependencies.voters().get().allowRemoval(peer, voter -> known.of(voter).isPresent())) {
+      return rejected(
+          new Rejection.BadRequest(
+              "Cannot remove peer "
+                  + peer
+                  + ": no majority of the remaining voters is up. Restart or remove the peers"
+                  + " that are down first"));
     }
     var order =
         force && dependencies.balancer().replaces()

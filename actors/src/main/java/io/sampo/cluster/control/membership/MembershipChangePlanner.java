@@ -5,49 +5,89 @@ import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.MembershipChange;
 import io.sampo.cluster.control.consensus.RaftMemberStatus;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.operations.balance.BalancerState;
+import io.sampo.cluster.operations.balance.ConditionDurationTracker;
 import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
  * Computes the Raft membership change that brings the group in line with the peer registry: remove
- * departed peers, add new ones as learners, and promote learners that are caught up and stable.
- * Stateless, so a new leader continues where the last one stopped.
+ * departed peers, add new ones as learners, and choose the voters ({@link VoterSelector}). A new
+ * leader continues where the last one stopped, but times unresponsive voters anew. Not thread-safe.
  */
 public final class MembershipChangePlanner {
-  private MembershipChangePlanner() {}
+  /** Failure timeouts until a voter loses its vote: 30 s by default, which outlasts a restart. */
+  private static final int TIMEOUTS_UNTIL_LOST = 20;
 
-  /** MicroRaft's limit on concurrent learners. */
-  private static final int MAX_LEARNERS = 2;
+  private final int maxVoters;
+  private final Duration lossTimeout;
+  private final Predicate<MemberId> upgraded;
+  private final ConditionDurationTracker<MemberId> unresponsive;
+
+  /** Creates a planner; {@code upgraded} tests whether a member uses the current peer protocol. */
+  public MembershipChangePlanner(
+      int maxVoters, Duration failureTimeout, Predicate<MemberId> upgraded, LongSupplier nanoTime) {
+    this.maxVoters = maxVoters;
+    this.lossTimeout = failureTimeout.multipliedBy(TIMEOUTS_UNTIL_LOST);
+    this.upgraded = upgraded;
+    this.unresponsive = new ConditionDurationTracker<>(nanoTime);
+  }
 
   /**
-   * Returns the next membership change, or empty if none is needed or a learner is still catching
-   * up. Only learners that have been responding regularly are promoted. In a group of two voters,
-   * the leader would lose its quorum if the new voter stalled.
+   * Returns the next membership change, or empty if none is due or this member is not the leader.
+   * Call it periodically in every role.
    */
-  public static Optional<MembershipChange> next(RaftMemberStatus view, PeerRegistry peers) {
+  public Optional<MembershipChange> next(
+      RaftMemberStatus view, PeerRegistry peers, CatalogState catalog) {
+    if (!view.leads()) {
+      unresponsive.follow(Set.of());
+      return Optional.empty();
+    }
+    var silent = new HashSet<>(view.voters());
+    silent.removeAll(view.steady());
+    silent.remove(view.self());
+    unresponsive.follow(silent);
+
     var wanted = new TreeSet<MemberId>();
     peers.known().values().forEach(peer -> wanted.add(peer.memberId()));
-    for (var member : new TreeSet<>(view.members())) {
-      boolean lastVoter = view.voters().size() == 1 && view.voters().contains(member);
-      if (!wanted.contains(member) && !lastVoter) {
-        return Optional.of(new MembershipChange.Remove(member));
-      }
-    }
-    var learners = new TreeSet<>(view.members());
-    learners.removeAll(view.voters());
-    for (var learner : learners) {
-      if (view.steady().contains(learner)
-          && view.matched().getOrDefault(learner, 0L) >= view.commit()) {
-        return Optional.of(new MembershipChange.Promote(learner));
-      }
-    }
-    if (learners.size() < MAX_LEARNERS) {
-      wanted.removeAll(view.members());
-      return wanted.stream().findFirst().map(MembershipChange.AddLearner::new);
-    }
-    return Optional.empty();
+    var zones = BalancerState.zones(catalog);
+    var voters =
+        new VoterSelector(
+            view,
+            maxVoters,
+            unresponsive.lasting(lossTimeout),
+            zones.compose(MemberId::peer),
+            upgraded);
+    return removal(view, wanted, silent).or(voters::next).or(() -> addition(view, wanted));
+  }
+
+  /** Removes silent voters first, since removing another one could cost the majority. */
+  private static Optional<MembershipChange> removal(
+      RaftMemberStatus view, Set<MemberId> wanted, Set<MemberId> silent) {
+    return view.members().stream()
+        .filter(member -> !wanted.contains(member) && !view.voters().equals(Set.of(member)))
+        .sorted()
+        .max(Comparator.comparing(silent::contains))
+        .map(MembershipChange.Remove::new);
+  }
+
+  private static Optional<MembershipChange> addition(RaftMemberStatus view, Set<MemberId> wanted) {
+    return wanted.stream()
+        .filter(member -> !view.members().contains(member))
+        .findFirst()
+        .map(MembershipChange.AddLearner::new);
+  }
+
+  /** Returns true if this leader will promote a learner as soon as one has caught up. */
+  boolean awaitsLearner(RaftMemberStatus view) {
+    return view.leads() && view.voters().size() < Math.min(maxVoters, view.members().size());
   }
 
   /** Returns true if the catalog assigns any replica to the peer. */

@@ -76,6 +76,7 @@ public final class MembershipService implements AutoCloseable {
       ClusterStateHolder metadata,
       PeerNetwork network,
       UUID cluster,
+      MembershipChangePlanner planner,
       Predicate<PeerId> alive,
       Function<PeerId, CompletionStage<Boolean>> replace) {}
 
@@ -114,10 +115,8 @@ public final class MembershipService implements AutoCloseable {
   /** Attempts the next membership change, and returns true if more work may follow soon. */
   private boolean step() throws InterruptedException {
     var view = dependencies.group().view();
-    if (!view.leads()) {
-      return false;
-    }
-    var change = MembershipChangePlanner.next(view, dependencies.metadata().state().peers());
+    var state = dependencies.metadata().state();
+    var change = dependencies.planner().next(view, state.peers(), state.catalog());
     if (change.isPresent()) {
       try {
         await(dependencies.group().change(change.get()), STEP_TIMEOUT);
@@ -126,13 +125,14 @@ public final class MembershipService implements AutoCloseable {
         LOG.debug("Cannot {} yet: {}", describe(change.get()), e.toString());
       }
     }
-    return change.isPresent() || !view.voters().containsAll(view.members());
+    return change.isPresent() || dependencies.planner().awaitsLearner(view);
   }
 
   private static String describe(MembershipChange change) {
     return switch (change) {
       case MembershipChange.AddLearner(var member) -> "add peer " + member + " as a learner";
       case MembershipChange.Promote(var member) -> "promote peer " + member + " to voter";
+      case MembershipChange.Demote(var member) -> "demote peer " + member + " to learner";
       case MembershipChange.Remove(var member) -> "remove peer " + member;
     };
   }

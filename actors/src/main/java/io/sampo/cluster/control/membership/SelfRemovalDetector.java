@@ -6,6 +6,7 @@ import io.sampo.cluster.control.consensus.RaftMemberStatus.Condition;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.wire.PeerAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,6 +30,9 @@ public final class SelfRemovalDetector {
   /** The grace period in which a removed leader can still commit its own removal. */
   private static final Duration REMOVAL_GRACE_PERIOD = Duration.ofSeconds(3);
 
+  /** Peers asked per check. In a larger cluster they take turns. */
+  private static final int MAX_ASKED = 5;
+
   private final RaftGroup group;
   private final ClusterStateHolder metadata;
   private final PeerStatusService status;
@@ -37,6 +41,7 @@ public final class SelfRemovalDetector {
   private final AtomicBoolean removed = new AtomicBoolean();
   private long leaderSeenNanos;
   private long missingSinceNanos;
+  private int lastAsked;
 
   /** Starts watching for removal, and calls {@code onRemoval} once, on any thread. */
   public static void start(
@@ -89,7 +94,10 @@ public final class SelfRemovalDetector {
   }
 
   private void askOthers(MemberId self) {
-    for (var peer : metadata.state().peers().known().values()) {
+    var peers = List.copyOf(metadata.state().peers().known().values());
+    for (int i = 0; i < Math.min(peers.size(), MAX_ASKED); i++) {
+      lastAsked = (lastAsked + 1) % peers.size();
+      var peer = peers.get(lastAsked);
       if (!peer.memberId().equals(self)) {
         status
             .ask(PeerAddress.of(peer.uri()), 0, REQUEST_TIMEOUT)

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCommand.SetKey;
+import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,6 +141,12 @@ public record BalancerState(
 
   public PeerAttributes traits(PeerId peer) {
     return traits.getOrDefault(peer, PeerAttributes.NONE);
+  }
+
+  /** Returns a lookup of the peers' zones, which gives empty text for a peer without one. */
+  public static Function<PeerId, String> zones(CatalogState catalog) {
+    var state = of(catalog.keys());
+    return peer -> state.traits(peer).zone();
   }
 
   /** Returns the command to set the cluster-wide mode; null restores each peer's own setting. */

@@ -127,13 +127,15 @@ record ClusterObservation(
   Map<ReplicaId, Integer> heldBy(PeerId peer) {
     var held = new HashMap<ReplicaId, Integer>();
     for (var entry : catalog.collections().values()) {
-      for (var shard : entry.shardIds()) {
-        var states = states(entry, shard);
-        if (states.containsKey(peer)) {
-          var id = entry.replica(shard);
-          held.put(id, balancerState.replicaTarget(id).orElse(states.size()));
-        }
-      }
+      entry
+          .shards()
+          .forEach(
+              (shard, states) -> {
+                if (states.containsKey(peer.value())) {
+                  var id = entry.replica(new ShardId(shard));
+                  held.put(id, balancerState.replicaTarget(id).orElse(states.size()));
+                }
+              });
     }
     return held;
   }

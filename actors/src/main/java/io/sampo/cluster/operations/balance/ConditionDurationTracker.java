@@ -9,22 +9,22 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /** Tracks for how long a condition has held continuously for each key. Not thread-safe. */
-final class ConditionDurationTracker<K> {
+public final class ConditionDurationTracker<K> {
   private final LongSupplier nanoTime;
   private final Map<K, Long> nanos = new HashMap<>();
 
-  ConditionDurationTracker(LongSupplier nanoTime) {
+  public ConditionDurationTracker(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
 
   /** Records the keys for which the condition holds now, and resets all others. */
-  void follow(Collection<K> now) {
+  public void follow(Collection<K> now) {
     nanos.keySet().retainAll(now);
     now.forEach(key -> nanos.putIfAbsent(key, nanoTime.getAsLong()));
   }
 
   /** Returns the keys for which the condition has held for at least the given time. */
-  Set<K> lasting(Duration least) {
+  public Set<K> lasting(Duration least) {
     long now = nanoTime.getAsLong();
     return nanos.entrySet().stream()
         .filter(one -> now - one.getValue() >= least.toNanos())

@@ -256,10 +256,11 @@ class MicroRaftGroupTest {
     assertKind(group.change(new MembershipChange.Remove(member(1))), Kind.REFUSED);
     assertKind(group.transferLeadership(member(2)), Kind.REFUSED);
     assertKind(group.awaitApplied(1000, Duration.ofMillis(1)), Kind.UNKNOWN);
-    for (var i = 2; i <= 3; i++) {
+    for (var i = 2; i <= 4; i++) {
       get(group.change(new MembershipChange.AddLearner(member(i))));
     }
-    assertKind(group.change(new MembershipChange.AddLearner(member(4))), Kind.NOT_NOW);
+    assertKind(group.change(new MembershipChange.Demote(member(1))), Kind.REFUSED);
+    assertKind(group.change(new MembershipChange.Demote(member(2))), Kind.REFUSED);
     assertKind(group.change(new MembershipChange.Promote(member(2))), Kind.NOT_NOW);
   }
 

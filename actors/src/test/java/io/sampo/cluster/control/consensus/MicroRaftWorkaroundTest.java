@@ -667,6 +667,7 @@ class MicroRaftWorkaroundTest {
         "CONTRADICTED_SUFFIX",
         "CLOSE_SNAPSHOTS",
         "LOST_CANDIDACY",
+        "DEMOTED_CANDIDATE",
         "FORCED_VOTES"
       })
   void theSimulationDetectsADisabledWorkaround(String what) {

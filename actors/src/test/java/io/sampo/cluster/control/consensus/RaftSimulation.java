@@ -327,7 +327,10 @@ final class RaftSimulation {
     }
     var view = leader.get().group().view();
     var learners = sorted(view.members(), member -> !view.voters().contains(member));
-    if (!learners.isEmpty() && random.nextInt(3) > 0) {
+    if (view.voters().size() > 2 && random.nextInt(3) == 0) {
+      pick(sorted(view.voters(), _ -> true))
+          .ifPresent(voter -> change(leader.get(), new MembershipChange.Demote(voter)));
+    } else if (!learners.isEmpty() && random.nextInt(3) > 0) {
       change(
           leader.get(),
           new MembershipChange.Promote(learners.get(random.nextInt(learners.size()))));

@@ -131,6 +131,9 @@ final class SimMember {
           trace.add("view", id, view.role(), view.term(), view.commit());
           if (view.leads()) {
             history.leads(view.term(), id);
+            if (!view.votes() && view.members().contains(id)) {
+              history.violated("OnlyVotersLead: learner %s in term %d".formatted(id, view.term()));
+            }
           }
         });
     group = running;

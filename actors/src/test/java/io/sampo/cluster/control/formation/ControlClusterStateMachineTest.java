@@ -229,4 +229,14 @@ class ControlClusterStateMachineTest {
     isIn(C, 7, false);
     assertThat(entrance(B_LEADS)).isEmpty();
   }
+
+  @Test
+  void aLearnerOfALargeClusterLeavesAndDoesNotJoinAgain() {
+    isIn(B, 7, true);
+
+    assertThat(ControlClusterStateMachine.stayOutside(seen(B_LEADS, Stage.UP, 7)))
+        .isEqualTo(new Action.Leave());
+    assertThat(ControlClusterStateMachine.stayOutside(seen(B_LEADS, Stage.OUTSIDE, 0)))
+        .isInstanceOf(Action.Wait.class);
+  }
 }

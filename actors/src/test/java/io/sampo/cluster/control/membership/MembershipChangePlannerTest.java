@@ -2,6 +2,7 @@ package io.sampo.cluster.control.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.MembershipChange;
 import io.sampo.cluster.control.consensus.MembershipChange.AddLearner;
@@ -10,6 +11,7 @@ import io.sampo.cluster.control.consensus.MembershipChange.Remove;
 import io.sampo.cluster.control.consensus.RaftMemberStatus;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.storage.model.PeerId;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -82,7 +84,12 @@ class MembershipChangePlannerTest {
 
   private static Optional<MembershipChange> next(
       Set<MemberId> members, Set<MemberId> voters, Map<MemberId, Long> matched, PeerRegistry book) {
-    return MembershipChangePlanner.next(view(members, voters, matched), book);
+    return next(view(members, voters, matched), book);
+  }
+
+  private static Optional<MembershipChange> next(RaftMemberStatus view, PeerRegistry peers) {
+    return new MembershipChangePlanner(5, Duration.ofSeconds(1), _ -> true, () -> 0)
+        .next(view, peers, CatalogState.EMPTY);
   }
 
   @Test
@@ -106,8 +113,8 @@ class MembershipChangePlannerTest {
     var matched = Map.of(B, COMMIT, C, COMMIT);
     var one = view(Set.of(A, B, C), Set.of(A), matched, Set.of(C));
     var none = view(Set.of(A, B, C), Set.of(A), matched, Set.of());
-    assertThat(MembershipChangePlanner.next(one, book(A, B, C))).contains(new Promote(C));
-    assertThat(MembershipChangePlanner.next(none, book(A, B, C))).isEmpty();
+    assertThat(next(one, book(A, B, C))).contains(new Promote(C));
+    assertThat(next(none, book(A, B, C))).isEmpty();
   }
 
   @Test
@@ -124,8 +131,9 @@ class MembershipChangePlannerTest {
   }
 
   @Test
-  void thereAreAtMostTwoLearners() {
-    assertThat(next(Set.of(A, B, C), Set.of(A), Map.of(), book(A, B, C, D))).isEmpty();
+  void theNumberOfLearnersIsUnlimited() {
+    assertThat(next(Set.of(A, B, C), Set.of(A), Map.of(), book(A, B, C, D)))
+        .contains(new AddLearner(D));
   }
 
   @Test
@@ -180,7 +188,7 @@ class MembershipChangePlannerTest {
       assertThat(voters).as("seed %d", seed).hasSize(1);
     } else {
       assertThat(members).as("seed %d", seed).isEqualTo(wanted);
-      assertThat(voters).as("seed %d", seed).isEqualTo(wanted);
+      assertThat(voters).as("seed %d", seed).hasSize(Math.min(5, wanted.size()));
     }
     assertThat(next(members, voters, matched, book(wanted))).as("seed %d", seed).isEmpty();
   }
@@ -204,6 +212,8 @@ class MembershipChangePlannerTest {
         assertThat(voters.add(member)).as("seed %d: %s learns", seed, member).isTrue();
         assertThat(matched.get(member)).as("seed %d", seed).isEqualTo(COMMIT);
       }
+      case MembershipChange.Demote(var member) ->
+          throw new AssertionError("seed %d: healthy voter %s is demoted".formatted(seed, member));
       case Remove(var member) -> {
         assertThat(wanted).as("seed %d", seed).doesNotContain(member);
         assertThat(members.remove(member)).as("seed %d: %s is here", seed, member).isTrue();
@@ -211,6 +221,5 @@ class MembershipChangePlannerTest {
       }
     }
     assertThat(voters).as("seed %d", seed).isNotEmpty();
-    assertThat(members.size() - voters.size()).as("seed %d", seed).isLessThanOrEqualTo(2);
   }
 }

@@ -122,6 +122,7 @@ class MembershipServiceTest {
         metadata,
         network.network(),
         CLUSTER,
+        new MembershipChangePlanner(5, Duration.ofSeconds(2), _ -> true, () -> 0),
         alive::contains,
         gone -> {
           replaced.add(gone);

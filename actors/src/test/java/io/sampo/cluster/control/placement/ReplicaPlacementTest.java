@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +35,7 @@ class ReplicaPlacementTest {
     int shards = 1 + random.nextInt(40);
     int replicas = 1 + random.nextInt(12);
 
-    var placement = ReplicaPlacement.assign(shards, replicas, peers, random.nextLong());
+    var placement = ReplicaPlacement.assign(shards, replicas, peers, _ -> "", random.nextLong());
 
     assertThat(placement).hasSize(shards);
     var counts = new HashMap<PeerId, Integer>();
@@ -55,8 +56,9 @@ class ReplicaPlacementTest {
     var peers = List.of(new PeerId(1), new PeerId(2), new PeerId(3));
     var first = new HashSet<PeerId>();
     for (long chance = 0; chance < 50; chance++) {
-      var placement = ReplicaPlacement.assign(1, 1, peers, chance);
-      assertThat(ReplicaPlacement.assign(1, 1, peers.reversed(), chance)).isEqualTo(placement);
+      var placement = ReplicaPlacement.assign(1, 1, peers, _ -> "", chance);
+      assertThat(ReplicaPlacement.assign(1, 1, peers.reversed(), _ -> "", chance))
+          .isEqualTo(placement);
       first.addAll(placement.getOrDefault(new ShardId(0), List.of()));
     }
     assertThat(first).containsExactlyInAnyOrderElementsOf(peers);
@@ -69,5 +71,17 @@ class ReplicaPlacementTest {
     assertThat(ReplicaPlacement.pool(2, known, alive)).isEqualTo(alive);
     assertThat(ReplicaPlacement.pool(3, known, alive)).isEqualTo(known);
     assertThat(ReplicaPlacement.pool(9, known, alive)).isEqualTo(known);
+  }
+
+  @Test
+  void replicasOfAShardGoToDifferentZonesEvenIfOneZoneIsSmall() {
+    var peers = LongStream.rangeClosed(1, 9).mapToObj(PeerId::new).toList();
+    Function<PeerId, String> zone = peer -> "zone-" + (peer.value() - 1) / 4;
+
+    var placement = ReplicaPlacement.assign(40, 3, peers, zone, 1).values();
+
+    assertThat(placement)
+        .allSatisfy(holders -> assertThat(holders).map(zone).hasSize(3).doesNotHaveDuplicates());
+    assertThat(placement).filteredOn(holders -> holders.contains(peers.getFirst())).hasSize(10);
   }
 }

@@ -50,6 +50,7 @@ public final class OverviewWriter {
         .field("version", peer.registration().map(ClusterStatus.Peer::version).orElse(null))
         .field("zone", peer.zone().isEmpty() ? null : peer.zone())
         .field("up", peer.up())
+        .field("voter", peer.registration().map(ClusterStatus.Peer::voter).orElse(true))
         .field("draining", peer.draining())
         .field("listener", peer.listener())
         .field("read_latency_sec", peer.reads().map(reads -> reads.nanos() / 1e9).orElse(null))

@@ -18,6 +18,7 @@ import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.collection.routing.ShardWrite;
 import io.sampo.cluster.data.collection.routing.UpdateResultMerger;
 import io.sampo.cluster.data.strict.StrictMode;
+import io.sampo.cluster.operations.balance.BalancerState;
 import io.sampo.cluster.operations.upkeep.NewShardHeapCheck;
 import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
 import io.sampo.shard.actor.ReplicaHost;
@@ -190,6 +191,7 @@ public final class CatalogCollectionsApi implements CollectionsApi {
             wanted,
             replicas,
             ReplicaPlacement.pool(replicas, known, dependencies.peers().placementCandidates()),
+            BalancerState.zones(dependencies.catalog().state()),
             uuid.getLeastSignificantBits());
     try {
       dependencies.capacity().check(config.params(), placement.values());

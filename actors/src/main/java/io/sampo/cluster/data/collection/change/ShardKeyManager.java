@@ -7,6 +7,7 @@ import io.sampo.cluster.control.coordinator.MetadataGateway;
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.cluster.operations.balance.BalancerState;
 import io.sampo.cluster.operations.upkeep.NewShardHeapCheck;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.JsonPath;
@@ -61,6 +62,7 @@ record ShardKeyManager(
               wanted,
               peers.known(),
               peers.placementCandidates(),
+              BalancerState.zones(catalog.state()),
               ids.get().getLeastSignificantBits());
       capacity.check(entry.config().params(), command.placement());
     } catch (RejectedException e) {

@@ -12,6 +12,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 
 /** Builds the coordinator command that creates a shard key. Has no side effects. */
 final class ShardKeyPlanner {
@@ -33,6 +34,7 @@ final class ShardKeyPlanner {
       NewShardKey wanted,
       List<PeerId> known,
       List<PeerId> alive,
+      Function<PeerId, String> zone,
       long seed) {
     ShardKeyRules.validateCreate(entry, wanted.key()).ifPresent(ShardKeyPlanner::reject);
     var initial = wanted.initial();
@@ -58,7 +60,8 @@ final class ShardKeyPlanner {
         reject(new Rejection.BadRequest("Peer " + peer + " does not exist"));
       }
     }
-    var dealt = ReplicaPlacement.assign(shards, replicas, pool.stream().distinct().toList(), seed);
+    var dealt =
+        ReplicaPlacement.assign(shards, replicas, pool.stream().distinct().toList(), zone, seed);
     return new CreateShardKey(
         entry.name(),
         wanted.key(),

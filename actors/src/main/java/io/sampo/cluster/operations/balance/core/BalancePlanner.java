@@ -101,6 +101,9 @@ public final class BalancePlanner {
   private Optional<BalanceStep> repair(Shard shard) {
     int wanted = shard.placed.wanted();
     var staying = shard.replicas.entrySet().stream().filter(this::stays).toList();
+    if (staying.size() == wanted && shard.replicas.size() == wanted) {
+      return Optional.empty(); // the common case, which needs no search through all peers
+    }
     var target = simulated.target(shard);
     if (staying.size() < wanted && target.isPresent()) {
       return simulated.hasNewcomer()

@@ -4,6 +4,8 @@ import io.sampo.storage.model.PeerId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** The voters of the Raft group, and the peers that are up. */
 public record Voters(Set<PeerId> all, Set<PeerId> alive) {
@@ -15,6 +17,15 @@ public record Voters(Set<PeerId> all, Set<PeerId> alive) {
     var staying = all.stream().filter(peer -> !leaving.contains(peer)).toList();
     return staying.isEmpty()
         || staying.stream().filter(alive::contains).count() > staying.size() / 2;
+  }
+
+  /**
+   * Returns true if a live majority remains after removing the peer. Voters that are missing from
+   * {@code members} are already leaving.
+   */
+  public boolean allowRemoval(PeerId peer, Predicate<PeerId> members) {
+    return haveQuorumWithout(
+        all.stream().filter(members.negate().or(peer::equals)).collect(Collectors.toSet()));
   }
 
   /**

@@ -47,7 +47,7 @@ class ShardKeyPlannerTest {
     var twice = ShardKeyFixtures.after(ShardingMethod.CUSTOM, List.of());
     var command =
         ShardKeyPlanner.command(
-            twice, wanted(1, null, null, ReplicaState.PARTIAL), KNOWN, KNOWN, 1);
+            twice, wanted(1, null, null, ReplicaState.PARTIAL), KNOWN, KNOWN, _ -> "", 1);
     assertThat(command.placement())
         .singleElement()
         .satisfies(peers -> assertThat(peers).hasSize(1));
@@ -66,7 +66,8 @@ class ShardKeyPlannerTest {
   @Test
   void aKeyOfTheOnlyPeerIsActiveAtOnce() {
     var alone = peers(1);
-    var command = ShardKeyPlanner.command(CUSTOM, wanted(null, null, null, null), alone, alone, 1);
+    var command =
+        ShardKeyPlanner.command(CUSTOM, wanted(null, null, null, null), alone, alone, _ -> "", 1);
     assertThat(command.initial()).isEqualTo(ReplicaState.ACTIVE);
   }
 
@@ -101,11 +102,11 @@ class ShardKeyPlannerTest {
   }
 
   private static CreateShardKey plan(NewShardKey wanted, List<PeerId> alive) {
-    return ShardKeyPlanner.command(CUSTOM, wanted, KNOWN, alive, 1);
+    return ShardKeyPlanner.command(CUSTOM, wanted, KNOWN, alive, _ -> "", 1);
   }
 
   private static void rejected(CollectionEntry entry, NewShardKey wanted, String text) {
-    assertThatThrownBy(() -> ShardKeyPlanner.command(entry, wanted, KNOWN, KNOWN, 1))
+    assertThatThrownBy(() -> ShardKeyPlanner.command(entry, wanted, KNOWN, KNOWN, _ -> "", 1))
         .isInstanceOfSatisfying(
             RejectedException.class, e -> assertThat(e.rejection().text()).isEqualTo(text));
   }

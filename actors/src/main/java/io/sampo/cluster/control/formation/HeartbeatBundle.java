@@ -1,0 +1,80 @@
+package io.sampo.cluster.control.formation;
+
+import io.sampo.cluster.control.consensus.MemberId;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A peer's heartbeat together with those that it relays. Only for peers of the current protocol.
+ *
+ * @param subscribes true if the receiver should relay heartbeats from and to the sender
+ * @param coordinator the host of the coordinator, if the sender is in the control cluster
+ */
+record HeartbeatBundle(
+    Heartbeat own, boolean subscribes, Optional<MemberId> coordinator, List<Relayed> relayed) {
+  /** The first byte, which tells a bundle from a single {@link Heartbeat}. */
+  private static final byte FORMAT = 'B';
+
+  /** Another peer's heartbeat, and how long relays have held it. */
+  record Relayed(Heartbeat heartbeat, int ageMillis) {}
+
+  static boolean isBundle(byte[] bytes) {
+    return bytes.length > 0 && bytes[0] == FORMAT;
+  }
+
+  /** Encodes the bundle. Newer formats may only append fields. */
+  byte[] toBytes() {
+    var bytes = new ByteArrayOutputStream();
+    try (var out = new DataOutputStream(bytes)) {
+      out.writeByte(FORMAT);
+      write(out, own);
+      out.writeBoolean(subscribes);
+      out.writeLong(coordinator.map(MemberId::value).orElse(0L));
+      out.writeInt(relayed.size());
+      for (var entry : relayed) {
+        write(out, entry.heartbeat());
+        out.writeInt(entry.ageMillis());
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes.toByteArray();
+  }
+
+  private static void write(DataOutputStream out, Heartbeat heartbeat) throws IOException {
+    var bytes = heartbeat.toBytes();
+    out.writeShort(bytes.length);
+    out.write(bytes);
+  }
+
+  /** Decodes the output of {@link #toBytes}, or returns empty if it is malformed. */
+  static Optional<HeartbeatBundle> read(byte[] bytes) {
+    var in = ByteBuffer.wrap(bytes);
+    try {
+      in.get();
+      var own = heartbeat(in);
+      boolean subscribes = in.get() != 0;
+      var coordinator = Optional.of(in.getLong()).filter(id -> id != 0).map(MemberId::new);
+      var relayed = new ArrayList<Relayed>();
+      for (int left = in.getInt(); left > 0; left--) {
+        relayed.add(new Relayed(heartbeat(in), Math.max(0, in.getInt())));
+      }
+      return Optional.of(new HeartbeatBundle(own, subscribes, coordinator, relayed));
+    } catch (BufferUnderflowException | IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Heartbeat heartbeat(ByteBuffer in) {
+    var bytes = new byte[Short.toUnsignedInt(in.getShort())];
+    in.get(bytes);
+    return Heartbeat.read(bytes).orElseThrow(IllegalArgumentException::new);
+  }
+}
