@@ -263,7 +263,8 @@ cluster:
     control_port: 0
     # Uses mutual TLS between peers. Requires `tls.cert`, `tls.key` and `tls.ca_cert`.
     enable_tls: false
-    # Rate limit for replica files that this peer downloads. 0 means unlimited.
+    # Rate limit for replica files that this peer downloads and points that it sends to other
+    # shards. 0 means unlimited.
     max_transfer_mb_per_sec: 0
   balance:
     # `on` moves shards to balance the peers, `plan` only proposes moves in `GET /cluster/plan`,
@@ -271,6 +272,9 @@ cluster:
     auto: plan
     # The balancer starts no transfer while this many are running.
     max_transfers: 2
+    # Mean shard size above which a collection is split, or with `auto: plan` proposed for a split.
+    # 0 means never.
+    max_shard_size_mb: 0
   recovery:
     # Seconds after which the replicas of an unreachable peer are rebuilt elsewhere. 0 means never.
     grace_s: 600

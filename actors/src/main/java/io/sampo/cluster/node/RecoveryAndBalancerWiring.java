@@ -6,11 +6,15 @@ import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.data.collection.api.ReshardingChange;
+import io.sampo.cluster.data.collection.change.ReshardingAdmission;
 import io.sampo.cluster.operations.balance.BalanceSettings;
 import io.sampo.cluster.operations.balance.Balancer;
 import io.sampo.cluster.operations.balance.ReplicaLoadReport;
+import io.sampo.cluster.operations.balance.ShardSplitter;
 import io.sampo.cluster.operations.balance.core.Voters;
 import io.sampo.cluster.operations.recovery.RecoveryScheduler;
+import io.sampo.cluster.operations.upkeep.NewShardHeapCheck;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -72,6 +76,7 @@ final class RecoveryAndBalancerWiring {
                 peers::isRemoved,
                 propose,
                 uses,
+                splitter(balance),
                 settings.nanoTime(),
                 executor));
     started.start();
@@ -83,6 +88,23 @@ final class RecoveryAndBalancerWiring {
     return new Voters(
         group.view().voters().stream().map(MemberId::peer).collect(Collectors.toSet()),
         Set.copyOf(peers.alive()));
+  }
+
+  private ShardSplitter splitter(BalanceSettings balance) {
+    boolean isAllowed = settings.mode().resharding();
+    var admission =
+        new ReshardingAdmission(
+            metadata.catalog(),
+            peers,
+            new NewShardHeapCheck(settings.memory()),
+            settings.uuids(),
+            isAllowed);
+    return new ShardSplitter(
+        isAllowed ? balance.maxShardBytes() : 0,
+        (entry, split) ->
+            propose.apply(
+                admission.command(
+                    entry, ReshardingChange.Start.to(split.shardNumber(), split.key()))));
   }
 
   RecoveryScheduler.Dependencies recoveries() {

@@ -138,8 +138,8 @@ class ReshardingTest {
         .orElseThrow();
   }
 
-  private int shards() {
-    return get(peers.getFirst().node().cluster().collection("c")).shardCount();
+  private int shards(TestNode asked) {
+    return get(asked.node().cluster().collection("c")).shardCount();
   }
 
   @Test
@@ -149,12 +149,13 @@ class ReshardingTest {
     try (var load = new Load(null)) {
       load.goOn(30);
       reshard(peers.get(1), 4, null);
-      assertThat(shards()).isEqualTo(4);
+      assertThat(shards(peers.get(1))).isEqualTo(4);
       giveUp(holder(0), false);
+      Polling.await(() -> get(peers.get(0).node().cluster().collection("c")).resharding() == null);
       reshard(peers.get(0), 5, null);
       load.goOn(30);
       reshard(peers.get(2), 2, null);
-      assertThat(shards()).isEqualTo(2);
+      assertThat(shards(peers.get(2))).isEqualTo(2);
       load.goOn(30);
     }
     var digests = peers.stream().map(peer -> get(peer.node().cluster().digests("c"))).toList();
@@ -235,10 +236,10 @@ class ReshardingTest {
     try (var load = new Load(new ShardKeySelector(List.of(key), null))) {
       load.goOn(60);
       reshard(peers.getFirst(), 3, key);
-      assertThat(shards()).isEqualTo(4);
+      assertThat(shards(peers.get(0))).isEqualTo(4);
       load.goOn(60);
       reshard(peers.getFirst(), 1, key);
-      assertThat(shards()).isEqualTo(2);
+      assertThat(shards(peers.get(0))).isEqualTo(2);
     }
   }
 }

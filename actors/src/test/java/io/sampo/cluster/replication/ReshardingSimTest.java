@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * seeds.
  */
 class ReshardingSimTest {
-  private static final int SEEDS = 130;
+
   private static final long SECOND = 1_000_000_000;
 
   private static SimulationCounts run(long seed, Set<SafetyMechanism> lacking) {
@@ -32,14 +33,24 @@ class ReshardingSimTest {
 
   @Test
   void eachPointIsFoundOnceInEveryStage() {
+    runSeeds(1, 50);
+  }
+
+  @Test
+  @Tag("long")
+  void eachPointIsFoundOnceWithMoreSeeds() {
+    runSeeds(51, 150);
+  }
+
+  private static void runSeeds(long first, long count) {
     var all = SimulationCounts.NONE;
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed = first; seed < first + count; seed++) {
       all = all.plus(run(seed, Set.of()));
     }
-    assertThat(all.faults()).isGreaterThan(3 * SEEDS);
-    assertThat(all.reshardings()).isGreaterThan(2 * SEEDS);
-    assertThat(all.acknowledged()).isGreaterThan(100 * SEEDS);
-    assertThat(all.reads()).isGreaterThan(50 * SEEDS);
+    assertThat(all.faults()).isGreaterThan(3 * count);
+    assertThat(all.reshardings()).isGreaterThan(2 * count);
+    assertThat(all.acknowledged()).isGreaterThan(100 * count);
+    assertThat(all.reads()).isGreaterThan(50 * count);
   }
 
   /**

@@ -17,6 +17,7 @@ import io.sampo.cluster.data.access.Rights;
 import io.sampo.cluster.operations.balance.BalanceMode;
 import io.sampo.cluster.operations.balance.BalanceReport;
 import io.sampo.cluster.operations.balance.BalanceReport.Planned;
+import io.sampo.cluster.operations.balance.ShardSplit;
 import io.sampo.cluster.operations.balance.core.BalanceStep;
 import io.sampo.http.FakeCluster;
 import io.sampo.shard.model.ReplicaId;
@@ -166,6 +167,7 @@ class ClusterRoutesTest {
                 new Planned(new BalanceStep.Move(shard, ONE, TWO, "it is full"), false),
                 new Planned(new BalanceStep.Drop(shard, ONE, "too many"), true),
                 new Planned(new BalanceStep.Remove(TWO, "it is empty"), true)),
+            List.of(new ShardSplit("c", null, 8, "too large")),
             Map.of(shard, "c"),
             1,
             peers);
@@ -178,7 +180,9 @@ class ClusterRoutesTest {
             {"action":"drop_replica","collection":"c","shard_id":4,"peer_id":2155564854043412,\
             "why":"too many","automatic":true},\
             {"action":"remove_peer","peer_id":4659554574945231,"why":"it is empty",\
-            "automatic":true}],"draining":[{"peer_id":4659554574945231,"replicas_left":3}]}\
+            "automatic":true},\
+            {"action":"start_resharding","collection":"c","shard_number":8,"why":"too large",\
+            "automatic":false}],"draining":[{"peer_id":4659554574945231,"replicas_left":3}]}\
             """);
   }
 

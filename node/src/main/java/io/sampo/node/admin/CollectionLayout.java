@@ -47,10 +47,6 @@ public record CollectionLayout(
 
   /** A running resharding, which adds ({@code up}) or removes ({@code down}) shards. */
   public record Resharding(String direction, List<Integer> shardIds) {
-    public int shardId() {
-      return shardIds.getFirst();
-    }
-
     public boolean addsShard() {
       return direction.equals("up");
     }

@@ -110,7 +110,9 @@ final class HealthRules {
   private static boolean isBeingCreated(List<Replica> shard, CollectionLayout layout) {
     var first = shard.getFirst();
     var resharding = layout.resharding();
-    return (resharding != null && resharding.addsShard() && resharding.shardId() == first.shardId())
+    return (resharding != null
+            && resharding.addsShard()
+            && resharding.shardIds().contains(first.shardId()))
         || shard.stream().allMatch(replica -> replica.state().equals("Initializing"))
         || (shard.size() == 1 && first.shardKey().isValueNode() && first.state().equals("Partial"));
   }

@@ -87,12 +87,13 @@ record ClusterStatusFormatter(ClusterReport report) {
     for (var collection : report.collections()) {
       var resharding = collection.layout().resharding();
       if (resharding != null) {
+        var ids = resharding.shardIds();
         lines.add(
-            "Resharding '%s': %s shard %s"
+            "Resharding '%s': %s %s"
                 .formatted(
                     collection.name(),
                     resharding.addsShard() ? "adding" : "removing",
-                    resharding.shardId()));
+                    ids.size() == 1 ? "shard " + ids.getFirst() : ids.size() + " shards"));
       }
       for (var transfer : collection.layout().transfers()) {
         lines.add(

@@ -14,7 +14,8 @@ import java.util.OptionalLong;
  * @param host the interface on which it listens for other peers
  * @param port the data plane's port
  * @param controlPort the control plane's port; 0 selects a free one
- * @param transferBytesPerSecond rate limit for incoming replica files; 0 for none
+ * @param transferBytesPerSecond rate limit for incoming replica files and outgoing points; 0 for
+ *     none
  * @param balance settings of re-replication and rebalancing
  * @param tls certificates for mutual TLS; empty for plain text
  * @param keys the API keys with which peers authenticate

@@ -295,6 +295,11 @@ final class ConfigKeyRegistry {
         "plan",
         EFFECTIVE);
     add("cluster.balance.max_transfers", new ConfigValueType.IntegerRange(1, 1024), 2L, EFFECTIVE);
+    add(
+        "cluster.balance.max_shard_size_mb",
+        new ConfigValueType.IntegerRange(0, 1L << 30),
+        0L,
+        EFFECTIVE);
     add("cluster.recovery.grace_s", new ConfigValueType.IntegerRange(0, 1L << 32), 600L, EFFECTIVE);
     add(
         "cluster.consensus.tick_period_ms",

@@ -138,6 +138,7 @@ public record NodeDataApis(
                     dependencies.self(),
                     mover,
                     new ReshardingAdmission(
+                        dependencies.catalog(),
                         dependencies.peers(),
                         dependencies.capacity(),
                         dependencies.uuids(),

@@ -10,6 +10,7 @@ import java.util.SortedMap;
 /**
  * The balancer's status and planned steps, as reported to operators.
  *
+ * @param splits the due splits, which the balancer starts only in mode {@code on}
  * @param collections the collection name of each shard
  * @param transfers the number of running transfers
  * @param draining the peers being drained, with their remaining replica counts
@@ -17,6 +18,7 @@ import java.util.SortedMap;
 public record BalanceReport(
     BalanceMode auto,
     List<Planned> steps,
+    List<ShardSplit> splits,
     Map<ReplicaId, String> collections,
     int transfers,
     SortedMap<PeerId, Integer> draining) {

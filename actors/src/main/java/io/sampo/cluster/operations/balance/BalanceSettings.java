@@ -10,8 +10,10 @@ import java.time.Duration;
  *     means never
  * @param transfers the balancer starts no transfer while this many are running
  * @param zone this peer's availability zone; empty if none
+ * @param maxShardBytes the mean shard size above which a collection is split; 0 means never
  */
-public record BalanceSettings(BalanceMode auto, Duration grace, int transfers, String zone) {
+public record BalanceSettings(
+    BalanceMode auto, Duration grace, int transfers, String zone, long maxShardBytes) {
   public static final BalanceSettings DEFAULTS =
-      new BalanceSettings(BalanceMode.PLAN, Duration.ofMinutes(10), 2, "");
+      new BalanceSettings(BalanceMode.PLAN, Duration.ofMinutes(10), 2, "", 0);
 }

@@ -95,6 +95,7 @@ public final class Balancer {
       BooleanSupplier removed,
       Function<CatalogCommand, CompletionStage<Boolean>> propose,
       Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
+      ShardSplitter splitter,
       LongSupplier nanoTime,
       Executor executor) {}
 
@@ -179,7 +180,7 @@ public final class Balancer {
     var now = survey();
     boolean spreads = auto(now) == BalanceMode.ON;
     if (spreads) {
-      measure();
+      measure(now);
     }
     if (now.equals(idle)) {
       return CompletableFuture.completedStage(null);
@@ -234,16 +235,20 @@ public final class Balancer {
         : Optional.of(BalancerState.order(peer.toString(), held));
   }
 
-  private void measure() {
+  private void measure(ClusterObservation before) {
     long now = dependencies.nanoTime().getAsLong();
     if (now - sizedNanos >= SIZE_CACHE_TTL.toNanos()) {
       sizedNanos = now;
-      dependencies.uses().get().thenAccept(this::weigh);
+      dependencies
+          .uses()
+          .get()
+          .thenAccept(told -> dependencies.splitter().startNext(before, weigh(told)));
     }
   }
 
-  private synchronized void weigh(List<ReplicaLoadReport> told) {
+  private synchronized ShardLoadStats weigh(List<ReplicaLoadReport> told) {
     weights = weights.next(told, dependencies.nanoTime().getAsLong());
+    return weights;
   }
 
   private CatalogCommand command(BalanceStep step) {
@@ -308,10 +313,15 @@ public final class Balancer {
 
   /** Fetches current shard sizes and returns the balancer's status and plan. */
   public CompletionStage<BalanceReport> report() {
-    return dependencies.uses().get().thenAccept(this::weigh).thenApply(_ -> report(survey()));
+    var before = dependencies.metadata().catalog().state();
+    return dependencies
+        .uses()
+        .get()
+        .thenApply(told -> dependencies.splitter().plan(before, weigh(told)))
+        .thenApply(splits -> report(survey(), splits));
   }
 
-  private BalanceReport report(ClusterObservation now) {
+  private BalanceReport report(ClusterObservation now, List<ShardSplit> splits) {
     var auto = auto(now);
     var repairs =
         BalancePlanner.plan(
@@ -334,7 +344,13 @@ public final class Balancer {
     now.balancerState().draining().stream()
         .filter(now.known()::contains)
         .forEach(peer -> draining.put(peer, now.heldBy(peer).size()));
-    return new BalanceReport(auto, steps, names, now.transfers().size(), draining);
+    return new BalanceReport(
+        auto,
+        steps,
+        auto == BalanceMode.OFF ? List.of() : splits,
+        names,
+        now.transfers().size(),
+        draining);
   }
 
   /** Sets the cluster-wide balancing mode; {@code null} restores each peer's configured mode. */

@@ -16,6 +16,7 @@ import io.sampo.cluster.operations.balance.BalanceMode;
 import io.sampo.cluster.operations.balance.BalanceSettings;
 import io.sampo.cluster.operations.balance.Balancer;
 import io.sampo.cluster.operations.balance.BalancerState;
+import io.sampo.cluster.operations.balance.ShardSplitter;
 import io.sampo.cluster.operations.balance.core.Voters;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -38,7 +39,7 @@ final class SimCatalog {
   private static final int SHARDS_PER_COLLECTION = 50;
   private static final UUID WRITER = new UUID(15, 16);
   private static final BalanceSettings SETTINGS =
-      new BalanceSettings(BalanceMode.PLAN, Duration.ofSeconds(10), 50, "");
+      new BalanceSettings(BalanceMode.PLAN, Duration.ofSeconds(10), 50, "", 0);
 
   private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
   private final MetadataStateMachine machine =
@@ -80,6 +81,7 @@ final class SimCatalog {
                 () -> false,
                 command -> CompletableFuture.completedStage(proposed.add(command)),
                 () -> CompletableFuture.completedStage(List.of()),
+                new ShardSplitter(0, (_, _) -> CompletableFuture.completedStage(false)),
                 nanoTime,
                 Runnable::run));
   }

@@ -40,6 +40,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the balancer on real metadata with a fake clock. Transfers finish between balancer passes.
@@ -56,6 +58,9 @@ class BalancerTest {
   private long index;
   private long commands;
   private long nanos;
+  private long shardBytes;
+  private long maxShardBytes;
+  private final List<ShardSplit> splits = new ArrayList<>();
 
   /** Simulated search load of each replica in bytes per second, by shard id. */
   private final Map<Integer, Long> traffic = new HashMap<>();
@@ -104,7 +109,7 @@ class BalancerTest {
     return new Balancer(
         new Balancer.Dependencies(
             new PeerId(1),
-            new BalanceSettings(auto, GRACE, 2, ""),
+            new BalanceSettings(auto, GRACE, 2, "", 0),
             false,
             metadata,
             here::contains,
@@ -112,6 +117,8 @@ class BalancerTest {
             () -> false,
             this::execute,
             () -> CompletableFuture.completedStage(uses()),
+            new ShardSplitter(
+                maxShardBytes, (_, split) -> CompletableFuture.completedStage(splits.add(split))),
             () -> nanos,
             Runnable::run));
   }
@@ -252,7 +259,7 @@ class BalancerTest {
                             new ReplicaLoadReport(
                                 new ReplicaId(LIFE, new ShardId(shard)),
                                 new PeerId(peer),
-                                0,
+                                shardBytes,
                                 bytes))));
     return uses;
   }
@@ -411,5 +418,39 @@ class BalancerTest {
             .noneMatch(BalanceStep.Drop.class::isInstance);
       }
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"OFF, 0, 0", "PLAN, 1, 0", "ON, 1, 1"})
+  void theModeDecidesWhetherASplitIsProposedAndStarted(
+      BalanceMode mode, int proposed, int started) {
+    collection(2);
+    traffic.putAll(Map.of(0, 0L, 1, 0L));
+    shardBytes = 3000;
+    maxShardBytes = 1000;
+    var balancer = balancer(mode);
+
+    look(balancer, 100);
+
+    assertThat(balancer.report().toCompletableFuture().join().splits())
+        .hasSize(proposed)
+        .allMatch(split -> split.shardNumber() == 8);
+    assertThat(splits).hasSize(started);
+  }
+
+  @Test
+  void aSplitWaitsForAPeerThatIsDownAndStopsAtTheShardLimit() {
+    collection(3);
+    traffic.put(0, 0L);
+    shardBytes = 1 << 20;
+    maxShardBytes = 1;
+    here.remove(new PeerId(2));
+    var balancer = balancer(BalanceMode.ON);
+    look(balancer, 40);
+    assertThat(splits).isEmpty();
+
+    here.add(new PeerId(2));
+    look(balancer, 40);
+    assertThat(splits).extracting(ShardSplit::shardNumber).containsExactly(1024);
   }
 }

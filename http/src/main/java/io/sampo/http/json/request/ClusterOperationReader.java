@@ -45,10 +45,7 @@ public final class ClusterOperationReader {
     var fields = JsonObjectAccessor.of(json, "StartResharding");
     var shards = fields.optional("shard_number", JsonValueConverters::u32);
     if (shards != null && (shards < 1 || shards > ReshardingRules.MAX_SHARDS)) {
-      at.member("shard_number")
-          .report(
-              "value %s invalid, must be from 1 to %d"
-                  .formatted(Integer.toUnsignedString(shards), ReshardingRules.MAX_SHARDS));
+      at.member("shard_number").report("must be from 1 to " + ReshardingRules.MAX_SHARDS);
     }
     var up =
         shards == null

@@ -50,6 +50,17 @@ public final class ShardBalancerJson {
                   one.field("why", planned.step().why()).field("automatic", planned.automatic());
                 });
           }
+          for (var split : report.splits()) {
+            JsonObjectWriter.object(
+                out,
+                one ->
+                    one.field("action", "start_resharding")
+                        .field("collection", split.collection())
+                        .field("shard_number", split.shardNumber())
+                        .optional("shard_key", split.key())
+                        .field("why", split.why())
+                        .field("automatic", report.auto() == BalanceMode.ON));
+          }
           out.writeEndArray();
           out.writeArrayFieldStart("draining");
           for (var peer : report.draining().entrySet()) {

@@ -1,8 +1,10 @@
 package io.sampo.cluster.data.collection.change;
 
+import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.collection.api.ReshardingChange;
+import io.sampo.cluster.operations.balance.BalancerState;
 import io.sampo.cluster.operations.upkeep.NewShardHeapCheck;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.RejectedException;
@@ -19,6 +21,7 @@ import java.util.function.Supplier;
  * @param isAllowed true if resharding is enabled
  */
 public record ReshardingAdmission(
+    Catalog catalog,
     ClusterMembershipView peers,
     NewShardHeapCheck capacity,
     Supplier<UUID> ids,
@@ -38,6 +41,7 @@ public record ReshardingAdmission(
             peers.known(),
             peers.alive(),
             draining,
+            BalancerState.zones(catalog.state()),
             Objects.requireNonNullElseGet(start.uuid(), ids));
     if (command.up()) {
       capacity.check(entry.config().params(), command.placement());

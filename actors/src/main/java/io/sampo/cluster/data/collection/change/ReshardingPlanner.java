@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the coordinator command that starts resharding. Has no side effects. */
@@ -24,7 +25,8 @@ final class ReshardingPlanner {
 
   /**
    * Validates the request and places each new shard on the peers with the fewest replicas of the
-   * collection. If too few peers are alive, offline peers get their replicas when they return.
+   * collection, in different zones where possible. If too few peers are alive, offline peers get
+   * their replicas when they return.
    *
    * @param known all peers of the cluster
    * @param alive the peers that are currently reachable
@@ -37,6 +39,7 @@ final class ReshardingPlanner {
       List<PeerId> known,
       List<PeerId> alive,
       Set<PeerId> draining,
+      Function<PeerId, String> zone,
       UUID name) {
     var shards = ReshardingRules.shards(entry, start.key());
     int target = start.target(shards.size());
@@ -64,7 +67,12 @@ final class ReshardingPlanner {
     var placement =
         up
             ? place(
-                entry, target - shards.size(), replicationFactor(entry, start), known, preference)
+                entry,
+                target - shards.size(),
+                replicationFactor(entry, start),
+                known,
+                preference,
+                zone)
             : List.of(holder(entry, wanted, shards.get(target)));
     var resize =
         new StartResharding.Resize(shards.size(), target, placement.stream().skip(1).toList());
@@ -77,26 +85,35 @@ final class ReshardingPlanner {
         start.shardNumber() == null ? null : resize);
   }
 
-  /** Returns the peers of each new shard. Among equally preferred peers, the emptiest win. */
+  /** Returns the peers of each new shard. Preference counts first, then zones, then load. */
   private static List<List<PeerId>> place(
       CollectionEntry entry,
       int shards,
       int replicas,
       List<PeerId> known,
-      Comparator<PeerId> preference) {
+      Comparator<PeerId> preference,
+      Function<PeerId, String> zone) {
     var load = new HashMap<Long, Integer>();
     entry
         .shards()
         .values()
         .forEach(states -> states.keySet().forEach(peer -> load.merge(peer, 1, Integer::sum)));
+    var inZone = new HashMap<String, Integer>();
     var order =
         preference
+            .thenComparingInt(peer -> inZone.getOrDefault(zone.apply(peer), 0))
             .thenComparingInt(peer -> load.getOrDefault(peer.value(), 0))
             .thenComparingLong(PeerId::value);
     var placement = new ArrayList<List<PeerId>>();
     while (placement.size() < shards) {
-      var holders = known.stream().sorted(order).limit(replicas).toList();
-      holders.forEach(peer -> load.merge(peer.value(), 1, Integer::sum));
+      var holders = new ArrayList<PeerId>();
+      inZone.clear();
+      while (holders.size() < Math.min(replicas, known.size())) {
+        var next = known.stream().filter(peer -> !holders.contains(peer)).min(order).orElseThrow();
+        holders.add(next);
+        load.merge(next.value(), 1, Integer::sum);
+        inZone.merge(zone.apply(next), 1, Integer::sum);
+      }
       placement.add(holders);
     }
     return placement;

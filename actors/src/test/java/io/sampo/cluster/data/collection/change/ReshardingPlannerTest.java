@@ -29,7 +29,8 @@ class ReshardingPlannerTest {
     var peers = List.of(new PeerId(1), new PeerId(2), new PeerId(3));
     var start = new ReshardingChange.Start(true, null, null, null, ShardKeyFixtures.A);
 
-    var command = ReshardingPlanner.command(entry, start, peers, peers, Set.of(), new UUID(1, 1));
+    var command =
+        ReshardingPlanner.command(entry, start, peers, peers, Set.of(), _ -> "", new UUID(1, 1));
 
     assertThat(command.peers()).containsExactly(new PeerId(3), new PeerId(1));
   }
@@ -42,6 +43,7 @@ class ReshardingPlannerTest {
         peers,
         peers,
         Set.of(),
+        _ -> "",
         new UUID(1, 1));
   }
 
@@ -63,5 +65,25 @@ class ReshardingPlannerTest {
     assertThatThrownBy(
             () -> fromTwoShards(new ReshardingChange.Start(up, target, null, null, null)))
         .hasMessageContaining(error);
+  }
+
+  @Test
+  void theReplicasOfEachNewShardAreInDifferentZones() {
+    var key = ShardKeyFixtures.key(ShardKeyFixtures.A, ReplicaState.ACTIVE, List.of(List.of(1, 2)));
+    var entry = ShardKeyFixtures.after(ShardingMethod.CUSTOM, List.of(key));
+    var alone = new PeerId(1);
+    var peers = List.of(alone, new PeerId(2), new PeerId(3));
+
+    var command =
+        ReshardingPlanner.command(
+            entry,
+            ReshardingChange.Start.to(4, ShardKeyFixtures.A),
+            peers,
+            peers,
+            Set.of(),
+            peer -> peer.equals(alone) ? "a" : "b",
+            new UUID(1, 1));
+
+    assertThat(command.placement()).hasSize(3).allMatch(holders -> holders.contains(alone));
   }
 }
