@@ -15,6 +15,7 @@ import io.sampo.http.routes.RestResponse;
 import io.sampo.http.routes.Route;
 import io.sampo.http.routes.Router;
 import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.MissingShards;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
@@ -146,12 +147,15 @@ final class RequestHandler {
       return match.variables().get("collection_name");
     }
 
+    private @Nullable String header(String name) {
+      return request.getHeader(name).map(HttpHeader::value).orElse(null);
+    }
+
     CompletionStage<RestResponse> answer(byte[] body, MultipartUpload upload) {
       var given = request.entity().getContentType();
       var contentType =
           given.equals(ContentTypes.NO_CONTENT_TYPE) ? "" : given.mediaType().toString();
-      var affinity =
-          request.getHeader(ReadOptions.AFFINITY_HEADER).map(HttpHeader::value).orElse(null);
+
       return match
           .route()
           .endpoint()
@@ -161,7 +165,8 @@ final class RequestHandler {
                   target.query(),
                   contentType,
                   rights,
-                  affinity,
+                  header(ReadOptions.AFFINITY_HEADER),
+                  header(MissingShards.ALLOW_HEADER),
                   body,
                   upload,
                   usage,

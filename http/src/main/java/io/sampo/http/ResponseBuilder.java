@@ -8,6 +8,7 @@ import io.sampo.http.routes.RestResponse;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UsageAccount;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.apache.pekko.NotUsed;
@@ -50,7 +51,14 @@ record ResponseBuilder(LongSupplier nanoClock, @Nullable UsageAccount usage) {
                 body.write(out);
                 end(start, out);
               });
-      case RestResponse.Pages(var first, var memory) -> paged(request, first, memory, start);
+      case RestResponse.Pages(var first, var memory, var missing) ->
+          paged(
+              request,
+              missing == null
+                  ? first
+                  : first.then(JsonPageWriter.of(out -> partial(missing.ids(), out))),
+              memory,
+              start);
       case RestResponse.Bare(var body) -> json(request, 200, body);
       case RestResponse.Accepted() ->
           json(
@@ -111,6 +119,15 @@ record ResponseBuilder(LongSupplier nanoClock, @Nullable UsageAccount usage) {
         ? response.withEntity(
             HttpEntities.createCloseDelimited(entity.getContentType(), entity.getDataBytes()))
         : response;
+  }
+
+  private static void partial(List<Integer> missing, JsonGenerator out) throws IOException {
+    out.writeBooleanField("partial", !missing.isEmpty());
+    out.writeArrayFieldStart("missing_shards");
+    for (int shard : missing) {
+      out.writeNumber(shard);
+    }
+    out.writeEndArray();
   }
 
   /** Writes the status, time and usage fields that follow the result, and closes the object. */

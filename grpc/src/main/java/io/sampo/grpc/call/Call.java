@@ -1,6 +1,7 @@
 package io.sampo.grpc.call;
 
 import io.sampo.cluster.data.access.Rights;
+import io.sampo.storage.model.MissingShards;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UsageAccount;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeout the {@code grpc-timeout} header, or {@code null}
  * @param userAgent the {@code user-agent} header, or {@code null}
  * @param affinity the key that routes related reads to the same replicas, or {@code null}
+ * @param missing collects unavailable shards, or {@code null} if results must be complete
  * @param usage collects hardware usage, or {@code null} if usage reporting is off
  * @param memory the reservation of this call, which already covers its message
  */
@@ -23,6 +25,7 @@ public record Call<Q>(
     @Nullable Duration timeout,
     @Nullable String userAgent,
     @Nullable String affinity,
+    @Nullable MissingShards missing,
     long startedNanos,
     LongSupplier clock,
     @Nullable UsageAccount usage,
@@ -35,12 +38,21 @@ public record Call<Q>(
 
   Call<Q> chargedTo(UsageAccount account) {
     return new Call<>(
-        message, rights, timeout, userAgent, affinity, startedNanos, clock, account, memory);
+        message,
+        rights,
+        timeout,
+        userAgent,
+        affinity,
+        missing,
+        startedNanos,
+        clock,
+        account,
+        memory);
   }
 
   /** Returns this call with its message replaced by {@code part}. */
   public <P> Call<P> withMessage(P part) {
     return new Call<>(
-        part, rights, timeout, userAgent, affinity, startedNanos, clock, usage, memory);
+        part, rights, timeout, userAgent, affinity, missing, startedNanos, clock, usage, memory);
   }
 }

@@ -8,6 +8,7 @@ import io.sampo.cluster.data.access.Rights;
 import io.sampo.cluster.data.response.ResponseMemoryReleaser;
 import io.sampo.storage.memory.AllocationCharger;
 import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.MissingShards;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -30,7 +31,6 @@ import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.Trailer;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +42,6 @@ import org.jspecify.annotations.Nullable;
 final class UnaryEndpoint<Q, A extends MessageLite> implements GrpcCallHandler {
   private static final String GZIP = "gzip";
   private static final HttpHeader GZIPPED = RawHeader.create("grpc-encoding", GZIP);
-  private static final Trailer DONE =
-      Trailer.create().addHeader(RawHeader.create(EndpointContext.STATUS, "0"));
 
   /** How long a client may stall in mid-request before the call fails and frees its memory. */
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
@@ -113,7 +111,7 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements GrpcCallHandler {
         .thenCompose(allowed -> serve(allowed, collection))
         .thenApply(
             message -> {
-              var response = response(message, gzip, call.memory());
+              var response = response(message, gzip, call);
               record(request, Status.Code.OK.value(), call.startedNanos(), collection);
               return response;
             })
@@ -241,6 +239,9 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements GrpcCallHandler {
         GrpcTimeoutHeader.of(request),
         header(request, "user-agent"),
         header(request, ReadOptions.AFFINITY_HEADER),
+        method.access() == RequiredAccess.READ
+            ? MissingShards.ifAllowed(header(request, MissingShards.ALLOW_HEADER))
+            : null,
         startedNanos,
         context.clock(),
         null,
@@ -251,15 +252,15 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements GrpcCallHandler {
     return request.getHeader(name).map(HttpHeader::value).orElse(null);
   }
 
-  private static HttpResponse response(MessageLite message, boolean gzip, Reservation memory) {
+  private static HttpResponse response(MessageLite message, boolean gzip, Call<?> call) {
     int size = message.getSerializedSize();
     if (size > ResponseMemoryReleaser.MAX_UNTRACKED_BYTES) {
-      memory.grow(gzip ? 2L * size : size);
+      call.memory().grow(gzip ? 2L * size : size);
     }
     var response =
         HttpResponse.create()
             .withEntity(HttpEntities.create(EndpointContext.GRPC, GrpcFrameCodec.of(message, gzip)))
-            .addAttribute(AttributeKeys.trailer, DONE);
+            .addAttribute(AttributeKeys.trailer, SuccessTrailer.of(call.missing()));
     return gzip ? response.addHeader(GZIPPED) : response;
   }
 

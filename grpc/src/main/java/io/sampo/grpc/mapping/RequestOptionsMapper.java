@@ -39,7 +39,8 @@ public final class RequestOptionsMapper {
             call.affinity(),
             call.rights().readable())
         .chargedTo(call.usage())
-        .reserving(call.memory());
+        .reserving(call.memory())
+        .partial(call.missing());
   }
 
   private static Consistency consistency(Points.ReadConsistency consistency) {

@@ -141,7 +141,8 @@ public final class PointRoutes {
       Finder<Q, A> finder,
       Function<A, JsonPageWriter> writer) {
     var collection = RequestParamParser.collection(call);
-    var options = RequestParamParser.readOptions(call);
+    var options =
+        RequestParamParser.readOptions(call).partial(RequestParamParser.missingShards(call));
     var request = RequestBodyParser.read(call, form);
     return pages(finder.find(collection, request, options).thenApply(writer), options);
   }
@@ -175,7 +176,7 @@ public final class PointRoutes {
   static CompletionStage<RestResponse> pages(
       CompletionStage<JsonPageWriter> result, ReadOptions options) {
     var memory = options.memory();
-    return result.thenApply(first -> new RestResponse.Pages(first, memory));
+    return result.thenApply(first -> new RestResponse.Pages(first, memory, options.missing()));
   }
 
   private CompletionStage<RestResponse> get(RestCall call) {

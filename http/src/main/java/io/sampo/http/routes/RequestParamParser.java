@@ -9,6 +9,7 @@ import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.http.json.request.SnapshotRecoveryReader;
 import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.MissingShards;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ReadOptions.Consistency;
@@ -123,6 +124,14 @@ final class RequestParamParser {
             call.rights().readable())
         .chargedTo(call.usage())
         .reserving(call.memory());
+  }
+
+  /** Returns a collector if the client allows partial results. The query overrides the header. */
+  static @Nullable MissingShards missingShards(RestCall call) {
+    if (call.query().containsKey("allow_partial")) {
+      return bool(call, "allow_partial") ? MissingShards.create() : null;
+    }
+    return MissingShards.ifAllowed(call.allowPartial());
   }
 
   /** Returns a boolean query parameter, false by default. */

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param contentType media type of the body without parameters, or empty
  * @param rights the client's permissions
  * @param affinity routing key that selects the replicas for a read, or {@code null}
+ * @param allowPartial value of the header that allows partial results, or {@code null}
  * @param body empty if the endpoint takes no body or a multipart form
  * @param usage collects hardware usage, or {@code null} if it is not reported
  * @param memory the request's reservation, which already covers the body
@@ -26,6 +27,7 @@ public record RestCall(
     String contentType,
     Rights rights,
     @Nullable String affinity,
+    @Nullable String allowPartial,
     byte[] body,
     MultipartUpload upload,
     @Nullable UsageAccount usage,
@@ -43,6 +45,7 @@ public record RestCall(
         contentType,
         Rights.ALL,
         affinity,
+        null,
         body,
         MultipartUpload.NONE,
         null,

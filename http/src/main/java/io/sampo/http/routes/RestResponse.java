@@ -3,7 +3,9 @@ package io.sampo.http.routes;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.http.json.JsonPageWriter;
 import io.sampo.http.json.JsonValueWriter;
+import io.sampo.storage.model.MissingShards;
 import io.sampo.storage.model.Reservation;
+import org.jspecify.annotations.Nullable;
 
 /** The successful response of a REST endpoint. */
 public sealed interface RestResponse {
@@ -14,8 +16,15 @@ public sealed interface RestResponse {
    * The result of a read, streamed into the standard envelope page by page.
    *
    * @param memory the request's reservation, charged for the JSON of one page
+   * @param missing the shards that the result lacks, known after its last page; may be null
    */
-  record Pages(JsonPageWriter first, Reservation memory) implements RestResponse {}
+  record Pages(JsonPageWriter first, Reservation memory, @Nullable MissingShards missing)
+      implements RestResponse {
+    /** Creates a result that cannot be partial. */
+    public Pages(JsonPageWriter first, Reservation memory) {
+      this(first, memory, null);
+    }
+  }
 
   /** JSON without the standard envelope. */
   record Bare(JsonValueWriter body) implements RestResponse {}

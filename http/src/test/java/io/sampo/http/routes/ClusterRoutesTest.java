@@ -327,6 +327,7 @@ class ClusterRoutesTest {
             contentType,
             rights,
             null,
+            null,
             body.getBytes(UTF_8),
             MultipartUpload.NONE,
             null,

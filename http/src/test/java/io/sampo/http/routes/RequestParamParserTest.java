@@ -3,6 +3,7 @@ package io.sampo.http.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.storage.model.MissingShards;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ReadOptions.Consistency;
 import io.sampo.storage.model.WriteOptions;
@@ -71,6 +72,17 @@ class RequestParamParserTest {
                 + " \":\" char]");
     assertThatThrownBy(() -> RequestParamParser.collection(path("collection_name", "a/b")))
         .hasMessageContaining("cannot contain \"/\" char");
+  }
+
+  @Test
+  void readsArePartialOnlyOnRequest() {
+    assertThat(RequestParamParser.missingShards(query())).isNull();
+    assertThat(RequestParamParser.missingShards(query("allow_partial", "false"))).isNull();
+    assertThat(RequestParamParser.missingShards(query("allow_partial", "true"))).isNotNull();
+    assertThat(MissingShards.ifAllowed("False")).isNull();
+    assertThat(MissingShards.ifAllowed("True")).isNotNull();
+    assertThatThrownBy(() -> MissingShards.ifAllowed("1"))
+        .hasMessageContaining("`true` or `false`");
   }
 
   @Test
