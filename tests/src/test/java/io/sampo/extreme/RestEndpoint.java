@@ -18,11 +18,11 @@ record RestEndpoint(String method, String path, JsonNode operation, ApiSchemas s
 
   /**
    * Routes that take a URL or an archive, which {@link SnapshotRoundTrip} covers with the node's
-   * own, and those that need a cluster or would block all writes.
+   * own, and those that need a cluster, would block all writes or would start recurring work.
    */
   private static final Pattern EXCLUDED =
       Pattern.compile(
-          ".*(recover|upload|restore|partial|cleanup|cluster/telemetry).*|(PUT|POST|DELETE) .*(cluster|quotas|logger).*");
+          ".*(recover|upload|restore|partial|cleanup|cluster/telemetry).*|(PUT|POST|DELETE) .*(cluster|quotas|logger|schedules).*");
 
   private static final Pattern POINT_READ =
       Pattern.compile(

@@ -86,7 +86,8 @@ final class HistoryRound {
     leaving.ifPresent(staying::remove);
     var backups = new RoundBackups(round.collection);
     round.attempt(backups::schedule);
-    return round.run(staying, () -> round.operate(leaving), () -> round.restoreEach(backups));
+    return round.run(
+        staying, () -> round.operate(leaving, backups), () -> round.restoreEach(backups));
   }
 
   /**
@@ -114,11 +115,12 @@ final class HistoryRound {
     }
   }
 
-  private void operate(Optional<Peer> leaving) throws InterruptedException {
+  private void operate(Optional<Peer> leaving, RoundBackups backups) throws InterruptedException {
     try (operator) {
       operator.start(leaving);
       nemesis.injectFaults(settings.length());
     }
+    backups.suspend();
     operator.awaitDrain();
   }
 

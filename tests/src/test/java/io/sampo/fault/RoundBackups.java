@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** The scheduled backups of a round, in a store that all peers share. */
 final class RoundBackups {
   private static final Duration LIMIT = HistoryRound.HANG_LIMIT;
-  private static final int INTERVAL_SECONDS = 10;
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
 
   /** Covers the rounding of times to milliseconds. */
   private static final long ROUNDING_NANOS = Duration.ofMillis(2).toNanos();
@@ -36,13 +36,23 @@ final class RoundBackups {
 
   void schedule() {
     compareClocks();
+    setInterval(INTERVAL);
+  }
+
+  /** Keeps the number of backups independent of how long the cluster takes to recover. */
+  void suspend() {
+    setInterval(Duration.ofDays(365));
+  }
+
+  private void setInterval(Duration interval) {
     var body =
         "{\"collections\": [\"%s\"], \"interval_sec\": %d, \"keep_last\": 1000}"
-            .formatted(collection.name(), INTERVAL_SECONDS);
+            .formatted(collection.name(), interval.toSeconds());
     cluster.awaitTrue(
         "a schedule",
         LIMIT,
-        () -> cluster.peer(0).send("PUT", schedulePath(), Optional.of(body), LIMIT).isOk());
+        () ->
+            cluster.peers().getLast().send("PUT", schedulePath(), Optional.of(body), LIMIT).isOk());
   }
 
   /** Deletes the schedule once it has made a backup, and returns all of its backups. */

@@ -52,8 +52,10 @@ public final class Soak {
       for (var peer : cluster.peers()) {
         prepare(peer, folder);
       }
+      cluster.peers().forEach(Peer::launch);
       System.out.printf(
-          "%d peers agree after %d ms%n", options.peers(), cluster.start().toMillis());
+          "%d peers agree after %d ms%n",
+          options.peers(), cluster.awaitAgreement(RESTART_LIMIT).toMillis());
       while (reports.size() < options.rounds()
           && System.nanoTime() - from < options.length().toNanos()) {
         round(cluster, folder);
