@@ -127,11 +127,15 @@ public record BalancerState(
   /** Returns a shard's target replica count. A replication factor change takes precedence. */
   Optional<Integer> replicaTarget(ReplicaId shard) {
     var own = orders.getOrDefault(shard.collection().toString(), Map.of()).get(shard);
-    return own != null
-        ? Optional.of(own)
-        : orders.values().stream()
-            .flatMap(order -> Optional.ofNullable(order.get(shard)).stream())
-            .max(Integer::compare);
+    if (own != null) {
+      return Optional.of(own);
+    }
+    // A loop, because after the loss of a zone this runs for every shard and every lost peer.
+    int most = 0;
+    for (var order : orders.values()) {
+      most = Math.max(most, order.getOrDefault(shard, 0));
+    }
+    return most == 0 ? Optional.empty() : Optional.of(most);
   }
 
   /** Returns true if target replica counts are stored for a collection UUID or peer id. */

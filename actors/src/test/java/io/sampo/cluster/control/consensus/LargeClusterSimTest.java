@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.control.consensus.LargeClusterSimulation.Peer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -45,6 +46,7 @@ class LargeClusterSimTest {
                   "failover",
                   DETECTION_LIMIT,
                   () -> cluster.agreesOnLiveness() && cluster.leader().isPresent()));
+      var reportedTenths = new HashSet<Integer>();
       report.accept(
           "replicas rebuilt: "
               + cluster.await(
@@ -52,7 +54,11 @@ class LargeClusterSimTest {
                   Duration.ofMinutes(10),
                   () -> {
                     cluster.balance();
-                    return cluster.catalog().countRebuiltOutside(zone) == shards;
+                    int rebuilt = cluster.catalog().countRebuiltOutside(zone);
+                    if (reportedTenths.add(10 * rebuilt / shards)) {
+                      report.accept("%d of %d shards rebuilt".formatted(rebuilt, shards));
+                    }
+                    return rebuilt == shards;
                   }));
       awaitVoters(cluster, 2, 3);
       report.accept("idle without the zone: " + idleTraffic(cluster));
