@@ -26,6 +26,9 @@ declare namespace Api {
     up: boolean;
     draining: boolean;
     listener: boolean;
+    voter: boolean;
+    read_latency_sec?: number | null;
+    slow: boolean;
     resources?: Resources | null;
   }
 
@@ -81,6 +84,7 @@ declare namespace Api {
   interface Resharding {
     direction: "up" | "down";
     shard_id: number;
+    shard_ids?: number[];
     stage: string;
     progress: Progress;
   }
@@ -106,12 +110,14 @@ declare namespace Api {
   }
 
   interface Step {
-    action: "replicate_shard" | "move_shard" | "drop_replica" | "remove_peer";
+    action: "replicate_shard" | "move_shard" | "drop_replica" | "remove_peer" | "start_resharding";
     collection?: string;
     shard_id?: number;
     from_peer_id?: number;
     to_peer_id?: number;
     peer_id?: number;
+    shard_number?: number;
+    shard_key?: Id;
     why: string;
     automatic: boolean;
   }
@@ -207,6 +213,29 @@ declare namespace Api {
   interface Backup extends Snapshot {
     collections: string[];
     added: number;
+    schedule?: string;
+  }
+
+  interface Verification {
+    shards: number;
+    files: number;
+  }
+
+  interface Schedule {
+    name: string;
+    collections: string[];
+    interval_sec: number;
+    offset_sec: number;
+    keep_last: number;
+    verify: boolean;
+  }
+
+  interface ScheduleStatus extends Schedule {
+    next_run_at: string;
+    age_sec: number;
+    overdue: boolean;
+    last_success_at?: string;
+    last_error?: string;
   }
 
   interface History {

@@ -1,8 +1,8 @@
 import { can } from "../api/access.js";
 import { path, request } from "../api/client.js";
-import { ask } from "../ui/dialog.js";
+import { ask, toast } from "../ui/dialog.js";
 import { select } from "../ui/fields.js";
-import { bytes, names } from "../ui/format.js";
+import { bytes, names, plural } from "../ui/format.js";
 import { button, card } from "../ui/widgets.js";
 import { deleteArchiveButton, useArchives } from "./archives.js";
 
@@ -29,13 +29,15 @@ export function Backups({ collections }) {
   return card(
     "Backups",
     can.manage() && collections.length > 0 && button("New backup", create, "primary"),
-    list("A backup is listed on the peer that made it, or on all peers if they share a bucket.", [
+    list("Make one now, or create a schedule.", [
       ["New data", (backup) => bytes(backup.added), "number"],
+      ["Schedule", (backup) => backup.schedule ?? "–"],
       ["Collections", (backup) => names(backup.collections, 3), "wide"],
       [
         "",
         (backup) =>
           can.manage() && [
+            button("Verify", () => verify(backup), "quiet"),
             button("Restore", () => restore(backup), "quiet"),
             deleteArchiveButton("/backups", "backup", backup.name),
           ],
@@ -43,6 +45,23 @@ export function Backups({ collections }) {
       ],
     ]),
   );
+}
+
+/** @param {Api.Backup} backup */
+function verify({ name, size }) {
+  ask({
+    title: "Verify backup",
+    text: `This reads all ${bytes(size)} of “${name}” to check that it can be restored. No collection changes.`,
+    verb: "Verify",
+    run: async () => {
+      /** @type {Api.Verification} */
+      const { shards, files } = await request("POST", path`/backups/${name}/verify`);
+      toast(
+        "good",
+        `The backup can be restored: ${plural(shards, "shard")} in ${plural(files, "file")}.`,
+      );
+    },
+  });
 }
 
 /** @param {Api.Backup} backup */

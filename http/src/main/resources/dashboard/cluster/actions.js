@@ -4,7 +4,7 @@ import { path, request } from "../api/client.js";
 import { asText, parse } from "../api/json.js";
 import { ask, showDetails } from "../ui/dialog.js";
 import { h, p } from "../ui/dom.js";
-import { select } from "../ui/fields.js";
+import { countInput, select } from "../ui/fields.js";
 import { bytes, count, plural } from "../ui/format.js";
 import { table } from "../ui/table.js";
 import { badge, button } from "../ui/widgets.js";
@@ -110,27 +110,29 @@ function drop({ overview, collection, shard: { shard_id, replicas }, replica: { 
 
 /** @param {Api.Collection} collection */
 export function reshard({ name, shards }) {
-  const keys = [
-    ...new Set(
-      shards.flatMap(({ shard_key }) => (shard_key == null ? [] : JSON.stringify(shard_key))),
-    ),
-  ];
+  const byKey = Map.groupBy(shards, ({ shard_key }) => JSON.stringify(shard_key ?? null));
   /** @type {[string, string][]} */
-  const directions = [["up", "Add a shard"]];
-  if (shards.length > 1) directions.push(["down", "Merge the last shard into the others"]);
+  const keys = [...byKey].map(([key, own]) => [key, `${key} (${plural(own.length, "shard")})`]);
+  const keyed = !byKey.has("null");
+  const [first = []] = byKey.values();
   ask({
     title: `Reshard ${name}`,
     text: `It has ${plural(shards.length, "shard")}. Reads and writes continue while points move.`,
     fields: [
-      select("Change", "direction", directions),
-      keys.length > 0 && select("Shard key", "key", keys),
+      keyed && select("Shard key", "key", keys),
+      countInput(
+        "New number of shards",
+        "shards",
+        2 * first.length,
+        "More or fewer. Each point moves at most once.",
+      ),
     ],
     verb: "Start resharding",
     run: (value) =>
       changeShards(name, {
         start_resharding: {
-          direction: value("direction"),
-          shard_key: keys.length > 0 ? parse(value("key")) : undefined,
+          shard_number: Number(value("shards")),
+          shard_key: keyed ? parse(value("key")) : undefined,
         },
       }),
     done: "Resharding has started.",

@@ -1,7 +1,7 @@
 import { can } from "../api/access.js";
 import { ask } from "../ui/dialog.js";
 import { div, li, p, span, ul } from "../ui/dom.js";
-import { bytes, duration, plural, words } from "../ui/format.js";
+import { bytes, duration, names, plural, words } from "../ui/format.js";
 import { usePages } from "../ui/table.js";
 import { bar, button, captioned, card } from "../ui/widgets.js";
 import { changeShards } from "./actions.js";
@@ -57,13 +57,14 @@ function tasksOf(overview, { name, transfers, resharding }) {
       abort: { abort_transfer: { shard_id, to_shard_id, from_peer_id: from, to_peer_id: to } },
     }));
   if (resharding) {
-    const { direction, shard_id, stage, progress } = resharding;
+    const { direction, shard_id, shard_ids, stage, progress } = resharding;
+    const shards = shard_ids ? `shards ${names(shard_ids.map(String), 8)}` : `shard ${shard_id}`;
     const step = RESHARDING_STAGES[stage] ?? words(stage);
     const migrating = stage === "MigratingPoints";
     tasks.unshift({
       collection: name,
       title: `Resharding ${name}`,
-      detail: `${direction === "up" ? "Adding" : "Removing"} shard ${shard_id} · ${step}`,
+      detail: `${direction === "up" ? "Adding" : "Removing"} ${shards} · ${step}`,
       // The counts and the time left cover only the migration.
       progress: migrating ? progress : { elapsed_sec: progress.elapsed_sec },
       abort: migrating && { abort_resharding: {} },

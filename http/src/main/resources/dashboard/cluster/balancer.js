@@ -1,5 +1,6 @@
 import { can } from "../api/access.js";
 import { request } from "../api/client.js";
+import { asText } from "../api/json.js";
 import { ask } from "../ui/dialog.js";
 import { li, p, ul } from "../ui/dom.js";
 import { loaded, useGet } from "../ui/resource.js";
@@ -13,9 +14,9 @@ const MODES = { off: "Off", plan: "Propose", on: "Automatic" };
 
 /** @type {Record<string, string>} */
 const EFFECTS = {
-  off: "No moves are proposed or made. Lost replicas are still rebuilt.",
-  plan: "Moves are proposed here, and made only when you run them.",
-  on: "Shards move by themselves, and replicas beyond the replication factor are dropped.",
+  off: "No moves or splits are proposed or made. Lost replicas are still rebuilt.",
+  plan: "Moves and splits are proposed here, and made only when you run them.",
+  on: "Shards move by themselves, and split above the size limit if one is set. Replicas beyond the replication factor are dropped.",
 };
 
 /**
@@ -63,11 +64,13 @@ function stepItem(overview, { action, collection, why, automatic, ...command }) 
   const shard = `shard ${command.shard_id} of ${collection}`;
   const route = `from ${peerName(overview, command.from_peer_id)} to ${peerName(overview, command.to_peer_id)}`;
   const peer = peerName(overview, command.peer_id);
+  const key = command.shard_key == null ? "" : `key ${asText(command.shard_key)} of `;
   const title = {
     move_shard: `Move ${shard} ${route}`,
     replicate_shard: `Copy ${shard} ${route}`,
     drop_replica: `Drop ${shard} from ${peer}`,
     remove_peer: `Remove ${peer}`,
+    start_resharding: `Split ${key}${collection} into ${command.shard_number} shards`,
   }[action];
   const reason = `Reason: ${withPeerNames(overview, why)}`;
   /** @param {string} name */

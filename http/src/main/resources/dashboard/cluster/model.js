@@ -1,4 +1,5 @@
 // What the overview means, as pure functions.
+import { plural } from "../ui/format.js";
 
 /** @param {Api.Peer} peer */
 const address = (peer) => peer.uri?.replace(/^\w+:\/\/|\/$/g, "") ?? "This node";
@@ -50,6 +51,15 @@ export function replicaCondition({ peers }, { state, peer_id }) {
     return { state: "Unreachable", tone: "warn" };
   if (state === "Listener") return { state, tone: "plain" };
   return { state, tone: state === "Active" ? "good" : "busy" };
+}
+
+/**
+ * Counts the peers that vote on metadata changes, and those of them that are up.
+ * @param {Api.Overview} overview
+ */
+export function voters({ peers }) {
+  const all = peers.filter((peer) => peer.voter);
+  return `${all.filter((peer) => peer.up).length} of ${plural(all.length, "voter")}`;
 }
 
 /** @param {Api.Collection} collection */

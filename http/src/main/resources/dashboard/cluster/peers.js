@@ -2,7 +2,7 @@ import { can } from "../api/access.js";
 import { path, request } from "../api/client.js";
 import { ask, attempt } from "../ui/dialog.js";
 import { div, h, p, span } from "../ui/dom.js";
-import { bytes, count, duration, plural } from "../ui/format.js";
+import { bytes, count, duration, plural, rounded } from "../ui/format.js";
 import { refresh } from "../ui/resource.js";
 import { badge, bar, button } from "../ui/widgets.js";
 import { peerName, replicasOf } from "./model.js";
@@ -21,6 +21,7 @@ export function peerCard(overview, peer) {
   const facts = [
     replicas,
     resources && `${count(resources.requests_per_sec)} req/s`,
+    peer.read_latency_sec != null && `reads ${rounded(1000 * peer.read_latency_sec, " ms")}`,
     resources && `up ${duration(resources.uptime_sec)}`,
   ];
   return h(
@@ -32,6 +33,7 @@ export function peerCard(overview, peer) {
       div(
         "row",
         !peer.up && badge("bad", "Down"),
+        peer.up && peer.slow && badge("warn", "Slow"),
         overview.distributed && [
           id === overview.leader && badge("busy", "Leader"),
           id === overview.coordinator && badge("plain", "Coordinator"),
@@ -42,7 +44,14 @@ export function peerCard(overview, peer) {
     ),
     p(
       "small muted",
-      [peer.zone, peer.version && `API ${peer.version}`, id].filter(Boolean).join(" · "),
+      [
+        overview.distributed && (peer.voter ? "Voter" : "Learner"),
+        peer.zone,
+        peer.version && `API ${peer.version}`,
+        id,
+      ]
+        .filter(Boolean)
+        .join(" · "),
     ),
     resources
       ? gauges(resources)

@@ -1,4 +1,5 @@
 import { routeTo } from "../app/router.js";
+import { useSchedules } from "../backups/schedules.js";
 import { welcome } from "../collections/empty.js";
 import { clusterProblems } from "../health/problems.js";
 import { div, h } from "../ui/dom.js";
@@ -7,19 +8,21 @@ import { badge, link, pageHeader, stat } from "../ui/widgets.js";
 import { Activity } from "./activity.js";
 import { Balancer } from "./balancer.js";
 import { Events } from "./events.js";
-import { peerName, peersByZone, replicaCondition, replicasOf } from "./model.js";
+import { peerName, peersByZone, replicaCondition, replicasOf, voters } from "./model.js";
 import { peerCard } from "./peers.js";
 import { ShardMap } from "./shard-map.js";
+/** @import { Problem } from "../health/problems.js" */
 
 /** @param {ViewProps} props */
 export function ClusterView({ overview }) {
+  const problems = clusterProblems(overview, useSchedules().data);
   return [
     pageHeader(
       "Cluster",
       overview.distributed
         ? `Live, as seen from ${peerName(overview, overview.peer_id)}`
         : "A single node, without replication",
-      verdict(overview),
+      verdict(problems),
     ),
     overview.collections.length === 0 ? welcome() : totals(overview),
     div(
@@ -35,9 +38,8 @@ export function ClusterView({ overview }) {
   ];
 }
 
-/** @param {Api.Overview} overview */
-function verdict(overview) {
-  const problems = clusterProblems(overview);
+/** @param {Problem[]} problems */
+function verdict(problems) {
   return link(
     problems[0]
       ? badge(problems[0].tone, plural(problems.length, "issue"))
@@ -54,11 +56,10 @@ function totals(overview) {
   const zones = new Set(peers.flatMap((peer) => peer.zone || []));
   return div(
     "stats",
-    stat(
-      "Peers up",
-      `${peers.filter((peer) => peer.up).length} / ${peers.length}`,
-      zones.size ? `in ${plural(zones.size, "zone")}` : "no zones are set",
-    ),
+    stat("Peers up", `${peers.filter((peer) => peer.up).length} / ${peers.length}`, [
+      overview.distributed && `${voters(overview)} · `,
+      zones.size ? plural(zones.size, "zone") : "no zones are set",
+    ]),
     stat(
       "Active replicas",
       `${count(active.length)} / ${count(replicas.length)}`,

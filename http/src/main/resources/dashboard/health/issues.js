@@ -1,6 +1,7 @@
 import { can } from "../api/access.js";
 import { request } from "../api/client.js";
 import { pretty } from "../api/json.js";
+import { useSchedules } from "../backups/schedules.js";
 import { withPeerNames } from "../cluster/model.js";
 import { Code } from "../ui/code.js";
 import { ask } from "../ui/dialog.js";
@@ -20,7 +21,8 @@ export function Issues({ overview }) {
   /** @type {Resource<{issues: Api.Issue[]}>} */
   const resource = useGet("/issues", 5000);
   const reported = resource.data?.issues.map((issue) => asProblem(overview, issue)) ?? [];
-  const [problems, pages] = usePages([...clusterProblems(overview), ...reported], 10);
+  const schedules = useSchedules().data;
+  const [problems, pages] = usePages([...clusterProblems(overview, schedules), ...reported], 10);
   const items = problems.map(({ tone, title, advice, action }) =>
     li("split", div(`dot ${tone}`, captioned(title, advice)), action),
   );

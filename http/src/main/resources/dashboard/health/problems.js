@@ -1,5 +1,5 @@
-import { failedReplicas, peerName } from "../cluster/model.js";
-import { count, names } from "../ui/format.js";
+import { failedReplicas, peerName, voters } from "../cluster/model.js";
+import { count, duration, names } from "../ui/format.js";
 
 /** @typedef {{tone: Tone, title: string, advice: string, action?: Child}} Problem */
 
@@ -7,10 +7,11 @@ import { count, names } from "../ui/format.js";
 const DISK_WARNING = 0.8;
 
 /**
- * Lists what the overview shows to be wrong, the worst first.
+ * Lists what the overview and the backup schedules show to be wrong, the worst first.
  * @param {Api.Overview} overview
+ * @param {Api.ScheduleStatus[]} schedules
  */
-export function clusterProblems(overview) {
+export function clusterProblems(overview, schedules = []) {
   /** @type {Problem[]} */
   const problems = [];
   /**
@@ -24,7 +25,7 @@ export function clusterProblems(overview) {
     report(
       "bad",
       "The cluster has no leader",
-      "Start or reconnect peers until a majority is up. Do not delete any storage.",
+      `This peer reaches ${voters(overview)}. Start or reconnect voters until a majority is up. Do not delete any storage.`,
     );
   }
   const failing = collections.filter((each) => each.status === "red").map((each) => each.name);
@@ -35,7 +36,7 @@ export function clusterProblems(overview) {
       "Start the peers that hold them, or restore a backup. A collection's page shows its errors.",
     );
   }
-  for (const { peer_id, up, resources } of peers) {
+  for (const { peer_id, up, slow, resources } of peers) {
     const name = peerName(overview, peer_id);
     const used = resources ? resources.disk_used_bytes / resources.disk_total_bytes : 0;
     if (!up)
@@ -43,6 +44,12 @@ export function clusterProblems(overview) {
         "warn",
         `Peer ${name} is down`,
         "Start it or check its network. If it is gone for good, drain it.",
+      );
+    if (up && slow)
+      report(
+        "warn",
+        `Peer ${name} serves reads slowly`,
+        "Reads prefer other replicas. Check its load, disk and network.",
       );
     if (used > DISK_WARNING)
       report(
@@ -60,6 +67,17 @@ export function clusterProblems(overview) {
       `Replicas are dead or unreachable in ${names(degraded, 5)}`,
       "They recover when their peer returns, or are rebuilt elsewhere after the grace period.",
     );
+  }
+  for (const { name, overdue, age_sec, last_error } of schedules) {
+    if (overdue || last_error)
+      report(
+        "warn",
+        overdue
+          ? `Schedule ${name} has made no backup for ${duration(age_sec)}`
+          : `The last backup of schedule ${name} failed`,
+        last_error ??
+          "Check that the cluster has a leader, and that a backup takes less than the interval.",
+      );
   }
   return problems;
 }

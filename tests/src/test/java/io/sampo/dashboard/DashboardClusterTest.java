@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -171,6 +172,36 @@ class DashboardClusterTest {
   }
 
   @Test
+  @Tag("long")
+  @Order(Order.DEFAULT + 1) // It leaves backups behind.
+  void aScheduleMakesABackupThatIsVerified() {
+    open("backups").shows("items").click("New schedule");
+    browser
+        .dialog()
+        .fill("name", "often")
+        .click("items")
+        .fill("interval", "0.0025")
+        .fill("keep", "50");
+    browser.confirm("Create");
+    var schedules = browser.region("Schedules").shows("often", "9 s", " ago").click("Change");
+    browser.dialog().fill("interval", "24").fill("offset", "3");
+    browser.confirm("Save");
+    assertThat(get("/backups/schedules").toString())
+        .contains(
+            "[\"items\"]", "\"interval_sec\":86400", "\"offset_sec\":10800", "\"keep_last\":50");
+    schedules.click("New schedule");
+    browser.dialog().fill("name", "often").click("Create").shows("already exists").click("Cancel");
+
+    browser.region("Backups").click("Verify");
+    browser.confirm("Verify");
+    browser.page().shows("The backup can be restored: 1 shard");
+
+    schedules.click("Delete");
+    browser.confirm("Delete schedule");
+    schedules.shows("No schedules yet");
+  }
+
+  @Test
   void healthShowsTrafficAndFixesAnIssue() {
     send("DELETE", "/issues", "");
     send(
@@ -244,7 +275,7 @@ class DashboardClusterTest {
 
   /** The last stage of resharding waits for the killed peer, so the page cannot miss it. */
   @Test
-  @Order(Order.DEFAULT + 1)
+  @Order(Order.DEFAULT + 2)
   void aKilledPeerAndAReshardingAreFollowedUntilAllReplicasAreActive() {
     var shards = shardsOf("items");
     cluster.peer(2).kill();
@@ -267,7 +298,7 @@ class DashboardClusterTest {
   }
 
   @Test
-  @Order(Order.DEFAULT + 2)
+  @Order(Order.DEFAULT + 3)
   void balancingIsSwitchedAndAPeerIsDrained() {
     var page = open("cluster");
     browser.region("Balancing").click("Off");
@@ -276,7 +307,7 @@ class DashboardClusterTest {
 
     browser.region("Peer " + name(2)).click("Drain");
     browser.confirm("Drain and remove");
-    page.shows("Peers up\n2 / 2");
+    page.shows("Peers up\n2 / 2", "Voter");
     browser.region("Recent events").shows("removed");
     assertThat(get("/cluster").path("peers")).hasSize(2);
   }
