@@ -10,10 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.openqa.selenium.By;
-import org.openqa.selenium.ElementNotInteractableException;
 import org.openqa.selenium.Keys;
-import org.openqa.selenium.NoSuchElementException;
-import org.openqa.selenium.StaleElementReferenceException;
+import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.logging.LogEntry;
@@ -31,6 +29,22 @@ final class Browser implements AutoCloseable {
   static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(6);
 
   private static final Duration POLL = Duration.ofMillis(100);
+
+  /**
+   * Clicks an element if it is enabled and not covered. WebDriver's own click takes several steps,
+   * and silently misses if polled data moves the element in between.
+   */
+  private static final String CLICK =
+      """
+      const [element] = arguments;
+      element.scrollIntoView({block: 'center', inline: 'center', behavior: 'instant'});
+      const box = element.getClientRects()[0];
+      const hit = box && document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2);
+      if (!hit || !element.contains(hit) || element.disabled) return false;
+      element.focus();
+      element.click();
+      return true;
+      """;
 
   private final ChromeDriver driver;
 
@@ -77,6 +91,14 @@ final class Browser implements AutoCloseable {
         });
   }
 
+  private void clickOn(WebElement element) {
+    if (element.getTagName().equals("option")) {
+      element.click(); // selects it without the mouse
+    } else {
+      assertThat(driver.executeScript(CLICK, element)).as("clickable").isEqualTo(true);
+    }
+  }
+
   /** Sends keys to the focused element. */
   void press(CharSequence... keys) {
     for (var key : keys) {
@@ -110,10 +132,8 @@ final class Browser implements AutoCloseable {
       try {
         step.run();
         return;
-      } catch (AssertionError
-          | NoSuchElementException
-          | StaleElementReferenceException
-          | ElementNotInteractableException e) {
+      } catch (AssertionError | WebDriverException e) {
+        // Chromium reports an element of a reloaded page as an unknown error, not as a stale one.
         if (System.nanoTime() > deadline) {
           throw new AssertionError("Timed out on this page:\n" + page().text(), e);
         }
@@ -140,7 +160,7 @@ final class Browser implements AutoCloseable {
       var control =
           "//*[self::button or self::a or self::option]"
               + "[.=\"%1$s\" or @aria-label=\"%1$s\" or .//*[.=\"%1$s\"]]".formatted(label);
-      await(() -> find(control).click());
+      await(() -> clickOn(find(control)));
       return this;
     }
 
