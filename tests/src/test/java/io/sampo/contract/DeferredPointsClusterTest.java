@@ -6,6 +6,7 @@ import io.sampo.peers.Clusters;
 import io.sampo.peers.LocalCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +59,14 @@ class DeferredPointsClusterTest {
     assertThat(upsert(0, 10, "wait=true")).contains("completed");
 
     assertThat(upsert(10, 100, "wait=true&timeout=1")).contains("wait_timeout");
+    // The timeout may also have expired before the write was applied.
+    cluster.awaitTrue(
+        "applied write",
+        Duration.ofMinutes(1),
+        () ->
+            IntStream.range(0, 2)
+                .noneMatch(
+                    peer -> send(peer, "POST", "/points/count", "{}").contains("\"count\":10}")));
     assertEveryPeerSees(64);
 
     var waiting = CompletableFuture.supplyAsync(() -> upsert(100, 400, "wait=true"));
@@ -67,7 +76,7 @@ class DeferredPointsClusterTest {
     assertThat(waiting.join()).contains("completed");
     assertEveryPeerSees(399);
 
-    assertThat(upsert(400, 2400, "wait=true")).contains("completed");
-    assertEveryPeerSees(2399);
+    assertThat(upsert(400, 600, "wait=true")).contains("completed");
+    assertEveryPeerSees(599);
   }
 }

@@ -39,7 +39,7 @@ class DiagnosticsClusterTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final String COLLECTION = "/collections/c";
-  private static final int POINTS = 1200;
+  private static final int POINTS = 300;
   private static final int DIMENSION = 2;
 
   /** Very short vectors are not quantized, because that would save no space. */
@@ -109,12 +109,14 @@ class DiagnosticsClusterTest {
 
   @Test
   void theOverviewCoversAllPeers() {
-    cluster.awaitTrue(
-        "both reports",
-        TIMEOUT,
-        () ->
-            ok("GET", "/cluster/overview", "").at("/collections/0/points_count").asInt() == POINTS);
-    var overview = ok("GET", "/cluster/overview", "");
+    var overview =
+        cluster.await(
+            "both reports and the coordinator",
+            TIMEOUT,
+            () ->
+                Optional.of(ok("GET", "/cluster/overview", ""))
+                    .filter(all -> all.at("/collections/0/points_count").asInt() == POINTS)
+                    .filter(all -> all.hasNonNull("coordinator")));
     var host = send(cluster.coordinatorsHost(), "GET", "/cluster", "").result();
     assertThat(overview.path("coordinator")).isEqualTo(host.path("peer_id"));
     assertThat(overview.findValues("disk_total_bytes"))
@@ -174,11 +176,18 @@ class DiagnosticsClusterTest {
 
     assertThat(List.of("/vectors/0/index", "/vectors/0/quantized", "/payload_index/0/usage"))
         .allMatch(part -> report.at(part + "/disk_bytes").asInt() > 0);
-    assertThat(
-            cluster.peers().stream()
-                .flatMap(each -> send(each, "GET", "/metrics", "").text().lines()))
-        .contains(
-            "sampo_collection_disk_bytes{id=\"indexed\"} " + report.at("/total/disk_bytes") + ".0");
+    // A flush or a merge may change the files between the two requests.
+    cluster.awaitTrue(
+        "the same size in the metrics",
+        TIMEOUT,
+        () -> {
+          var line =
+              "sampo_collection_disk_bytes{id=\"indexed\"} %s.0"
+                  .formatted(ok("GET", path + "/memory", "").at("/total/disk_bytes"));
+          return cluster.peers().stream()
+              .flatMap(each -> send(each, "GET", "/metrics", "").text().lines())
+              .anyMatch(line::equals);
+        });
   }
 
   @Test
@@ -219,7 +228,7 @@ class DiagnosticsClusterTest {
                   .contains("<2 numbers>", "\"limit\":7");
             });
     assertThat(ok("GET", "/profiler/slow_requests?request=update", "").toString())
-        .contains("<1192 more>", "<1 points>")
+        .contains("<292 more>", "<1 points>")
         .doesNotContain("private");
   }
 

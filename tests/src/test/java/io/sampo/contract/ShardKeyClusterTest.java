@@ -8,6 +8,7 @@ import static io.qdrant.client.VectorsFactory.vectors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Status;
@@ -56,10 +57,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -104,8 +108,15 @@ class ShardKeyClusterTest {
     clients.forEach(QdrantClient::close);
   }
 
-  @Test
-  void keysHaveShardsOfTheirOwnThatOutliveAPeersDeath() {
+  /** Rejected requests change nothing, so both tests can share a cluster. */
+  @TestFactory
+  Stream<DynamicTest> shardKeys() {
+    return Stream.of(
+        dynamicTest("rejections", this::rejectionsHaveTheCodesAndTextsOfQdrant),
+        dynamicTest("loss of a peer", this::keysHaveShardsOfTheirOwnThatOutliveAPeersDeath));
+  }
+
+  private void keysHaveShardsOfTheirOwnThatOutliveAPeersDeath() {
     var first = clients.getFirst();
     assertThat(done(first.listShardKeysAsync(NAME))).isEmpty();
     assertThat(rejection(() -> upsert(first, 0, 1, ShardKeySelector.getDefaultInstance())))
@@ -273,8 +284,7 @@ class ShardKeyClusterTest {
     }
   }
 
-  @Test
-  void rejectionsHaveTheCodesAndTextsOfQdrant() {
+  private void rejectionsHaveTheCodesAndTextsOfQdrant() {
     var client = clients.getFirst();
     var unknown = CreateShardKey.newBuilder().setShardKey(RED).addPlacement(4).build();
     var failure =

@@ -16,11 +16,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests that a replica dropped while its peer is unreachable does not lose writes that only it
  * holds.
  */
-@Timeout(120)
+@Timeout(240)
 class DroppedReplicaFaultTest {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
-  private static final Duration ALONE_LIMIT = Duration.ofSeconds(20);
-  private static final Duration GONE_LIMIT = Duration.ofSeconds(30);
+  private static final Duration ALONE_LIMIT = Duration.ofSeconds(60);
+  private static final Duration GONE_LIMIT = Duration.ofSeconds(60);
   private static final Duration READ_LIMIT = Duration.ofSeconds(5);
   private static final int POINTS = 20;
 

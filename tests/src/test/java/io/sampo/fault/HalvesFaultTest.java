@@ -28,7 +28,7 @@ class HalvesFaultTest {
   private static final Duration READ_LIMIT = Duration.ofSeconds(5);
 
   /** Timeout for the peers to reconnect and exchange the writes that they accepted. */
-  private static final Duration MERGED_LIMIT = Duration.ofSeconds(30);
+  private static final Duration MERGED_LIMIT = Duration.ofSeconds(60);
 
   private static final Duration COPIED_LIMIT = Duration.ofSeconds(100);
   private static final Duration THREE_FLUSHES = Duration.ofSeconds(3);

@@ -27,10 +27,9 @@ class HistoryFaultTest {
   void threePeersLoseNoWriteAndResurrectNoPoint() throws InterruptedException {
     var cluster = clusters.cuttable(3);
     cluster.start();
-    var reports = new ArrayList<RoundReport>();
-    reports.add(round(cluster, 0, 2, 1));
-    reports.add(round(cluster, 3, 3, 2));
-    assertThat(reports).as("rerun with -Dseed=%d", seed).allMatch(RoundReport::isWell);
+    assertThat(round(cluster, 3, 3, 2))
+        .as("rerun with -Dseed=%d", seed)
+        .matches(RoundReport::isWell);
   }
 
   @Test
@@ -39,6 +38,7 @@ class HistoryFaultTest {
     var cluster = clusters.cuttable(3);
     cluster.start();
     var reports = new ArrayList<RoundReport>();
+    reports.add(round(cluster, 0, 2, 1));
     reports.add(round(cluster, 1, 2, 2));
     reports.add(round(cluster, 2, 3, 1));
     assertThat(reports).as("rerun with -Dseed=%d", seed).allMatch(RoundReport::isWell);

@@ -58,7 +58,7 @@ public final class KillRounds {
     for (int i = 0; i < WRITERS; i++) {
       writers.add(new TrackingWriter(COLLECTION, i * 1_000L, seed + i));
     }
-    try (var server = SampoProcess.start(folder, SampoProcess.PRODUCTION)) {
+    try (var server = SampoProcess.start(folder)) {
       try (var client = client(server)) {
         create(client);
       }

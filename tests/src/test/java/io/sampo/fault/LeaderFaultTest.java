@@ -31,7 +31,7 @@ class LeaderFaultTest {
 
     leader.kill();
     var survivor = cluster.running().getFirst();
-    assertThat(survivor.create("meanwhile", Duration.ofSeconds(10))).matches(a -> a.isOk());
+    assertThat(survivor.create("meanwhile", READY_LIMIT)).matches(a -> a.isOk());
     cluster.awaitHealth();
 
     leader.start(READY_LIMIT);

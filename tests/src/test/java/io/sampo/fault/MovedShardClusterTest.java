@@ -25,7 +25,7 @@ class MovedShardClusterTest {
     cluster.start();
     var collection = ReplicatedCollection.create(cluster, 1, 1, 1);
     try (var load = ReplicaLoad.start(collection, cluster.peers())) {
-      for (int round = 0; round < 6; round++) {
+      for (int round = 0; round < 6 || load.reads() <= 100; round++) {
         var from = holder(collection);
         var to = cluster.peer((from.number() + 1 + round % 2) % 3);
         var asked = cluster.peer(round % 3);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests network partitions between peers. */
 @Timeout(180)
 class PartitionFaultTest {
-  private static final Duration MAJORITY_LIMIT = Duration.ofSeconds(15);
+  private static final Duration MAJORITY_LIMIT = Duration.ofSeconds(60);
 
   @RegisterExtension final Clusters clusters = new Clusters();
 

@@ -39,7 +39,7 @@ class QuorumFaultTest {
 
   private static void withoutMajority(LocalCluster cluster, Peer survivor) {
     var ledger = new CollectionLedger();
-    ledger.created("before", survivor.create("before", WRITE_LIMIT));
+    ledger.created("before", survivor.create("before", READY_LIMIT));
     var lost = cluster.peers().stream().filter(peer -> peer != survivor).toList();
 
     lost.forEach(Peer::kill);
@@ -96,7 +96,7 @@ class QuorumFaultTest {
   void twoOfThreeThatWereAllKilledAreEnough() {
     var cluster = clusters.direct(3);
     cluster.start();
-    assertThat(cluster.peer(0).create("kept", WRITE_LIMIT).isOk()).isTrue();
+    assertThat(cluster.peer(0).create("kept", READY_LIMIT).isOk()).isTrue();
 
     cluster.peers().forEach(Peer::kill);
     cluster.peer(1).launch();
@@ -113,7 +113,7 @@ class QuorumFaultTest {
   void aLoneSurvivorThatWasRestartedShowsWhatItKnows() {
     var cluster = clusters.direct(3);
     cluster.start();
-    assertThat(cluster.peer(0).create("kept", WRITE_LIMIT).isOk()).isTrue();
+    assertThat(cluster.peer(0).create("kept", READY_LIMIT).isOk()).isTrue();
     cluster.awaitSameCollections();
     var survivor = cluster.peer(2);
     var before = survivor.view().orElseThrow();

@@ -114,6 +114,11 @@ final class ReplicaLoad implements AutoCloseable {
     return writes.size();
   }
 
+  /** Returns the number of reads completed so far. */
+  int reads() {
+    return reads.size();
+  }
+
   /** Stops the clients after their current requests and returns the results. */
   Result end() {
     close();

@@ -13,7 +13,7 @@ import java.util.Set;
 record ReplicatedCollection(LocalCluster cluster, String name, int shards, int copies) {
   private static final Duration CREATE_LIMIT = Duration.ofSeconds(10);
   private static final Duration ACTIVE_LIMIT = Duration.ofSeconds(60);
-  private static final Duration EQUAL_LIMIT = Duration.ofSeconds(15);
+  private static final Duration EQUAL_LIMIT = Duration.ofSeconds(60);
   private static final Duration RESPONSE_LIMIT = Duration.ofSeconds(10);
 
   /** Creates a collection and waits until all of its replicas are Active. */

@@ -1,6 +1,7 @@
 package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.sampo.peers.Clusters;
 import io.sampo.peers.LocalCluster;
@@ -12,8 +13,11 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -29,14 +33,21 @@ class SnapshotClusterTest {
 
   @RegisterExtension final Clusters clusters = new Clusters();
 
+  @TestFactory
+  Stream<DynamicTest> onTwoPeers() {
+    var cluster = clusters.direct(2);
+    cluster.start();
+    return Stream.of(
+        dynamicTest("backups", () -> backupsAndPartialSnapshotsWorkOverRest(cluster)),
+        dynamicTest("priorities", () -> allReplicasAreEqualAfterARestoration(cluster)),
+        dynamicTest("missing shards", () -> shardsThatASnapshotLacksStayAsTheyAre(cluster)));
+  }
+
   /**
    * In Qdrant, priority {@code replica} halts consensus, and {@code no_sync} can leave replicas
    * diverged.
    */
-  @Test
-  void allReplicasAreEqualAfterARestoration() {
-    var cluster = clusters.direct(2);
-    cluster.start();
+  private static void allReplicasAreEqualAfterARestoration(LocalCluster cluster) {
     restoreAndCompare(cluster, "no_sync");
     restoreAndCompare(cluster, "snapshot");
     restoreAndCompare(cluster, "replica");
@@ -142,10 +153,7 @@ class SnapshotClusterTest {
   }
 
   /** Each peer holds one of the shards, so its snapshot contains only that shard. */
-  @Test
-  void shardsThatASnapshotLacksStayAsTheyAre() {
-    var cluster = clusters.direct(2);
-    cluster.start();
+  private static void shardsThatASnapshotLacksStayAsTheyAre(LocalCluster cluster) {
     var collection = ReplicatedCollection.create(cluster, 2, 1, 1);
     var maker = cluster.peer(0);
     write(collection, maker, 1);
@@ -166,10 +174,7 @@ class SnapshotClusterTest {
    * One backup call covers the shards of both peers, and a partial snapshot against a shard's own
    * state has nothing to send.
    */
-  @Test
-  void backupsAndPartialSnapshotsWorkOverRest() {
-    var cluster = clusters.direct(2);
-    cluster.start();
+  private static void backupsAndPartialSnapshotsWorkOverRest(LocalCluster cluster) {
     var collection = ReplicatedCollection.create(cluster, 2, 1, 1);
     var maker = cluster.peer(0);
     write(collection, maker, 1);

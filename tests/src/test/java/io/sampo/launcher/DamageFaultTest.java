@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,16 +30,26 @@ import org.junit.jupiter.api.io.TempDir;
 class DamageFaultTest {
   private static final int POINTS = 100;
 
+  @TempDir private static Path template;
   @TempDir Path folder;
   private Path storage = Path.of("storage");
 
-  @BeforeEach
-  void stoppedServerWithData() throws IOException {
-    storage = folder.resolve("storage");
-    try (var server = SampoProcess.start(folder, Map.of("SAMPO_BUILD", "never"));
+  @BeforeAll
+  static void storeDataAndStop() throws IOException {
+    try (var server = SampoProcess.start(template, Map.of("SAMPO_BUILD", "never"));
         var http = new RawHttpClient(server.url())) {
       fill(http, "kept");
       assertThat(server.stop()).isZero();
+    }
+  }
+
+  @BeforeEach
+  void copyStoredData() throws IOException {
+    storage = folder.resolve("storage");
+    try (var files = Files.walk(template.resolve("storage"))) {
+      for (var file : files.toList()) {
+        Files.copy(file, folder.resolve(template.relativize(file)));
+      }
     }
   }
 

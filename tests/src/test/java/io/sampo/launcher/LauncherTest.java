@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,29 +75,18 @@ class LauncherTest {
   }
 
   @Test
-  void anInterruptIsAGracefulStopToo() throws IOException {
-    try (var server = SampoProcess.start(folder, AS_BUILT)) {
-      server.signal("INT");
-      assertThat(server.awaitExit()).isZero();
-    }
-  }
-
-  @Test
-  void aUserSignalDoesNoHarm() throws IOException {
+  void survivesAUserSignalAndAPauseAndStopsGracefullyOnAnInterrupt() throws IOException {
     try (var server = SampoProcess.start(folder, AS_BUILT)) {
       server.signal("USR1");
       store(server, 1);
       assertThat(server.isAlive()).isTrue();
-      assertThat(server.stop()).isZero();
-    }
-  }
 
-  @Test
-  void aPausedServerGoesOn() throws IOException {
-    try (var server = SampoProcess.start(folder, AS_BUILT)) {
       server.signal("STOP");
       server.signal("CONT");
-      store(server, 1);
+      store(server, 2);
+
+      server.signal("INT");
+      assertThat(server.awaitExit()).isZero();
     }
   }
 
@@ -367,10 +357,11 @@ class LauncherTest {
   }
 
   /**
-   * Two CPUs must bring five concurrently started nodes to readiness within the limit. The test
-   * measures CPU time, so other load on the machine does not affect it.
+   * Two CPUs must bring five concurrently started nodes to readiness within the limit. The result
+   * depends on the speed of the machine.
    */
   @Test
+  @Tag("long")
   void fiveLaunchersAtOnceNeedNoMoreThanTwoProcessors() throws IOException {
     var servers = new ArrayList<SampoProcess>();
     try {

@@ -7,17 +7,21 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.DynamicTestInvocationContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
 
 /**
  * A JUnit extension that manages a test's clusters. It stops them after the test, prints their logs
  * on failure and deletes their files on success.
  */
-public final class Clusters implements AfterEachCallback {
+public final class Clusters implements AfterEachCallback, InvocationInterceptor {
   private final List<LocalCluster> opened = new ArrayList<>();
   private final List<Path> folders = new ArrayList<>();
+  private boolean dynamicTestFailed;
 
   /** Creates an unstarted cluster whose peers connect directly. */
   public LocalCluster direct(int size) {
@@ -54,8 +58,22 @@ public final class Clusters implements AfterEachCallback {
   }
 
   @Override
+  public void interceptDynamicTest(
+      Invocation<@Nullable Void> invocation,
+      DynamicTestInvocationContext test,
+      ExtensionContext context)
+      throws Throwable {
+    try {
+      invocation.proceed();
+    } catch (Throwable failure) {
+      dynamicTestFailed = true; // JUnit does not report this to afterEach
+      throw failure;
+    }
+  }
+
+  @Override
   public void afterEach(ExtensionContext context) {
-    boolean failed = context.getExecutionException().isPresent();
+    boolean failed = dynamicTestFailed || context.getExecutionException().isPresent();
     for (var cluster : opened) {
       try (cluster) {
         if (failed) {

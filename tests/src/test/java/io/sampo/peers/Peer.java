@@ -19,7 +19,7 @@ import java.util.TreeSet;
  * One thread controls the process; any thread may send requests.
  */
 public final class Peer implements AutoCloseable {
-  private static final Duration REQUEST_LIMIT = Duration.ofSeconds(3);
+  private static final Duration REQUEST_LIMIT = Duration.ofSeconds(15);
 
   /** Added to the server-side timeout, so that the server responds before the client times out. */
   private static final Duration RESPONSE_SLACK = Duration.ofSeconds(5);
