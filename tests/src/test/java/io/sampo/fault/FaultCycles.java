@@ -29,6 +29,7 @@ public final class FaultCycles {
   private static final int MAX_MILLIS = 12_000;
   private static final int LEAD_MILLIS = 500;
   private static final Duration WRITE_LIMIT = Duration.ofSeconds(5);
+  private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(10);
 
   /** Restart timeout; allows for several JVMs starting at once. */
   private static final Duration RESTART_LIMIT = Duration.ofSeconds(30);
@@ -125,7 +126,7 @@ public final class FaultCycles {
         RESTART_LIMIT,
         () -> cluster.peers().stream().allMatch(peer -> peer.view().isPresent()));
     var started = Duration.ofNanos(System.nanoTime() - from);
-    var recovery = cluster.awaitHealth();
+    var recovery = cluster.awaitHealth(RECOVERY_LIMIT);
     var wrong = ledger.settle(cluster.awaitSameCollections());
     wrong.forEach(text -> violations.add("seed " + seed + ": " + text));
     if (recovery.compareTo(worst) > 0) {

@@ -69,7 +69,7 @@ class LeaderFaultTest {
       leader.resume();
     }
 
-    cluster.awaitHealth();
+    cluster.awaitHealth(Duration.ofSeconds(10));
     assertThat(ledger.settle(cluster.awaitSameCollections())).isEmpty();
   }
 

@@ -23,8 +23,7 @@ import java.util.stream.Collectors;
  */
 public final class LocalCluster implements AutoCloseable {
   private static final Duration FORMATION_LIMIT = Duration.ofMinutes(2);
-  private static final Duration AGREEMENT_LIMIT = Duration.ofSeconds(10);
-  private static final Duration CREATE_LIMIT = Duration.ofSeconds(10);
+  private static final Duration AGREEMENT_LIMIT = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(50);
   private static final int LAST_LINES = 60;
   private static final int MAX_VOTERS = 5;
@@ -251,23 +250,27 @@ public final class LocalCluster implements AutoCloseable {
         && running.stream().allMatch(Peer::isReady);
   }
 
-  /**
-   * Checks recovery after a fault: all peers must agree within ten seconds, and within ten more a
-   * new collection must be created and listed by all. Returns the total time.
-   */
-  public Duration awaitHealth() {
-    var took = awaitAgreement(AGREEMENT_LIMIT);
-    return took.plus(awaitCreate());
+  /** Waits for recovery after a fault, with a timeout that only a failing test reaches. */
+  public void awaitHealth() {
+    awaitHealth(AGREEMENT_LIMIT);
   }
 
-  private Duration awaitCreate() {
+  /**
+   * Checks recovery after a fault: all peers must agree, then a new collection must be created,
+   * then all must list it, each within {@code limit}. Returns the time until the creation.
+   */
+  public Duration awaitHealth(Duration limit) {
+    return awaitAgreement(limit).plus(awaitCreate(limit));
+  }
+
+  private Duration awaitCreate(Duration limit) {
     var from = System.nanoTime();
     var turn = new AtomicInteger();
     var responses = new ArrayList<RequestOutcome>();
     var name =
         await(
             "a created collection",
-            CREATE_LIMIT,
+            limit,
             () -> {
               var fresh = newName();
               var asked = running();
@@ -281,9 +284,7 @@ public final class LocalCluster implements AutoCloseable {
             () -> "answers: " + responses);
     var took = Duration.ofNanos(System.nanoTime() - from);
     awaitTrue(
-        name + " everywhere",
-        AGREEMENT_LIMIT,
-        () -> running().stream().allMatch(peer -> lists(peer, name)));
+        name + " everywhere", limit, () -> running().stream().allMatch(peer -> lists(peer, name)));
     running().getFirst().drop(name, Duration.ofSeconds(5));
     return took;
   }
