@@ -2,7 +2,7 @@
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <encoder><pattern>%d{HH:mm:ss.SSS} %-5level %logger{0} %msg%n%ex{3}</pattern></encoder>
   </appender>
-  <!-- Failures that a test makes on purpose. -->
+  <!-- Errors that a test causes on purpose. -->
   <logger name="io.microraft" level="OFF"/>
   <logger name="io.sampo.cluster.control.consensus" level="OFF"/>
   <logger name="io.sampo.shard.replication.ReplicaDeactivator" level="OFF"/>

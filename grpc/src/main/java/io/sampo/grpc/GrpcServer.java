@@ -5,8 +5,8 @@ import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
-import io.sampo.cluster.operations.telemetry.ResponseRecorder;
-import io.sampo.grpc.call.EndpointContext;
+import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
+import io.sampo.grpc.call.GrpcHandlerDependencies;
 import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.grpc.call.GrpcRouter;
 import io.sampo.grpc.call.HardwareUsageInterceptor;
@@ -76,18 +76,18 @@ public final class GrpcServer {
       PointsApi points,
       ClusterApi cluster,
       SnapshotsApi snapshots,
-      ResponseRecorder responses,
+      ResponseMetricsRecorder responses,
       Supplier<CompletionStage<Boolean>> ready) {
     var router =
         new GrpcRouter(
             methods(settings, collections, points, cluster, snapshots, ready),
-            settings.entrance(),
-            new EndpointContext(
+            settings.clientSecurity(),
+            new GrpcHandlerDependencies(
                 system,
                 settings.maxMessageBytes(),
                 nanoClock,
                 responses,
-                settings.entrance().audit(),
+                settings.clientSecurity().audit(),
                 new Semaphore(settings.maxCalls()),
                 settings.memory()));
     Function<HttpRequest, CompletionStage<HttpResponse>> handler = router::apply;
@@ -96,9 +96,9 @@ public final class GrpcServer {
             .newServerAt(settings.host(), settings.port())
             .withSettings(
                 http2(ServerSettings.create(system.classicSystem()))
-                    .withRemoteAddressAttribute(settings.entrance().audit().isKept()));
+                    .withRemoteAddressAttribute(settings.clientSecurity().audit().isKept()));
     return settings
-        .entrance()
+        .clientSecurity()
         .tls()
         .map(engines -> builder.enableHttps(ConnectionContext.httpsServer(engines::get)))
         .orElse(builder)
@@ -118,7 +118,7 @@ public final class GrpcServer {
     methods.addAll(CollectionsService.methods(collections, cluster));
     methods.addAll(PointsService.methods(collections, points));
     methods.addAll(QueryService.methods(points));
-    if (settings.entrance().reportsUsage()) {
+    if (settings.clientSecurity().reportsUsage()) {
       methods.replaceAll(HardwareUsageInterceptor::of);
     }
     methods.addAll(SnapshotsService.methods(snapshots));
@@ -139,7 +139,7 @@ public final class GrpcServer {
     return settings
         .withEnableHttp2(true)
         .withMaxConnections(MAX_CONNECTIONS)
-        .withBacklog(MAX_CONNECTIONS) // a client that finds the queue full retries a second later
+        .withBacklog(MAX_CONNECTIONS) // a full accept queue delays a client by a second
         .withParserSettings(
             settings.getParserSettings().withMaxHeaderValueLength(MAX_HEADER_VALUE_BYTES))
         .withSocketOptions(List.of(new TcpKeepAlive()))

@@ -13,7 +13,7 @@ import io.sampo.storage.memory.MemoryBudget;
  * @param maxMessageBytes the request size limit, before and after decompression
  * @param maxCalls the limit on concurrent unary calls; further calls are rejected
  * @param memory the budget that calls reserve from
- * @param entrance the TLS, authentication and audit settings
+ * @param clientSecurity the TLS, authentication and audit settings
  */
 public record GrpcSettings(
     String host,
@@ -24,7 +24,7 @@ public record GrpcSettings(
     int maxMessageBytes,
     int maxCalls,
     MemoryBudget memory,
-    ClientSecuritySettings entrance) {
+    ClientSecuritySettings clientSecurity) {
 
   /** Default limit on concurrent unary calls: 256 on each of 64 connections. */
   public static final int DEFAULT_MAX_CALLS = 16_384;
@@ -53,8 +53,16 @@ public record GrpcSettings(
       String commit,
       int maxMessageBytes,
       MemoryBudget memory,
-      ClientSecuritySettings entrance) {
+      ClientSecuritySettings clientSecurity) {
     return new GrpcSettings(
-        host, port, title, version, commit, maxMessageBytes, DEFAULT_MAX_CALLS, memory, entrance);
+        host,
+        port,
+        title,
+        version,
+        commit,
+        maxMessageBytes,
+        DEFAULT_MAX_CALLS,
+        memory,
+        clientSecurity);
   }
 }

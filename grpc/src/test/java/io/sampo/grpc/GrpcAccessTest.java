@@ -15,7 +15,7 @@ import io.grpc.stub.MetadataUtils;
 import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.data.access.ApiKeyAuthenticator;
 import io.sampo.cluster.data.access.ClientSecuritySettings;
-import io.sampo.cluster.operations.telemetry.ResponseRecorder;
+import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.storage.memory.MemoryBudget;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -85,7 +85,7 @@ class GrpcAccessTest {
                 new RecordedPoints(),
                 noCluster(),
                 new RecordedSnapshots(),
-                new ResponseRecorder(InstantSource.system()),
+                new ResponseMetricsRecorder(InstantSource.system()),
                 () -> CompletableFuture.completedFuture(true))
             .toCompletableFuture()
             .get(20, TimeUnit.SECONDS);

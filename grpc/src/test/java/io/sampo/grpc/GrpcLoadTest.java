@@ -21,7 +21,7 @@ import io.qdrant.client.grpc.QdrantOuterClass;
 import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.data.access.ClientSecuritySettings;
 import io.sampo.cluster.data.collection.api.PointsApi;
-import io.sampo.cluster.operations.telemetry.ResponseRecorder;
+import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UpdateResult;
@@ -76,7 +76,7 @@ class GrpcLoadTest {
                 fake(PointsApi.class),
                 fake(ClusterApi.class),
                 new RecordedSnapshots(),
-                new ResponseRecorder(InstantSource.system()),
+                new ResponseMetricsRecorder(InstantSource.system()),
                 () -> CompletableFuture.completedFuture(true))
             .toCompletableFuture()
             .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);

@@ -46,7 +46,7 @@ import io.sampo.cluster.control.membership.CollectionClusterInfo;
 import io.sampo.cluster.control.membership.CollectionClusterInfo.LocalShard;
 import io.sampo.cluster.control.membership.CollectionClusterInfo.RemoteShard;
 import io.sampo.cluster.data.access.ClientSecuritySettings;
-import io.sampo.cluster.operations.telemetry.ResponseRecorder;
+import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
@@ -87,7 +87,8 @@ class GrpcServerTest {
   private static final RecordedPoints POINTS = new RecordedPoints();
   private static final RecordedSnapshots SNAPSHOTS = new RecordedSnapshots();
   private static final NoCollections COLLECTIONS = new NoCollections();
-  private static final ResponseRecorder RESPONSES = new ResponseRecorder(InstantSource.system());
+  private static final ResponseMetricsRecorder RESPONSES =
+      new ResponseMetricsRecorder(InstantSource.system());
   private static ActorSystem<Void> system;
   private static ManagedChannel channel;
   private static int port;

@@ -4,7 +4,7 @@ import io.sampo.cluster.data.collection.api.CollectionOptimizerReport;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
-import io.sampo.cluster.data.collection.api.ReshardingChange;
+import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
 import io.sampo.storage.model.Alias;
 import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.CollectionInfo;
@@ -109,7 +109,7 @@ final class NoCollections implements CollectionsApi {
 
   @Override
   public CompletionStage<Boolean> reshard(
-      String collection, ReshardingChange change, @Nullable Duration timeout) {
+      String collection, ReshardingControlRequest change, @Nullable Duration timeout) {
     return missing(collection);
   }
 

@@ -2,9 +2,9 @@ package io.sampo.grpc;
 
 import io.sampo.cluster.operations.snapshot.BackupsApi;
 import io.sampo.cluster.operations.snapshot.RestoreOptions;
+import io.sampo.cluster.operations.snapshot.ShardCollectionOrNodeRef;
 import io.sampo.cluster.operations.snapshot.ShardManifest;
 import io.sampo.cluster.operations.snapshot.SnapshotEntry;
-import io.sampo.cluster.operations.snapshot.SnapshotScope;
 import io.sampo.cluster.operations.snapshot.SnapshotSource;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import java.io.InputStream;
@@ -35,39 +35,39 @@ final class RecordedSnapshots implements SnapshotsApi {
   }
 
   @Override
-  public CompletionStage<List<SnapshotEntry>> list(SnapshotScope scope) {
+  public CompletionStage<List<SnapshotEntry>> list(ShardCollectionOrNodeRef scope) {
     return respond("list " + scope, List.of(ONE));
   }
 
   @Override
-  public CompletionStage<SnapshotEntry> create(SnapshotScope scope) {
+  public CompletionStage<SnapshotEntry> create(ShardCollectionOrNodeRef scope) {
     return respond("create " + scope, ONE);
   }
 
   @Override
-  public CompletionStage<Download> file(SnapshotScope scope, String name) {
+  public CompletionStage<Download> file(ShardCollectionOrNodeRef scope, String name) {
     return respond("file " + scope + " " + name, download());
   }
 
   @Override
-  public CompletionStage<Download> createTemporary(SnapshotScope scope) {
+  public CompletionStage<Download> createTemporary(ShardCollectionOrNodeRef scope) {
     return respond("pass " + scope, download());
   }
 
   @Override
-  public CompletionStage<ShardManifest> manifest(SnapshotScope.OfShard shard) {
+  public CompletionStage<ShardManifest> manifest(ShardCollectionOrNodeRef.OfShard shard) {
     return respond("manifest " + shard, new ShardManifest(Set.of(), null));
   }
 
   @Override
   public CompletionStage<Optional<Download>> createTemporary(
-      SnapshotScope.OfShard shard, ShardManifest known) {
+      ShardCollectionOrNodeRef.OfShard shard, ShardManifest known) {
     return respond("pass " + shard + " " + known, Optional.empty());
   }
 
   @Override
   public CompletionStage<Boolean> follow(
-      SnapshotScope.OfShard shard, URI server, @Nullable String apiKey) {
+      ShardCollectionOrNodeRef.OfShard shard, URI server, @Nullable String apiKey) {
     return respond("follow " + shard + " " + server, false);
   }
 
@@ -82,12 +82,12 @@ final class RecordedSnapshots implements SnapshotsApi {
 
   @Override
   public CompletionStage<Boolean> recover(
-      SnapshotScope scope, SnapshotSource source, RestoreOptions recovery) {
+      ShardCollectionOrNodeRef scope, SnapshotSource source, RestoreOptions recovery) {
     return respond("recover " + scope, true);
   }
 
   @Override
-  public CompletionStage<Boolean> delete(SnapshotScope scope, String name) {
+  public CompletionStage<Boolean> delete(ShardCollectionOrNodeRef scope, String name) {
     return respond("delete " + scope + " " + name, true);
   }
 }

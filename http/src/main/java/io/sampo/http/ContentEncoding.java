@@ -77,7 +77,7 @@ enum ContentEncoding {
     return this == GZIP || this == DEFLATE;
   }
 
-  /** Compresses a body at the fastest level, because a response is read only once. */
+  /** Compresses a response body at the fastest level, because the result is never reused. */
   byte[] encode(byte[] body) {
     var bytes = new ByteArrayOutputStream(body.length / 4 + 64);
     try (var out = encoder(bytes)) {

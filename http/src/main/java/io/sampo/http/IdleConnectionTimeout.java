@@ -31,7 +31,10 @@ final class IdleConnectionTimeout
   private final Duration limit;
   private final BooleanSupplier keepAlive;
 
-  /** Creates the idle timeout stage; {@code keepAlive} turns false when keep-alive must end. */
+  /**
+   * Creates the idle timeout stage. Once {@code keepAlive} returns false, the connection is closed
+   * after its next response.
+   */
   IdleConnectionTimeout(Duration limit, BooleanSupplier keepAlive) {
     this.limit = limit;
     this.keepAlive = keepAlive;

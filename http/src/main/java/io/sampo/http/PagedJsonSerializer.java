@@ -1,11 +1,11 @@
 package io.sampo.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.http.json.JsonPageWriter;
-import io.sampo.storage.memory.ChildReservation;
+import io.sampo.http.json.JsonFragmentWriter;
+import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.payload.Payloads;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -24,26 +24,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serializes a paged JSON value. One page is in memory at a time, and its bytes are reserved as
- * they are written. Not thread-safe.
+ * Serializes a JSON response one page of results at a time. Only the current page is in memory, and
+ * its bytes count against the request's memory reservation. Not thread-safe.
  */
 final class PagedJsonSerializer {
   private static final Logger LOG = LoggerFactory.getLogger(PagedJsonSerializer.class);
 
-  /** Size of an HTTP response chunk. A page's first chunk is not charged to the memory budget. */
+  /**
+   * Size of an HTTP response chunk. The first chunk of each result page is not counted against the
+   * memory budget.
+   */
   private static final int CHUNK_BYTES = 128 << 10;
 
-  /** Memory for the JSON of a typical page, reserved before the HTTP status is sent. */
+  /** Memory reserved for serializing a typical result page, before the HTTP status is sent. */
   private static final long HEADROOM_BYTES = 3 << 20;
 
   private final Reservation memory;
   private final Deque<ByteString> chunks = new ArrayDeque<>();
   private final JsonGenerator generator;
-  private @Nullable Supplier<CompletionStage<JsonPageWriter>> next;
+  private @Nullable Supplier<CompletionStage<JsonFragmentWriter>> next;
 
-  /** Writes the first page; fails if there is no memory for it. */
-  PagedJsonSerializer(JsonPageWriter first, Reservation reservation) {
-    memory = ChildReservation.buffered(reservation);
+  /** Serializes the first page of results. Throws if the memory budget cannot cover it. */
+  PagedJsonSerializer(JsonFragmentWriter first, Reservation reservation) {
+    memory = ChildMemoryReservation.buffered(reservation);
     try {
       generator = Payloads.JSON.createGenerator(new Sink());
     } catch (IOException e) {
@@ -52,7 +55,7 @@ final class PagedJsonSerializer {
     write(first);
   }
 
-  private void write(JsonPageWriter page) {
+  private void write(JsonFragmentWriter page) {
     try {
       next = page.write(generator);
       if (next == null) {
@@ -100,7 +103,8 @@ final class PagedJsonSerializer {
 
   private static void logFailure(@Nullable Void result, @Nullable Throwable failure) {
     if (failure != null) {
-      LOG.warn("Aborting a streamed response: {}", Failures.cause(failure).getMessage());
+      LOG.warn(
+          "Aborting a streamed response: {}", FutureExceptionUnwrapper.cause(failure).getMessage());
     }
   }
 

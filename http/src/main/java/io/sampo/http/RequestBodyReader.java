@@ -107,7 +107,7 @@ final class RequestBodyReader {
         .idleTimeout(idleTimeout)
         .runWith(Sink.ignore(), materializer)
         .handle(
-            (_, _) -> { // a client that stops sending may still read
+            (_, _) -> { // Ignore errors: a client that stops sending may still read the response.
               memory.shrink(allowance);
               return null;
             });

@@ -4,22 +4,22 @@ import io.sampo.cluster.data.access.AuthResult;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.access.Rights;
 import io.sampo.cluster.data.response.ResponseMemoryReleaser;
-import io.sampo.cluster.operations.telemetry.ResponseRecorder;
+import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.http.error.ErrorResponse;
 import io.sampo.http.error.RequestError;
 import io.sampo.http.error.RequestErrorException;
 import io.sampo.http.routes.MultipartUpload;
-import io.sampo.http.routes.RequestTarget;
+import io.sampo.http.routes.ParsedRequestUri;
 import io.sampo.http.routes.RestCall;
 import io.sampo.http.routes.RestResponse;
 import io.sampo.http.routes.Route;
 import io.sampo.http.routes.Router;
 import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.model.MissingShards;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
-import io.sampo.storage.model.UsageAccount;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -52,8 +52,8 @@ final class RequestHandler {
   private final Cors cors;
   private final ResponseBuilder responses;
   private final Router router;
-  private final Optional<StaticContentResponder> files;
-  private final ResponseRecorder recorder;
+  private final Optional<StaticAssetResponder> files;
+  private final ResponseMetricsRecorder recorder;
   private final RequestBodyReader bodies;
   private final ActorSystem<?> system;
   private final AtomicInteger inFlight = new AtomicInteger();
@@ -61,8 +61,8 @@ final class RequestHandler {
   RequestHandler(
       RestSettings settings,
       Router router,
-      Optional<StaticContentResponder> files,
-      ResponseRecorder recorder,
+      Optional<StaticAssetResponder> files,
+      ResponseMetricsRecorder recorder,
       RequestBodyReader bodies,
       ActorSystem<?> system) {
     this.settings = settings;
@@ -77,8 +77,8 @@ final class RequestHandler {
 
   CompletionStage<HttpResponse> handle(HttpRequest request) {
     long start = settings.nanoClock().getAsLong();
-    var target = RequestTarget.parse(rawTarget(request));
-    if (files.isPresent() && StaticContentResponder.handles(request, target.segments())) {
+    var target = ParsedRequestUri.parse(rawTarget(request));
+    if (files.isPresent() && StaticAssetResponder.handles(request, target.segments())) {
       return discardUnadmitted(request)
           .thenCompose(_ -> files.get().respond(request, target.segments()))
           .thenApply(response -> ResponseBuilder.framedFor(request, response));
@@ -122,7 +122,7 @@ final class RequestHandler {
                                           target,
                                           found,
                                           rights,
-                                          settings.entrance().newAccount(),
+                                          settings.clientSecurity().newAccount(),
                                           reservation()),
                                       start))
                           .orElseGet(
@@ -138,10 +138,10 @@ final class RequestHandler {
   /** An authenticated request with its route and memory reservation. */
   private record AuthenticatedRequest(
       HttpRequest request,
-      RequestTarget target,
+      ParsedRequestUri target,
       Route.Match match,
       Rights rights,
-      @Nullable UsageAccount usage,
+      @Nullable HardwareUsageCounter usage,
       Reservation memory) {
     @Nullable String collection() {
       return match.variables().get("collection_name");
@@ -226,7 +226,7 @@ final class RequestHandler {
 
   private CompletionStage<AuthResult> authenticate(HttpRequest request) {
     return settings
-        .entrance()
+        .clientSecurity()
         .authenticate(
             request.getHeader("api-key").map(HttpHeader::value),
             request.getHeader("authorization").map(HttpHeader::value));
@@ -234,7 +234,7 @@ final class RequestHandler {
 
   private void audit(
       HttpRequest request, String endpoint, @Nullable String collection, HttpResponse response) {
-    var audit = settings.entrance().audit();
+    var audit = settings.clientSecurity().audit();
     if (audit.isKept()) {
       audit.record(
           endpoint,
@@ -290,7 +290,8 @@ final class RequestHandler {
       return bare(call);
     }
     var upload =
-        new StreamingFormUpload(request, settings.keepAlive(), Materializer.matFromSystem(system));
+        new StreamingMultipartUpload(
+            request, settings.keepAlive(), Materializer.matFromSystem(system));
     return once(
         call.memory().growAsync(bodies.chunkAllowance(request)),
         call,
@@ -325,7 +326,7 @@ final class RequestHandler {
                         call.collection(),
                         clock.getAsLong() - start,
                         body,
-                        JsonRequestSummary::of));
+                        JsonRequestLogAbbreviator::of));
   }
 
   /**
@@ -351,8 +352,8 @@ final class RequestHandler {
   }
 
   /**
-   * Discards the body of an unauthorized request. Such a client gets no memory budget, so a chunked
-   * body is not read.
+   * Discards the body of an unauthorized request. A chunked body is not read at all, because
+   * buffering it would let an unauthorized client use the memory budget.
    */
   private CompletionStage<?> discardUnadmitted(HttpRequest request) {
     return request.entity().isChunked()

@@ -2,11 +2,11 @@ package io.sampo.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.http.error.ErrorResponse;
-import io.sampo.http.json.JsonPageWriter;
+import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.JsonValueWriter;
 import io.sampo.http.routes.RestResponse;
+import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.model.Reservation;
-import io.sampo.storage.model.UsageAccount;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param usage the request's hardware usage, or {@code null} if it is not reported
  */
-record ResponseBuilder(LongSupplier nanoClock, @Nullable UsageAccount usage) {
+record ResponseBuilder(LongSupplier nanoClock, @Nullable HardwareUsageCounter usage) {
   /** Smaller responses are not worth compressing. */
   private static final int MIN_COMPRESSED_BYTES = 1 << 10;
 
@@ -56,7 +56,7 @@ record ResponseBuilder(LongSupplier nanoClock, @Nullable UsageAccount usage) {
               request,
               missing == null
                   ? first
-                  : first.then(JsonPageWriter.of(out -> partial(missing.ids(), out))),
+                  : first.then(JsonFragmentWriter.of(out -> partial(missing.ids(), out))),
               memory,
               start);
       case RestResponse.Bare(var body) -> json(request, 200, body);
@@ -81,16 +81,16 @@ record ResponseBuilder(LongSupplier nanoClock, @Nullable UsageAccount usage) {
 
   /** Builds a JSON response from a paged result, streamed if it has more than one page. */
   private HttpResponse paged(
-      HttpRequest request, JsonPageWriter result, Reservation memory, long start) {
+      HttpRequest request, JsonFragmentWriter result, Reservation memory, long start) {
     var begin =
-        JsonPageWriter.of(
+        JsonFragmentWriter.of(
             out -> {
               out.writeStartObject();
               out.writeFieldName("result");
             });
     var json =
         new PagedJsonSerializer(
-            begin.then(result).then(JsonPageWriter.of(out -> end(start, out))), memory);
+            begin.then(result).then(JsonFragmentWriter.of(out -> end(start, out))), memory);
     if (!json.isComplete()) {
       return streamed(request, json.source());
     }

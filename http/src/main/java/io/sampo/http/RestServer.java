@@ -3,14 +3,14 @@ package io.sampo.http;
 import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
-import io.sampo.cluster.operations.telemetry.ResponseRecorder;
+import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.http.routes.BackupRoutes;
 import io.sampo.http.routes.ClusterRoutes;
 import io.sampo.http.routes.CollectionRoutes;
+import io.sampo.http.routes.DashboardApiRoutes;
 import io.sampo.http.routes.DiagnosticRoutes;
 import io.sampo.http.routes.HealthAndVersionRoutes;
 import io.sampo.http.routes.LocalShardRoutes;
-import io.sampo.http.routes.OverviewRoutes;
 import io.sampo.http.routes.PointRoutes;
 import io.sampo.http.routes.QuotaAndIssueRoutes;
 import io.sampo.http.routes.Route;
@@ -38,7 +38,6 @@ import org.apache.pekko.stream.javadsl.BidiFlow;
 import org.apache.pekko.stream.javadsl.Flow;
 import scala.concurrent.duration.Duration;
 
-/** The REST server of a node. */
 public final class RestServer {
   /** Requests that a client may pipeline on one connection before it reads the responses. */
   private static final int PIPELINED_REQUESTS = 16;
@@ -50,13 +49,16 @@ public final class RestServer {
 
   /** Starts the server. The stage completes when the port is bound, or fails if it cannot be. */
   public static CompletionStage<ServerBinding> start(
-      ActorSystem<?> system, RestSettings settings, RestBackendApis apis, NodeTelemetry telemetry) {
+      ActorSystem<?> system,
+      RestSettings settings,
+      RestServerDependencies apis,
+      NodeTelemetry telemetry) {
     var routes = routes(settings, apis, telemetry);
     return bind(system, settings, routes, apis.dashboard(), telemetry.rest());
   }
 
-  /** Returns all routes of the REST API. */
-  static List<Route> routes(RestSettings settings, RestBackendApis apis, NodeTelemetry telemetry) {
+  static List<Route> routes(
+      RestSettings settings, RestServerDependencies apis, NodeTelemetry telemetry) {
     var routes = new ArrayList<Route>();
     routes.addAll(
         HealthAndVersionRoutes.of(settings.identity(), settings.serving(), apis.cluster()));
@@ -70,7 +72,8 @@ public final class RestServer {
     routes.addAll(QuotaAndIssueRoutes.of(apis.upkeep()));
     routes.addAll(TelemetryRoutes.of(telemetry, settings.metricsPrefix()));
     routes.addAll(DiagnosticRoutes.of(apis.diagnostics(), telemetry.rest().slowRequests()));
-    routes.addAll(OverviewRoutes.of(apis.overview(), settings.entrance().keys().areRequired()));
+    routes.addAll(
+        DashboardApiRoutes.of(apis.overview(), settings.clientSecurity().keys().areRequired()));
     return routes;
   }
 
@@ -84,7 +87,10 @@ public final class RestServer {
 
   /** Starts a server with only the point routes. The stage completes when the port is bound. */
   public static CompletionStage<ServerBinding> startPoints(
-      ActorSystem<?> system, RestSettings settings, PointsApi points, ResponseRecorder responses) {
+      ActorSystem<?> system,
+      RestSettings settings,
+      PointsApi points,
+      ResponseMetricsRecorder responses) {
     return bind(system, settings, PointRoutes.of(points), Optional.empty(), responses);
   }
 
@@ -92,11 +98,11 @@ public final class RestServer {
       ActorSystem<?> system,
       RestSettings settings,
       List<Route> routes,
-      Optional<StaticContent> dashboard,
-      ResponseRecorder responses) {
+      Optional<StaticAssetProvider> dashboard,
+      ResponseMetricsRecorder responses) {
     var bodies = new RequestBodyReader(settings, Materializer.createMaterializer(system));
     var blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-    var files = dashboard.map(content -> new StaticContentResponder(content, blocking));
+    var files = dashboard.map(content -> new StaticAssetResponder(content, blocking));
     var handler =
         new RequestHandler(settings, new Router(routes), files, responses, bodies, system);
     var builder =
@@ -104,7 +110,7 @@ public final class RestServer {
             .newServerAt(settings.host(), settings.port())
             .withSettings(serverSettings(system, settings));
     return settings
-        .entrance()
+        .clientSecurity()
         .tls()
         .map(engines -> builder.enableHttps(ConnectionContext.httpsServer(engines::get)))
         .orElse(builder)
@@ -131,12 +137,12 @@ public final class RestServer {
                 .withIdleTimeout(Duration.Inf())
                 .withRequestTimeout(Duration.Inf()))
         .withRawRequestUriHeader(true)
-        .withRemoteAddressAttribute(settings.entrance().audit().isKept())
+        .withRemoteAddressAttribute(settings.clientSecurity().audit().isKept())
         .withTransparentHeadRequests(false)
         .withDefaultHostHeader(Host.create("localhost"))
         .withServerHeader(Optional.empty())
         .withPipeliningLimit(PIPELINED_REQUESTS)
-        .withBacklog(MAX_CONNECTIONS) // a client that finds the queue full retries a second later
+        .withBacklog(MAX_CONNECTIONS) // a full accept queue delays a client by a second
         .withMaxConnections(MAX_CONNECTIONS);
   }
 }

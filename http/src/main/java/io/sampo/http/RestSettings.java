@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
  *     and each connection is closed after its next response
  * @param nanoClock a monotonic clock, in nanoseconds
  * @param metricsPrefix prefix of all metric names
- * @param entrance TLS, authentication and audit logging for clients
+ * @param clientSecurity TLS, authentication and audit logging for clients
  */
 public record RestSettings(
     String host,
@@ -36,7 +36,7 @@ public record RestSettings(
     BooleanSupplier serving,
     LongSupplier nanoClock,
     String metricsPrefix,
-    ClientSecuritySettings entrance) {
+    ClientSecuritySettings clientSecurity) {
 
   /** Default limit on concurrent requests, so that waiting ones cannot fill the heap. */
   public static final int DEFAULT_MAX_REQUESTS = 1024;
@@ -65,7 +65,7 @@ public record RestSettings(
       BooleanSupplier serving,
       LongSupplier nanoClock,
       String metricsPrefix,
-      ClientSecuritySettings entrance) {
+      ClientSecuritySettings clientSecurity) {
     int maxArrayBytes = (int) Math.min(maxBodyBytes, Integer.MAX_VALUE - 8);
     return new RestSettings(
         host,
@@ -79,7 +79,7 @@ public record RestSettings(
         serving,
         nanoClock,
         metricsPrefix,
-        entrance);
+        clientSecurity);
   }
 
   /** Returns settings whose idle timeout is at least {@code minimum}. */
@@ -96,7 +96,7 @@ public record RestSettings(
         serving,
         nanoClock,
         metricsPrefix,
-        entrance);
+        clientSecurity);
   }
 
   private static void require(boolean condition, String why) {

@@ -3,7 +3,7 @@ package io.sampo.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.http.json.JsonPageWriter;
+import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Reservation;
 import java.time.Duration;
@@ -18,7 +18,7 @@ class PagedJsonSerializerTest {
 
   @Test
   void theTextOfAPageIsReserved() {
-    var page = JsonPageWriter.of(out -> out.writeString(TEXT));
+    var page = JsonFragmentWriter.of(out -> out.writeString(TEXT));
     var memory = reservation(8 << 20);
 
     assertThat(new PagedJsonSerializer(page, memory).text().utf8String())

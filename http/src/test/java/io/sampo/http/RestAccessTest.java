@@ -8,10 +8,10 @@ import io.sampo.cluster.data.access.ClientSecuritySettings;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
-import io.sampo.cluster.operations.overview.OverviewApi;
+import io.sampo.cluster.operations.overview.ClusterOverviewApi;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
-import io.sampo.cluster.operations.telemetry.ResponseRecorder;
+import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
 import io.sampo.http.routes.Route;
 import io.sampo.storage.memory.MemoryBudget;
@@ -56,7 +56,8 @@ class RestAccessTest {
           "GET /profiler/slow_requests",
           "GET /debugger");
 
-  private static final ResponseRecorder RESPONSES = new ResponseRecorder(InstantSource.system());
+  private static final ResponseMetricsRecorder RESPONSES =
+      new ResponseMetricsRecorder(InstantSource.system());
   private static final FakeCluster CLUSTER = new FakeCluster();
   private static final HttpClient CLIENT =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -201,16 +202,16 @@ class RestAccessTest {
     return RestServer.routes(SETTINGS, apis(), telemetry());
   }
 
-  private static RestBackendApis apis() {
-    return new RestBackendApis(
+  private static RestServerDependencies apis() {
+    return new RestServerDependencies(
         nothing(CollectionsApi.class),
         nothing(PointsApi.class),
         CLUSTER,
         nothing(SnapshotsApi.class),
         UpkeepFixture.upkeep(),
         nothing(DiagnosticsApi.class),
-        nothing(OverviewApi.class),
-        Optional.of(new ClasspathStaticContent("static-fixture")));
+        nothing(ClusterOverviewApi.class),
+        Optional.of(new ClasspathStaticAssetProvider("static-fixture")));
   }
 
   private static HttpResponse<String> ask(

@@ -11,9 +11,9 @@ import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
-import io.sampo.cluster.operations.overview.OverviewApi;
+import io.sampo.cluster.operations.overview.ClusterOverviewApi;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
-import io.sampo.cluster.operations.telemetry.ResponseRecorder;
+import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PointId;
@@ -72,7 +72,8 @@ class RestServerTest {
   /** Whether all servers are reported as listening. */
   private static final AtomicBoolean SERVING = new AtomicBoolean();
 
-  private static final ResponseRecorder RESPONSES = new ResponseRecorder(InstantSource.system());
+  private static final ResponseMetricsRecorder RESPONSES =
+      new ResponseMetricsRecorder(InstantSource.system());
 
   private static final FakeCluster CLUSTER = new FakeCluster();
   private static final UpdateResult DONE = new UpdateResult(7L, UpdateResult.Status.COMPLETED);
@@ -106,14 +107,14 @@ class RestServerTest {
         RestServer.start(
                 system,
                 settings,
-                new RestBackendApis(
+                new RestServerDependencies(
                     collections(),
                     fakePoints(),
                     CLUSTER,
                     fake(SnapshotsApi.class, UnsupportedOperationException::new),
                     UpkeepFixture.upkeep(),
                     fake(DiagnosticsApi.class, UnsupportedOperationException::new),
-                    fake(OverviewApi.class, UnsupportedOperationException::new),
+                    fake(ClusterOverviewApi.class, UnsupportedOperationException::new),
                     Optional.empty()),
                 TelemetryFixture.telemetry(CLUSTER, RESPONSES, RESPONSES))
             .toCompletableFuture()

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
-import io.sampo.cluster.operations.overview.OverviewApi;
+import io.sampo.cluster.operations.overview.ClusterOverviewApi;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
-import io.sampo.cluster.operations.telemetry.ResponseRecorder;
+import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.UpdateResult;
@@ -69,7 +69,7 @@ class SlowClientsTest {
 
   private int start(Duration silence) {
     var cluster = new FakeCluster();
-    var responses = new ResponseRecorder(InstantSource.system());
+    var responses = new ResponseMetricsRecorder(InstantSource.system());
     return RestServer.start(
             system,
             new RestSettings(
@@ -85,14 +85,14 @@ class SlowClientsTest {
                 System::nanoTime,
                 "",
                 io.sampo.cluster.data.access.ClientSecuritySettings.OPEN),
-            new RestBackendApis(
+            new RestServerDependencies(
                 fake(CollectionsApi.class),
                 fake(PointsApi.class),
                 cluster,
                 fake(SnapshotsApi.class),
                 UpkeepFixture.upkeep(),
                 fake(DiagnosticsApi.class),
-                fake(OverviewApi.class),
+                fake(ClusterOverviewApi.class),
                 Optional.empty()),
             TelemetryFixture.telemetry(cluster, responses, responses))
         .toCompletableFuture()

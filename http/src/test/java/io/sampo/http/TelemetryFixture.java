@@ -7,20 +7,20 @@ import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Local;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Remote;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Shard;
+import io.sampo.cluster.operations.telemetry.CollectionTelemetryProvider;
 import io.sampo.cluster.operations.telemetry.DurationRecorder;
 import io.sampo.cluster.operations.telemetry.HostTelemetry;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry.View;
 import io.sampo.cluster.operations.telemetry.ProcessTelemetry;
-import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
-import io.sampo.cluster.operations.telemetry.ResponseRecorder;
+import io.sampo.cluster.operations.telemetry.RemoteCallMetricsRecorder;
+import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.cluster.operations.telemetry.StaticNodeInfo;
-import io.sampo.cluster.operations.telemetry.TelemetrySource;
 import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.operations.upkeep.QuotaConfig;
 import io.sampo.cluster.operations.upkeep.ResourceUsage;
-import io.sampo.shard.model.ReplicaHistory;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.VersionVectorSummary;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
@@ -77,7 +77,7 @@ public final class TelemetryFixture {
 
   /** Returns the peer's telemetry as the service that the server calls. */
   public static NodeTelemetry telemetry(
-      ClusterApi cluster, ResponseRecorder rest, ResponseRecorder grpc) {
+      ClusterApi cluster, ResponseMetricsRecorder rest, ResponseMetricsRecorder grpc) {
     return new NodeTelemetry(
         new NodeTelemetry.Dependencies(
             new StaticNodeInfo(
@@ -91,7 +91,7 @@ public final class TelemetryFixture {
                 OptionalLong.of(100),
                 2,
                 Optional.of(
-                    new StaticNodeInfo.ClusterFacts(
+                    new StaticNodeInfo.ClusterConfigInfo(
                         Duration.ofSeconds(60),
                         100,
                         Duration.ofMillis(100),
@@ -129,8 +129,8 @@ public final class TelemetryFixture {
   }
 
   /** Returns a recorder with sample responses, including a 500 ms upsert and a rejected one. */
-  public static ResponseRecorder recorder() {
-    var recorder = new ResponseRecorder(InstantSource.fixed(NOW));
+  public static ResponseMetricsRecorder recorder() {
+    var recorder = new ResponseMetricsRecorder(InstantSource.fixed(NOW));
     var upsert = "PUT /collections/{collection_name}/points";
     recorder.record(upsert, 200, 500_000_000, true, "things");
     recorder.record(upsert, 400, 1_000_000, false, "things");
@@ -158,7 +158,7 @@ public final class TelemetryFixture {
     return cluster;
   }
 
-  private record OneCollection() implements TelemetrySource {
+  private record OneCollection() implements CollectionTelemetryProvider {
     @Override
     public int collectionCount() {
       return 1;
@@ -254,7 +254,7 @@ public final class TelemetryFixture {
             new Usage(1, 2, 3, 4, 5, 6, 7)),
         9,
         77,
-        new ReplicaHistory(7, new UUID(0, 1)));
+        new VersionVectorSummary(7, new UUID(0, 1)));
   }
 
   private static Remote remote() {
@@ -263,7 +263,7 @@ public final class TelemetryFixture {
     updates.record(1_000_000, false);
     return new Remote(
         OTHER,
-        new RemoteCallRecorder.Calls(
+        new RemoteCallMetricsRecorder.Calls(
             new DurationRecorder(InstantSource.fixed(NOW)).durations(), updates.durations()));
   }
 }

@@ -4,8 +4,8 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.operations.upkeep.IssueRegistry;
 import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.operations.upkeep.PeerQuotaChecker;
+import io.sampo.cluster.operations.upkeep.QuotaAndIssueServices;
 import io.sampo.cluster.operations.upkeep.QuotaConfig;
-import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
 import io.sampo.cluster.operations.upkeep.ResourceUsage;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class UpkeepFixture {
   private UpkeepFixture() {}
 
-  static QuotasAndIssues upkeep() {
+  static QuotaAndIssueServices upkeep() {
     var kept = new AtomicReference<@Nullable String>();
     var store =
         new NodeQuotaEnforcer.Store() {
@@ -38,7 +38,7 @@ final class UpkeepFixture {
     var quotas =
         new NodeQuotaEnforcer(
             QuotaConfig.NONE, store, () -> ResourceUsage.UNKNOWN, System::nanoTime);
-    return new QuotasAndIssues(
+    return new QuotaAndIssueServices(
         quotas,
         new PeerQuotaChecker(
             quotas, () -> CompletableFuture.completedFuture(Map.of()), System::nanoTime),

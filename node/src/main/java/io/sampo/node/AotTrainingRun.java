@@ -5,7 +5,7 @@ import io.sampo.grpc.WarmupRequestEncoder;
 import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
 import io.sampo.node.warmup.LoopbackGrpcClient;
-import io.sampo.storage.memory.LargePages;
+import io.sampo.storage.memory.HugePageAllocator;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.net.URI;
@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  */
 public final class AotTrainingRun {
   private static final int ROUNDS = 5;
-  private static final int POINTS_MISSED = 20; // enough for every shard to get some
+  private static final int POINTS_MISSED = 20; // enough to reach every shard
   private static final int INDEXED_POINTS = 2_000;
   private static final int DIMENSIONS = 64;
   private static final Duration LIMIT = Duration.ofSeconds(90);
@@ -96,8 +96,8 @@ public final class AotTrainingRun {
     search(first);
     reshard(first);
     request(first, "DELETE", COLLECTION, "");
-    try (var arena = Arena.ofConfined()) { // larger shards allocate huge pages
-      LargePages.allocate(LargePages.SIZE, arena);
+    try (var arena = Arena.ofConfined()) { // train the huge page code used by large shards
+      HugePageAllocator.allocate(HugePageAllocator.SIZE, arena);
     }
     request(first, "PUT", "/cluster/metadata/keys/rehearsal?wait=true", "1");
     request(first, "DELETE", "/cluster/metadata/keys/rehearsal?wait=true", "");
@@ -207,7 +207,10 @@ public final class AotTrainingRun {
     }
   }
 
-  /** Sends the requests that are typical of a server's first minute. */
+  /**
+   * Sends the kinds of request that a server typically receives just after startup, so that their
+   * code is included in the AOT cache.
+   */
   private void use(Server server) throws Exception {
     create(server);
     for (var round = 0; round < ROUNDS; round++) {
@@ -235,7 +238,10 @@ public final class AotTrainingRun {
     }
   }
 
-  /** Indexes a collection and restarts the node, which then opens the index and warms up. */
+  /**
+   * Runs the standalone training workload. It indexes a collection and restarts the node, which
+   * exercises index loading and the JIT warm-up.
+   */
   private void alone() throws Exception {
     var start = prepare("alone", "", List.of());
     var node = node(start);

@@ -25,17 +25,24 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Searches the files of {@link JsonAuditLog} backwards, and translates lines to Qdrant's fields.
+ * Searches the files of {@link JsonAuditLog} from newest to oldest entry, and converts each line to
+ * an entry with Qdrant's field names.
  */
 final class AuditFileSearch {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Pattern FILE_NAME =
       Pattern.compile("audit\\.\\d{4}-\\d\\d-\\d\\d(-\\d\\d)?\\.log");
 
-  /** HTTP 401 and 403, and gRPC's PERMISSION_DENIED and UNAUTHENTICATED. */
+  /**
+   * The status codes that mean access was denied: HTTP 401 and 403, and gRPC PERMISSION_DENIED and
+   * UNAUTHENTICATED.
+   */
   private static final Set<Integer> DENIED = Set.of(401, 403, 7, 16);
 
-  /** Tolerance for file modification times, which may be coarse or set by a file server. */
+  /**
+   * The margin allowed when audit files are selected by modification time. That time may be
+   * imprecise or come from a file server's clock.
+   */
   private static final Duration FILE_TIME_SLACK = Duration.ofHours(1);
 
   private AuditFileSearch() {}
@@ -68,7 +75,7 @@ final class AuditFileSearch {
           : ReverseLineReader.lines(file);
     } catch (IOException e) {
       if (Files.notExists(file)) {
-        return Stream.empty(); // rotation has just deleted it
+        return Stream.empty(); // log rotation deleted the file concurrently
       }
       throw new UncheckedIOException(e);
     }

@@ -42,7 +42,10 @@ record ClusterArguments(
      */
     record Restarting(Optional<PeerUri> uri) implements StartMode {}
 
-    /** Restarts as its cluster's only member. An empty {@code uri} means the stored address. */
+    /**
+     * The peer restarts as the only member of its cluster. If {@code uri} is empty, it uses its
+     * stored address.
+     */
     record SoleSurvivor(Optional<PeerUri> uri) implements StartMode {}
   }
 

@@ -23,7 +23,7 @@ record ClusterJoinSettings(PeerUri self, Optional<PeerUri> bootstrap, boolean re
       case StartMode.First(var uri) -> new ClusterJoinSettings(uri, Optional.empty(), false);
       case StartMode.Joining(var bootstrap, var uri) ->
           new ClusterJoinSettings(
-              uri.isPresent() ? uri.get() : LocalAddressProbe.towards(bootstrap, settings),
+              uri.isPresent() ? uri.get() : AdvertisedAddressDetector.towards(bootstrap, settings),
               Optional.of(bootstrap),
               arguments.reinit());
       case StartMode.Restarting(var uri) ->

@@ -1,6 +1,6 @@
 package io.sampo.node;
 
-/** The exit codes of the process, which supervisors rely on. */
+/** The exit codes of the server process. Process supervisors and scripts depend on these values. */
 enum ExitCode {
   /** A graceful stop. */
   STOPPED(0),

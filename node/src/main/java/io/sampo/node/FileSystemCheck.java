@@ -30,7 +30,10 @@ final class FileSystemCheck {
     }
   }
 
-  /** Returns the risk of using a file system of this mount type, if there is one. */
+  /**
+   * Returns a warning text if this type of file system is unsafe for the database's files, and
+   * empty otherwise.
+   */
   static Optional<String> risk(String type) {
     return Optional.ofNullable(
         switch (type.startsWith("fuse") || type.endsWith("fuse") ? "fuse" : type) {

@@ -3,7 +3,7 @@ package io.sampo.node;
 import io.sampo.cluster.control.membership.ClusterStatus;
 import io.sampo.cluster.operations.diagnostics.NodeHealth;
 import io.sampo.cluster.operations.schedule.ScheduleStatus;
-import io.sampo.cluster.operations.telemetry.Anonymization;
+import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
 import java.util.List;
 import java.util.Optional;
 import kamon.metric.MetricBuilding;
@@ -29,7 +29,7 @@ final class HealthMetrics {
 
   /** Records the backup schedules. Every peer reports all of them. */
   static void backups(
-      MetricBuilding kamon, List<ScheduleStatus> schedules, Anonymization anonymity) {
+      MetricBuilding kamon, List<ScheduleStatus> schedules, TelemetryAnonymizationMode anonymity) {
     for (var status : schedules) {
       var name = anonymity.name(status.name());
       kamon

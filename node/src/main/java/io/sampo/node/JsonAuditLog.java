@@ -190,7 +190,7 @@ final class JsonAuditLog implements AuditLog {
   /** Flushes the queued lines, waiting at most one second per output. */
   @Override
   public void close() {
-    queues.forEach(AsyncAppenderBase::stop); // each then stops its output
+    queues.forEach(AsyncAppenderBase::stop); // this also stops the wrapped appenders
     context.stop();
   }
 

@@ -6,7 +6,7 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.encoder.EncoderBase;
 import com.fasterxml.jackson.core.JsonFactory;
 import io.sampo.cluster.data.access.ErrorTextTruncator;
-import io.sampo.cluster.operations.diagnostics.LogControl.Format;
+import io.sampo.cluster.operations.diagnostics.RuntimeLoggingConfigurator.Format;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,7 +31,10 @@ final class LogEncoder extends EncoderBase<ILoggingEvent> {
   private static final Pattern CONTROL_CHARACTER = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
   private static final byte[] NOTHING = {};
 
-  /** Limit for a message or a context value, either of which may quote a request. */
+  /**
+   * The maximum size of a log message or MDC value. They can be long if they include text from a
+   * request.
+   */
   private static final int MAX_TEXT_BYTES = 16 * 1024;
 
   private final JsonFactory json = new JsonFactory();
@@ -114,7 +117,9 @@ final class LogEncoder extends EncoderBase<ILoggingEvent> {
     }
   }
 
-  /** Escapes line breaks and control characters, so that a client's text cannot forge a line. */
+  /**
+   * Escapes line breaks and control characters, so that client input cannot inject fake log lines.
+   */
   private static String singleLine(String text) {
     return CONTROL_CHARACTER
         .matcher(text)

@@ -52,8 +52,9 @@ public final class Logging extends ContextAwareBase implements Configurator {
    * Returns a handle for changing the log settings at run time. {@code settings} are the settings
    * with which logging was started.
    */
-  static LogbackControl control(LogSettings settings) {
-    return new LogbackControl((LoggerContext) LoggerFactory.getILoggerFactory(), settings);
+  static LogbackRuntimeConfigurator control(LogSettings settings) {
+    return new LogbackRuntimeConfigurator(
+        (LoggerContext) LoggerFactory.getILoggerFactory(), settings);
   }
 
   /** Flushes the buffers and closes the log file. */

@@ -58,8 +58,8 @@ public final class Main {
     log.info("The JVM's warning about incubator modules is expected: Sampo uses the Vector API");
     if (ignoresAotCache()) {
       log.info(
-          "This start is slow: the AOT cache does not fit the JVM's options or the jars, of which"
-              + " also the times count");
+          "This start is slow: the AOT cache does not fit the JVM's options, the jars or their"
+              + " modification times");
     }
     loaded.notes().forEach(log::info);
     loaded.warnings().forEach(log::warn);
@@ -71,7 +71,7 @@ public final class Main {
       var cluster = ClusterArguments.of(arguments, loaded.settings().cluster().enabled());
       cluster.warnings().forEach(log::warn);
       initFile.remove();
-      var pod = PodStartup.of(loaded.settings(), System.getenv());
+      var pod = KubernetesPeerLauncher.of(loaded.settings(), System.getenv());
       var node =
           pod.isPresent()
               ? pod.get().start(cluster, snapshots)
@@ -85,7 +85,7 @@ public final class Main {
       log.error("{}", e.reason());
       shutdown.exit(e.exitCode());
     } catch (RuntimeException e) {
-      log.error("Start failed, and this should not happen", e);
+      log.error("Start failed with an unexpected error", e);
       shutdown.exit(ExitCode.FAILED);
     }
   }

@@ -2,7 +2,7 @@ package io.sampo.node;
 
 import io.sampo.cluster.data.access.AuditLog;
 import io.sampo.cluster.data.access.ClientSecuritySettings;
-import io.sampo.cluster.data.access.ValueExistsLookup;
+import io.sampo.cluster.data.access.JwtValueExistsClaimValidator;
 import io.sampo.cluster.node.DistributedModeSettings;
 import io.sampo.cluster.node.LocalNode;
 import io.sampo.cluster.node.NodeMetrics;
@@ -10,14 +10,14 @@ import io.sampo.cluster.node.NodeRoleAndLimits;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
 import io.sampo.cluster.operations.telemetry.RequestHistory;
-import io.sampo.cluster.operations.telemetry.ResponseRecorder;
+import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.cluster.operations.telemetry.SlowRequestLog;
 import io.sampo.cluster.operations.telemetry.StaticNodeInfo;
-import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
+import io.sampo.cluster.operations.upkeep.QuotaAndIssueServices;
 import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.cluster.wire.PeerAddress;
-import io.sampo.cluster.wire.PeerAuth;
-import io.sampo.cluster.wire.PeerTlsEngines;
+import io.sampo.cluster.wire.PeerAuthenticationPolicy;
+import io.sampo.cluster.wire.PeerTlsEngineFactory;
 import io.sampo.grpc.GrpcSettings;
 import io.sampo.http.RestSettings;
 import io.sampo.http.json.response.CollectionConfigWriter;
@@ -47,7 +47,10 @@ import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Derives each module's settings from the node's, and supplies real clocks and randomness. */
+/**
+ * Builds the settings of each module from the node's configuration. Also supplies the system clocks
+ * and random number generators.
+ */
 final class ModuleSettingsFactory {
   private static final String TITLE = "qdrant - vector search engine";
 
@@ -90,12 +93,12 @@ final class ModuleSettingsFactory {
         new NodeRoleAndLimits(
             storage.listener(),
             storage.recoveryMode(),
-            storage.updatesAtOnce(),
+            storage.maxConcurrentUpdates(),
             settings.cluster().resharding(),
             storage.transfers(),
             storage.optimizersOverwrite(),
             storage.scrubBytesPerSecond(),
-            new QuotasAndIssues.Settings(
+            new QuotaAndIssueServices.Settings(
                 storage.quotas(),
                 new MemoryAndDiskUsageMeter(storage.storagePath()),
                 settings.service().slowRead())),
@@ -104,7 +107,10 @@ final class ModuleSettingsFactory {
         cluster);
   }
 
-  /** Returns the cluster setup of this peer. Its control plane is a separate actor system. */
+  /**
+   * Builds this peer's settings for distributed mode, including the factory for the control plane's
+   * separate actor system.
+   */
   static DistributedModeSettings cluster(NodeSettings settings, ClusterJoinSettings peering)
       throws StartFailure {
     var cluster = settings.cluster();
@@ -139,11 +145,12 @@ final class ModuleSettingsFactory {
         cluster.connectTimeout(),
         cluster.tls().isPresent() ? Optional.of(security(cluster.tls().get())) : Optional.empty(),
         cluster.keys().isEmpty()
-            ? PeerAuth.NONE
-            : new PeerAuth(cluster.keys(), cluster.enforceKeys(), System::nanoTime));
+            ? PeerAuthenticationPolicy.NONE
+            : new PeerAuthenticationPolicy(
+                cluster.keys(), cluster.enforceKeys(), System::nanoTime));
   }
 
-  private static PeerTlsEngines security(ClusterSettings.Tls tls) throws StartFailure {
+  private static PeerTlsEngineFactory security(ClusterSettings.Tls tls) throws StartFailure {
     try {
       return new MutualTlsEngineFactory(
           new MutualTlsEngineFactory.Files(tls.certificate(), tls.key(), tls.authority()),
@@ -154,7 +161,10 @@ final class ModuleSettingsFactory {
     }
   }
 
-  /** Returns the URI as peers exchange it, without the trailing slash that the API shows. */
+  /**
+   * Formats a peer URI for use between peers. Unlike the form in API responses, it has no trailing
+   * slash.
+   */
   private static String text(PeerUri uri) {
     var text = uri.toString();
     return text.substring(0, text.length() - 1);
@@ -172,8 +182,8 @@ final class ModuleSettingsFactory {
    * Returns the TLS, authentication and audit settings for clients. As in Qdrant, only REST
    * verifies client certificates.
    */
-  static ClientSecuritySettings entrance(
-      ServiceSettings service, ValueExistsLookup existence, AuditLog audit, boolean rest)
+  static ClientSecuritySettings clientSecurity(
+      ServiceSettings service, JwtValueExistsClaimValidator existence, AuditLog audit, boolean rest)
       throws StartFailure {
     if (service.tls().isEmpty()) {
       return new ClientSecuritySettings(
@@ -201,7 +211,7 @@ final class ModuleSettingsFactory {
   static RestSettings rest(
       ServiceSettings service,
       MemoryBudget memory,
-      ValueExistsLookup existence,
+      JwtValueExistsClaimValidator existence,
       AuditLog audit,
       BooleanSupplier serving)
       throws StartFailure {
@@ -210,7 +220,7 @@ final class ModuleSettingsFactory {
         memory,
         service.host(),
         service.httpPort(),
-        entrance(service, existence, audit, true),
+        clientSecurity(service, existence, audit, true),
         serving);
   }
 
@@ -255,7 +265,7 @@ final class ModuleSettingsFactory {
   static NodeTelemetry telemetry(
       NodeSettings settings,
       LocalNode node,
-      KamonRegistry metrics,
+      KamonMetricsRegistry metrics,
       AuditLog audit,
       RequestHistory history) {
     var clock = InstantSource.system();
@@ -275,7 +285,7 @@ final class ModuleSettingsFactory {
                 Version.WIRE,
                 "sampo " + Version.SAMPO,
                 storage.recoveryMode().isPresent(),
-                settings.service().keys().admitTokens(),
+                settings.service().keys().acceptsJwts(),
                 settings.service().dashboard().hidesTokens(),
                 storage.maxCollections() == Long.MAX_VALUE
                     ? OptionalLong.empty()
@@ -283,7 +293,7 @@ final class ModuleSettingsFactory {
                 readThreads(storage),
                 cluster.enabled()
                     ? Optional.of(
-                        new StaticNodeInfo.ClusterFacts(
+                        new StaticNodeInfo.ClusterConfigInfo(
                             cluster.requestTimeout(),
                             cluster.maxMessageQueue(),
                             cluster.tick(),
@@ -292,8 +302,8 @@ final class ModuleSettingsFactory {
                     : Optional.empty()),
             node.telemetry(),
             node.cluster(),
-            new ResponseRecorder(clock, slowRequests, history),
-            new ResponseRecorder(clock, slowRequests, history),
+            new ResponseMetricsRecorder(clock, slowRequests, history),
+            new ResponseMetricsRecorder(clock, slowRequests, history),
             new ProcessTelemetryReader(),
             new HostTelemetryReader(storage.storagePath()),
             node.upkeep().quotas()::status,
@@ -313,11 +323,12 @@ final class ModuleSettingsFactory {
   static GrpcSettings grpc(
       ServiceSettings service,
       MemoryBudget memory,
-      ValueExistsLookup existence,
+      JwtValueExistsClaimValidator existence,
       AuditLog audit,
       int port)
       throws StartFailure {
-    return grpc(service, memory, service.host(), port, entrance(service, existence, audit, false));
+    return grpc(
+        service, memory, service.host(), port, clientSecurity(service, existence, audit, false));
   }
 
   static GrpcSettings grpc(

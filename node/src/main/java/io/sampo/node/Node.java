@@ -1,7 +1,7 @@
 package io.sampo.node;
 
 import io.sampo.cluster.data.access.AuditLog;
-import io.sampo.cluster.data.access.ValueExistsLookup;
+import io.sampo.cluster.data.access.JwtValueExistsClaimValidator;
 import io.sampo.cluster.node.ClusterJoinException;
 import io.sampo.cluster.node.DistributedModeSettings;
 import io.sampo.cluster.node.LocalNode;
@@ -10,15 +10,15 @@ import io.sampo.cluster.operations.telemetry.RequestHistory;
 import io.sampo.cluster.operations.upkeep.Issue;
 import io.sampo.cluster.wire.PeerBindException;
 import io.sampo.grpc.GrpcServer;
-import io.sampo.http.RestBackendApis;
 import io.sampo.http.RestServer;
+import io.sampo.http.RestServerDependencies;
 import io.sampo.node.config.NodeSettings;
 import io.sampo.node.config.PekkoConfig;
 import io.sampo.node.config.StorageSettings;
-import io.sampo.node.pod.ScaleDownDrain;
-import io.sampo.node.pod.StoppingPeer;
+import io.sampo.node.pod.LocalPeerDrainer;
+import io.sampo.node.pod.ScaleDownPeerDrainer;
 import io.sampo.node.telemetry.PeerResourceMeter;
-import io.sampo.node.warmup.ClientActivity;
+import io.sampo.node.warmup.ClientRequestCounts;
 import io.sampo.node.warmup.Warmup;
 import io.sampo.storage.io.StorageException;
 import java.io.IOException;
@@ -43,7 +43,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running node: the storage folder, the actor system of the data plane, and the two servers. */
+/**
+ * A running node. It owns the storage folder, the data plane's actor system, and the REST and gRPC
+ * servers.
+ */
 final class Node {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
@@ -51,14 +54,14 @@ final class Node {
   private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(5);
 
   /** Shutdown delay between unbinding the ports and closing idle connections. */
-  private static final Duration LAST_REQUESTS = Duration.ofMillis(200);
+  private static final Duration IDLE_CLOSE_DELAY = Duration.ofMillis(200);
 
   /**
    * Shutdown delay before a Kubernetes pod closes idle connections. During the delay, responses
    * tell clients to reconnect. This is needed because a Kubernetes Service does not retry a request
    * whose connection is being closed.
    */
-  private static final Duration LAST_REQUESTS_IN_POD = Duration.ofSeconds(3);
+  private static final Duration IDLE_CLOSE_DELAY_IN_POD = Duration.ofSeconds(3);
 
   /** Timeout of each shutdown step, shorter than the usual grace period before SIGKILL. */
   private static final Duration STOP_STEP_TIMEOUT = Duration.ofSeconds(20);
@@ -66,10 +69,10 @@ final class Node {
   private final StorageLock storageLock;
   private final ActorSystem<Void> system;
   private final List<ServerBinding> servers = new ArrayList<>();
-  private final KamonRegistry metrics = KamonRegistry.start();
+  private final KamonMetricsRegistry metrics = KamonMetricsRegistry.start();
   private @Nullable LocalNode local;
   private @Nullable ServerBinding metricsServer;
-  private @Nullable ScaleDownDrain scaleDown;
+  private @Nullable ScaleDownPeerDrainer scaleDown;
   private @Nullable Warmup warmup;
   private AuditLog audit = AuditLog.NONE;
 
@@ -118,7 +121,7 @@ final class Node {
               ? Optional.of(ModuleSettingsFactory.cluster(settings, peering.get()))
               : Optional.empty(),
           snapshots);
-      JitThreadPriority.lowerPriority();
+      JitThreadPriorityAdjuster.lowerPriority();
       return node;
     } catch (StartFailure | RuntimeException e) {
       node.stop();
@@ -158,7 +161,7 @@ final class Node {
             warm);
     local = opened;
     var service = settings.service();
-    var existence = ValueExistsLookup.among(opened.internalPoints());
+    var existence = JwtValueExistsClaimValidator.among(opened.internalPoints());
     if (service.audit().isPresent()) {
       audit = JsonAuditLog.open(service.audit().get(), InstantSource.system());
     }
@@ -171,8 +174,8 @@ final class Node {
       warmup =
           new Warmup(
               opened,
-              new WarmupServers(system, service, memory, opened)::start,
-              new ClientActivity(telemetry.rest(), telemetry.grpc()),
+              new WarmupServerLauncher(system, service, memory, opened)::start,
+              new ClientRequestCounts(telemetry.rest(), telemetry.grpc()),
               warm);
       warmup.start();
     } else {
@@ -202,7 +205,7 @@ final class Node {
             RestServer.start(
                 system,
                 ModuleSettingsFactory.rest(service, memory, existence, audit, () -> serving),
-                new RestBackendApis(
+                new RestServerDependencies(
                     opened.collections(),
                     opened.points(),
                     opened.cluster(),
@@ -210,7 +213,7 @@ final class Node {
                     opened.upkeep(),
                     opened.startDiagnostics(audit, Logging.control(settings.log())),
                     overview,
-                    FolderStaticContent.select(service.dashboard())),
+                    FolderStaticAssetProvider.select(service.dashboard())),
                 telemetry),
             "service.http_port",
             service.httpPort());
@@ -338,11 +341,11 @@ final class Node {
   }
 
   /** Returns the node's Kamon metrics. */
-  KamonRegistry metrics() {
+  KamonMetricsRegistry metrics() {
     return metrics;
   }
 
-  /** Returns the warm-up, unless it is switched off. */
+  /** Returns the JIT warm-up task, or empty if it is disabled. */
   Optional<Warmup> warmup() {
     return Optional.ofNullable(warmup);
   }
@@ -356,13 +359,13 @@ final class Node {
   }
 
   /** Runs the callback if the actor system terminates unexpectedly. */
-  void whenBroken(Runnable reaction) {
+  void onUnexpectedTermination(Runnable reaction) {
     system
         .getWhenTerminated()
         .whenComplete(
             (_, _) -> {
               if (!stopping) {
-                LOG.error("The actor system has ended by itself; see above for the reason");
+                LOG.error("The actor system terminated unexpectedly; see above for the reason");
                 reaction.run();
               }
             });
@@ -372,7 +375,7 @@ final class Node {
    * Marks this peer as running in a Kubernetes pod. {@link #stop} then drains the peer first if the
    * pod is being removed by a scale-down.
    */
-  void runsInPod(ScaleDownDrain drain) {
+  void runsInPod(ScaleDownPeerDrainer drain) {
     scaleDown = drain;
   }
 
@@ -398,7 +401,7 @@ final class Node {
     try {
       storageLock.close();
     } catch (IOException e) {
-      LOG.warn("Closing the storage folder's lock", e);
+      LOG.warn("Cannot release the storage folder's lock", e);
     }
     LOG.info("Stopped");
   }
@@ -409,7 +412,7 @@ final class Node {
     }
     var clientServers = servers.stream().filter(server -> !server.equals(metricsServer)).toList();
     try {
-      scaleDown.run(new StoppingPeer(opened.cluster(), () -> close(clientServers)));
+      scaleDown.run(new LocalPeerDrainer(opened.cluster(), () -> close(clientServers)));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
@@ -423,7 +426,7 @@ final class Node {
     // Disable keep-alive only after the ports are unbound. Otherwise, clients would reconnect
     // during the unbind, and those new connections would be dropped.
     serving = false;
-    awaitLastRequests(scaleDown == null ? LAST_REQUESTS : LAST_REQUESTS_IN_POD);
+    awaitLastRequests(scaleDown == null ? IDLE_CLOSE_DELAY : IDLE_CLOSE_DELAY_IN_POD);
     endAll(closing, server -> server.terminate(SHUTDOWN_GRACE));
   }
 
@@ -448,9 +451,9 @@ final class Node {
     try {
       end.toCompletableFuture().get(STOP_STEP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (TimeoutException e) {
-      LOG.error("Stopping {} takes too long; it is cut off, and what is logged is safe", what);
+      LOG.error("Stopping {} timed out; acknowledged writes are safe in the WAL", what);
     } catch (ExecutionException e) {
-      LOG.error("Stopping {} failed; what is logged is safe", what, e);
+      LOG.error("Stopping {} failed; acknowledged writes are safe in the WAL", what, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -76,7 +76,7 @@ final class PortAvailabilityCheck {
     try {
       socket.close();
     } catch (IOException _) {
-      // The socket was only a probe.
+      // Ignore the error: the socket was opened only to test the port.
     }
   }
 

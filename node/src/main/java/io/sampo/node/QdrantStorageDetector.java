@@ -1,9 +1,9 @@
 package io.sampo.node;
 
-import io.sampo.storage.io.FileNames;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.PortableFileNames;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.WriteOnceFiles;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,7 +31,7 @@ final class QdrantStorageDetector {
     if (found.isEmpty()) {
       return;
     }
-    if (raftState.contains("\"applied\"")) { // a field that only Sampo writes
+    if (raftState.contains("\"applied\"")) { // only Sampo writes the "applied" field
       LOG.warn(
           "{} was written by Qdrant. Sampo has run in this folder before, and does not read"
               + " Qdrant's data: move Qdrant's files out of it",
@@ -55,7 +55,10 @@ final class QdrantStorageDetector {
     return Stream.concat(ofNode, ofCollections).filter(LocalDisk.INSTANCE::exists).findFirst();
   }
 
-  /** Returns the paths that exist in a Qdrant collection but never in a Sampo collection. */
+  /**
+   * Returns the paths whose existence identifies a collection folder as Qdrant's. Sampo never
+   * creates them.
+   */
   private static Stream<Path> markers(Path collection) {
     return Stream.concat(
         Stream.of(collection.resolve("version.info")),
@@ -64,7 +67,9 @@ final class QdrantStorageDetector {
 
   private static List<Path> children(Path folder) {
     try {
-      return WriteOnceFiles.isFolder(folder) ? FileNames.children(folder) : List.of();
+      return ImmutableFileOperations.isFolder(folder)
+          ? PortableFileNames.children(folder)
+          : List.of();
     } catch (StorageException _) {
       // an unreadable directory such as lost+found; real problems are reported on opening
       return List.of();

@@ -2,8 +2,8 @@ package io.sampo.node;
 
 import io.sampo.cluster.operations.diagnostics.NodeHealth;
 import io.sampo.cluster.operations.diagnostics.ReplicaLagTracker;
-import io.sampo.cluster.operations.telemetry.Anonymization;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
+import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.shard.ShardStats;
@@ -13,7 +13,7 @@ import kamon.metric.MetricBuilding;
 import kamon.tag.TagSet;
 
 /** Gauges for the state and lag of replicas, the availability of shards, and shard transfers. */
-record ReplicaMetrics(MetricBuilding kamon, Anonymization anonymity) {
+record ReplicaMetrics(MetricBuilding kamon, TelemetryAnonymizationMode anonymity) {
   /**
    * Placeholder for the backslash in escaped label values. Kamon would double a real backslash, so
    * the placeholder is replaced after formatting. Collection names cannot contain this character.
@@ -63,8 +63,8 @@ record ReplicaMetrics(MetricBuilding kamon, Anonymization anonymity) {
   }
 
   /**
-   * Returns true if the shard has a reachable in-sync replica, or serves no requests yet because
-   * resharding is still filling it.
+   * Returns true if the shard has a reachable in-sync replica. A new shard that resharding is still
+   * filling also counts as available, because it receives no client requests yet.
    */
   private static boolean isAvailable(CollectionTelemetry.Shard shard, Set<PeerId> reachable) {
     return shard.states().containsValue(ReplicaState.RESHARDING)

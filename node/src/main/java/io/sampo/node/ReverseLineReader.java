@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** Reads the lines of a UTF-8 file from the last to the first, in constant memory. */
 final class ReverseLineReader {
-  /** Bytes read at a time. A longer line is split. */
+  /** The number of bytes read at a time. A line longer than this is returned in several pieces. */
   private static final int BLOCK_BYTES = 64 << 10;
 
   private final RandomAccessFile file;
@@ -22,7 +22,10 @@ final class ReverseLineReader {
     unreadBytes = file.length();
   }
 
-  /** Returns the lines that the file has now. The stream must be closed. */
+  /**
+   * Returns the file's lines from last to first, ignoring lines appended later. The caller must
+   * close the stream.
+   */
   static Stream<String> lines(Path path) throws IOException {
     var reader = new ReverseLineReader(new RandomAccessFile(path.toFile(), "r"));
     return Stream.generate(reader::previousLines)
@@ -52,7 +55,10 @@ final class ReverseLineReader {
         .reversed();
   }
 
-  /** Returns where the block's second line starts, or 0 if it has only one. */
+  /**
+   * Returns the offset of the second line in the current block, or 0 if the block has only one
+   * line.
+   */
   private int secondLine() {
     for (int i = 1; i < BLOCK_BYTES; i++) {
       if (block[i - 1] == '\n') {

@@ -5,9 +5,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the process. SIGTERM, SIGINT and SIGHUP cause a graceful stop with exit code 0, where the
- * JVM would return 128 or more. A fatal error such as out-of-memory halts the process at once: the
- * WAL is durable, and a restart is better than a half-working server.
+ * Ends the process. SIGTERM, SIGINT and SIGHUP cause a graceful stop with exit code 0, instead of
+ * the JVM's default of 128 plus the signal number. A fatal error such as out-of-memory halts the
+ * process at once: the WAL is durable, and a restart is better than a half-working server.
  */
 final class Shutdown {
   private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
@@ -35,7 +35,7 @@ final class Shutdown {
     synchronized (lock) {
       if (!ending) {
         node = started;
-        started.whenBroken(() -> exit(ExitCode.FAILED));
+        started.onUnexpectedTermination(() -> exit(ExitCode.FAILED));
         return;
       }
     }
@@ -50,12 +50,12 @@ final class Shutdown {
 
   private static void uncaught(Thread thread, Throwable failure) {
     if (!endsProcess(failure)) {
-      LOG.error("The thread {} failed, and this should not happen", thread.getName(), failure);
+      LOG.error("Uncaught exception in thread {}", thread.getName(), failure);
       return;
     }
     try {
       LOG.error(
-          "The process ends, and what is logged is safe: the thread {} met {}",
+          "Exiting after a fatal error in thread {}: {}. Acknowledged writes are safe in the WAL",
           thread.getName(),
           failure.toString());
       Logging.stop();
@@ -64,7 +64,9 @@ final class Shutdown {
     }
   }
 
-  /** Returns true for errors that affect more than the task in which they occurred. */
+  /**
+   * Returns true for fatal errors that must terminate the process, such as running out of memory.
+   */
   private static boolean endsProcess(Throwable failure) {
     return failure instanceof Error
         && !(failure instanceof StackOverflowError

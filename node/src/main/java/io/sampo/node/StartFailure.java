@@ -23,7 +23,10 @@ final class StartFailure extends Exception {
     this.exitCode = exitCode;
   }
 
-  /** Creates a failure to join or start consensus, which has its own exit code. */
+  /**
+   * Creates the exception for a failure to join the cluster or to start Raft. Such failures have
+   * their own exit code.
+   */
   static StartFailure consensus(String reason) {
     return new StartFailure(reason, null, ExitCode.CONSENSUS);
   }

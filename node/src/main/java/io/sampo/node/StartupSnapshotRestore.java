@@ -1,7 +1,7 @@
 package io.sampo.node;
 
 import io.sampo.cluster.operations.snapshot.RestoreOptions;
-import io.sampo.cluster.operations.snapshot.SnapshotScope;
+import io.sampo.cluster.operations.snapshot.ShardCollectionOrNodeRef;
 import io.sampo.cluster.operations.snapshot.SnapshotSource;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.storage.model.RejectedException;
@@ -27,8 +27,11 @@ record StartupSnapshotRestore(List<SnapshotArgument> given, boolean overwrites) 
     given = List.copyOf(given);
   }
 
-  /** A snapshot file and what it restores. */
-  record SnapshotArgument(Path file, SnapshotScope scope) {}
+  /**
+   * A snapshot file named on the command line. {@code scope} says whether it restores one
+   * collection or the whole node.
+   */
+  record SnapshotArgument(Path file, ShardCollectionOrNodeRef scope) {}
 
   /** Validates the arguments before any restore. Fails on a missing file or collection name. */
   static StartupSnapshotRestore of(CommandLineArguments arguments, Path workingFolder)
@@ -36,7 +39,7 @@ record StartupSnapshotRestore(List<SnapshotArgument> given, boolean overwrites) 
     var given = new ArrayList<SnapshotArgument>();
     if (arguments.storageSnapshot().isPresent()) {
       var file = file(workingFolder, arguments.storageSnapshot().get());
-      given.add(new SnapshotArgument(file, new SnapshotScope.OfNode()));
+      given.add(new SnapshotArgument(file, new ShardCollectionOrNodeRef.OfNode()));
     }
     for (var text : arguments.snapshots()) {
       int colon = text.lastIndexOf(':');
@@ -46,7 +49,7 @@ record StartupSnapshotRestore(List<SnapshotArgument> given, boolean overwrites) 
       given.add(
           new SnapshotArgument(
               file(workingFolder, text.substring(0, colon)),
-              new SnapshotScope.OfCollection(text.substring(colon + 1))));
+              new ShardCollectionOrNodeRef.OfCollection(text.substring(colon + 1))));
     }
     return new StartupSnapshotRestore(given, arguments.forceSnapshot());
   }

@@ -15,7 +15,7 @@ import java.nio.file.StandardOpenOption;
  */
 final class StorageLock implements AutoCloseable {
   private static final String NAME = ".lock";
-  private static final int PID_BYTES = 20; // digits of a long
+  private static final int PID_BYTES = 20; // room for a long in decimal
 
   private final FileChannel channel;
 
@@ -23,7 +23,10 @@ final class StorageLock implements AutoCloseable {
     this.channel = channel;
   }
 
-  /** Locks the directory, creating it if needed. Fails without writing if it has Qdrant data. */
+  /**
+   * Locks the storage directory, creating it if needed. If the directory contains Qdrant's data,
+   * fails without modifying it.
+   */
   static StorageLock take(Path folder) throws StartFailure {
     QdrantStorageDetector.reject(folder);
     try {

@@ -1,6 +1,6 @@
 /**
- * The process: command line, wiring, signals and exit codes. Depends on all other modules, and must
- * not know what a request or a file means.
+ * The server process: command line, wiring, signals and exit codes. It depends on all other
+ * modules, and must not contain request handling or file format logic.
  */
 @NullMarked
 package io.sampo.node;

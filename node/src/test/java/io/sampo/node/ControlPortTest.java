@@ -2,7 +2,7 @@ package io.sampo.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.wire.PeerAuth;
+import io.sampo.cluster.wire.PeerAuthenticationPolicy;
 import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
 import io.sampo.node.config.PeerUri;
@@ -50,7 +50,7 @@ class ControlPortTest {
   @TempDir Path folder = Path.of(".");
   private final List<ActorSystem> systems = new ArrayList<>();
 
-  private record Plane(ActorSystem system, PeerAuth auth) {
+  private record Plane(ActorSystem system, PeerAuthenticationPolicy auth) {
     Plane enforcing() {
       auth.enforce();
       return this;

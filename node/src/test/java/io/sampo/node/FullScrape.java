@@ -8,13 +8,13 @@ import io.sampo.cluster.operations.diagnostics.NodeHealth;
 import io.sampo.cluster.operations.diagnostics.ReplicaLagTracker;
 import io.sampo.cluster.operations.schedule.BackupSchedule;
 import io.sampo.cluster.operations.schedule.ScheduleStatus;
-import io.sampo.cluster.operations.telemetry.Anonymization;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
 import io.sampo.cluster.operations.telemetry.HostTelemetry;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
 import io.sampo.cluster.operations.telemetry.ProcessTelemetry;
-import io.sampo.cluster.operations.telemetry.ResponseRecorder;
+import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.cluster.operations.telemetry.StaticNodeInfo;
+import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
 import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.operations.upkeep.QuotaConfig;
 import io.sampo.cluster.operations.upkeep.ResourceUsage;
@@ -55,8 +55,8 @@ final class FullScrape {
 
   static String of(Path folder) {
     var view = view();
-    var names = Anonymization.of(false);
-    var registry = KamonRegistry.start();
+    var names = TelemetryAnonymizationMode.of(false);
+    var registry = KamonMetricsRegistry.start();
     registry.beforeEach(new NodeMetrics(registry.instruments())::refresh);
     var memory = new MemoryMetrics(registry.instruments());
     memory.watch(MemoryBudget.unlimited());
@@ -66,7 +66,7 @@ final class FullScrape {
   }
 
   private static NodeTelemetry.View view() {
-    var recorder = new ResponseRecorder(InstantSource.fixed(Instant.EPOCH));
+    var recorder = new ResponseMetricsRecorder(InstantSource.fixed(Instant.EPOCH));
     recorder.record("PUT /collections/{collection_name}/points", 200, 1, true, "c");
     recorder.record("/qdrant.Points/Upsert", 0, 1, true, "c");
     var responses = recorder.responses(_ -> true);

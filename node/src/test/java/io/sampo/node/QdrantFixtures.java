@@ -13,7 +13,7 @@ import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.qdrant.QdrantCollection;
-import io.sampo.storage.qdrant.QdrantData;
+import io.sampo.storage.qdrant.QdrantStorageReader;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -95,7 +95,7 @@ final class QdrantFixtures {
   static Map<String, JsonNode> read(Path source) throws BadSnapshotException {
     var scratch = source.resolveSibling("scratch");
     var memory = new MemoryBudget(16 << 20, Duration.ZERO).open(MemoryBudget.Use.REQUEST);
-    try (var data = QdrantData.open(source, scratch, QdrantJsonReader.INSTANCE, memory)) {
+    try (var data = QdrantStorageReader.open(source, scratch, QdrantJsonReader.INSTANCE, memory)) {
       var collections = new TreeMap<String, JsonNode>();
       for (var collection : data.collections()) {
         collections.put(collection.name(), points(collection));

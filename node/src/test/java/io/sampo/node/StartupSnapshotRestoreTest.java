@@ -3,7 +3,7 @@ package io.sampo.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.operations.snapshot.SnapshotScope;
+import io.sampo.cluster.operations.snapshot.ShardCollectionOrNodeRef;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,9 +45,9 @@ class StartupSnapshotRestoreTest {
     assertThat(read.given())
         .containsExactly(
             new StartupSnapshotRestore.SnapshotArgument(
-                folder.resolve("a:b.snapshot"), new SnapshotScope.OfNode()),
+                folder.resolve("a:b.snapshot"), new ShardCollectionOrNodeRef.OfNode()),
             new StartupSnapshotRestore.SnapshotArgument(
-                folder.resolve("a:b.snapshot"), new SnapshotScope.OfCollection("c")));
+                folder.resolve("a:b.snapshot"), new ShardCollectionOrNodeRef.OfCollection("c")));
   }
 
   @ParameterizedTest

@@ -1,6 +1,7 @@
 /**
- * Shard replicas and their replication. Each replica is a persistent actor whose FSM is the replica
- * state. Knows the storage engine; must not know transfers or consensus.
+ * Shard replicas and their replication. Each replica is a persistent actor that runs a state
+ * machine. This package depends on the storage engine, and must not depend on transfers or
+ * consensus.
  */
 @NullMarked
 package io.sampo.shard;

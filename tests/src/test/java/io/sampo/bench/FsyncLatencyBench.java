@@ -1,8 +1,8 @@
 package io.sampo.bench;
 
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.IncrementalFsync;
 import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.io.WriteOnceFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ final class FsyncLatencyBench {
     var behind = new IncrementalFsync(LocalDisk.INSTANCE);
     var chunk = new byte[1_000_000];
     long start = System.nanoTime();
-    try (var out = inSteps ? behind.write(file) : WriteOnceFiles.write(file)) {
+    try (var out = inSteps ? behind.write(file) : ImmutableFileOperations.write(file)) {
       for (int i = 0; i < MEGABYTES; i++) {
         out.write(chunk, 0, chunk.length);
       }

@@ -4,7 +4,7 @@ import io.sampo.storage.index.graph.GraphBuildParallelLoop;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.GraphSearchFilter;
 import io.sampo.storage.index.graph.GraphSettings;
-import io.sampo.storage.index.graph.MergeSourceGraph;
+import io.sampo.storage.index.graph.SegmentMergeInputGraph;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.vector.VectorRows;
 import io.sampo.truth.DataSet;
@@ -80,7 +80,7 @@ final class QuantizationBench {
         List.of(all),
         settings,
         Optional.ofNullable(known)
-            .map(graph -> new MergeSourceGraph(graph, rows.count(), row -> row)),
+            .map(graph -> new SegmentMergeInputGraph(graph, rows.count(), row -> row)),
         new GraphBuildParallelLoop(Runnable::run, 1, () -> false));
   }
 

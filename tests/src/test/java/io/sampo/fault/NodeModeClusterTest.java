@@ -72,7 +72,7 @@ class NodeModeClusterTest {
     second.start(START);
     collection.awaitActive();
     collection.awaitEqual();
-    assertThat(second.logs("is left out")).isTrue();
+    assertThat(second.logs("Not opening replica")).isTrue();
     assertThat(collection.number(second, 7)).contains(3L);
   }
 

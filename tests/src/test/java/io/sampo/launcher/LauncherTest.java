@@ -316,7 +316,7 @@ class LauncherTest {
       int stored = storeUntilTheEnd(server);
       assertThat(server.awaitExit()).isEqualTo(1);
       assertThat(server.output())
-          .containsOnlyOnce("The process ends, and what is logged is safe")
+          .containsOnlyOnce("Exiting after a fatal error")
           .contains("OutOfMemoryError");
 
       server.environment(Map.of());
@@ -351,7 +351,7 @@ class LauncherTest {
       store(server, 1);
       search(server);
       assertThat(server.output())
-          .containsPattern("vectors are compared by \\d+ numbers at a time")
+          .containsPattern("Using SIMD distance kernels with \\d+ float lanes")
           .contains("warning about incubator modules is expected");
     }
   }

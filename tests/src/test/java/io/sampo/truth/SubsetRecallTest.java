@@ -9,7 +9,7 @@ import io.sampo.storage.index.graph.GraphSettings;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.vector.CosineNormalizer;
-import io.sampo.storage.vector.ScoreConversion;
+import io.sampo.storage.vector.SimilarityToScoreConverter;
 import io.sampo.storage.vector.VectorRows;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -82,7 +82,7 @@ class SubsetRecallTest {
             GraphSearchFilter.of(accepted),
             wanted,
             (_, score) -> {
-              double gap = ScoreConversion.displayed(distance, score) - last;
+              double gap = SimilarityToScoreConverter.displayed(distance, score) - last;
               right[0] += (distance.largerIsBetter() ? gap : -gap) > -ROUNDING ? 1 : 0;
             });
     return right[0];

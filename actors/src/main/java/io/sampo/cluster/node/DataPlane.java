@@ -1,22 +1,22 @@
 package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.catalog.CatalogReplicaStates;
+import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
+import io.sampo.cluster.data.hosting.CollectionFolderMigration;
 import io.sampo.cluster.data.hosting.CollectionInfoFileWriter;
-import io.sampo.cluster.data.hosting.FolderMigration;
-import io.sampo.cluster.data.hosting.HostedReplicaFileAccess;
-import io.sampo.cluster.data.hosting.JournalTruncation;
+import io.sampo.cluster.data.hosting.DefaultLocalReplicaFileStore;
+import io.sampo.cluster.data.hosting.DeferredReplicaDeleter;
 import io.sampo.cluster.data.hosting.LocalShardEngineFactory;
-import io.sampo.cluster.data.hosting.RemovedReplicaDrainer;
+import io.sampo.cluster.data.hosting.PekkoWalTruncator;
 import io.sampo.cluster.data.hosting.ReplicaAssignmentPublisher;
 import io.sampo.cluster.data.hosting.ReplicaStateReporter;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.cluster.data.hosting.WalOperationReader;
-import io.sampo.shard.actor.ReplicaHost;
+import io.sampo.shard.actor.LocalReplicaManager;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.ReplicaSettings;
-import io.sampo.shard.actor.SystemScheduler;
-import io.sampo.shard.port.DiskSpace;
+import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.shard.port.FreeDiskSpaceProvider;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.shard.replication.ReplicaSetReplicator;
 import io.sampo.shard.replication.ReplicaSetTracker;
@@ -24,8 +24,8 @@ import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.shard.replication.TombstoneRetention;
 import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FreeSpace;
-import io.sampo.storage.io.WriteOnceFiles;
+import io.sampo.storage.io.FileSystemSpaceProbe;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.segment.EngineSettings;
 import java.time.Duration;
@@ -38,7 +38,10 @@ import org.apache.pekko.actor.typed.Props;
 
 /** Wires together a node's replicas: their storage engines, their actors and replication. */
 final class DataPlane {
-  /** Disk space reserved for flushes and the WAL; on a small disk, 1/20 of its size instead. */
+  /**
+   * The disk space reserved for flushes and the WAL. On a small disk, the reserve is capped at 5%
+   * of the disk's size.
+   */
   private static final long DISK_RESERVE_BYTES = 32L << 20;
 
   private static final int DISK_RESERVE_DIVISOR = 20;
@@ -51,54 +54,60 @@ final class DataPlane {
   private final LocalNode.Settings settings;
   private final PeerId self;
   private final NodeExecutors executors;
-  private final MetadataPlane plane;
+  private final MetadataServices plane;
   private final Catalog catalog;
   private final ReplicaRegistry registry;
   private final ShardFolders folders;
   private final CollectionInfoFileWriter copies;
   private final ReplicaClient client;
   private final ReplicationComponents replication;
-  private final ActorRef<ReplicaHost.Command> host;
-  private final HostedReplicaFileAccess files;
+  private final ActorRef<LocalReplicaManager.Command> host;
+  private final DefaultLocalReplicaFileStore files;
   private final Scrubber scrubber;
 
   /** Starts the actor that hosts replicas. No shard is opened before {@link #openShards}. */
-  DataPlane(ActorSystem<?> system, NodeContext node, Disk disk, ReshardingMergeThrottle moving) {
+  DataPlane(
+      ActorSystem<?> system,
+      SharedNodeDependencies node,
+      Disk disk,
+      ReshardingMergeThrottle moving) {
     settings = node.settings();
     self = node.self();
     executors = node.executors();
     plane = node.plane();
     catalog = node.catalog();
-    registry = new ReplicaRegistry(SystemScheduler.INSTANCE, settings.memory());
+    registry = new ReplicaRegistry(SystemClockScheduler.INSTANCE, settings.memory());
     folders = new ShardFolders(settings.storagePath());
-    FolderMigration.run(folders, catalog.state());
+    CollectionFolderMigration.run(folders, catalog.state());
     copies =
         new CollectionInfoFileWriter(
             disk, folders, self, settings.configJson(), catalog::state, executors.chores());
     client = plane.client(self, executors.gathers());
-    var committed = new CatalogReplicaStates(catalog);
+    var committed = new CatalogReplicaMetadataView(catalog);
     var sets = new ReplicaSetTracker(committed, self);
     replication = newReplication(sets, committed);
     scrubber = Scrubber.start(settings.mode().scrubBytesPerSecond(), settings.nanoTime());
     var space = diskSpace();
-    var idle = new IdleCpuExecutor(executors.background(), executors.spare(), settings.nanoTime());
+    var idle =
+        new IdleTimeIndexingExecutor(
+            executors.background(), executors.spare(), settings.nanoTime());
     var setup =
-        new ReplicaHost.Setup(
+        new LocalReplicaManager.Setup(
             engines(idle, moving),
             registry,
             replicaSettings(system, sets, space),
             settings.mode().recoveryMode(),
             executors.opens(),
             idle.watching(executors.applies()));
-    host = system.systemActorOf(ReplicaHost.create(setup), "replica-host", Props.empty());
+    host = system.systemActorOf(LocalReplicaManager.create(setup), "replica-host", Props.empty());
     files =
-        new HostedReplicaFileAccess(
+        new DefaultLocalReplicaFileStore(
             settings.storagePath().resolve("frozen"), catalog, folders, self, space, host::tell);
     disk.delete(files.frozen());
   }
 
   private ReplicationComponents newReplication(
-      ReplicaSetTracker sets, CatalogReplicaStates committed) {
+      ReplicaSetTracker sets, CatalogReplicaMetadataView committed) {
     return ReplicationComponents.of(
         sets,
         new ReplicationComponents.Dependencies(
@@ -110,11 +119,12 @@ final class DataPlane {
             client,
             settings.nanoTime(),
             settings.metrics()::foundDifference,
-            SystemScheduler.INSTANCE,
+            SystemClockScheduler.INSTANCE,
             executors.gathers()));
   }
 
-  private LocalShardEngineFactory engines(IdleCpuExecutor idle, ReshardingMergeThrottle moving) {
+  private LocalShardEngineFactory engines(
+      IdleTimeIndexingExecutor idle, ReshardingMergeThrottle moving) {
     return new LocalShardEngineFactory(
         EngineSettings.of(
             idle.watching(executors.reads()),
@@ -131,7 +141,7 @@ final class DataPlane {
   }
 
   private ReplicaSettings replicaSettings(
-      ActorSystem<?> system, ReplicaSetTracker sets, DiskSpace space) {
+      ActorSystem<?> system, ReplicaSetTracker sets, FreeDiskSpaceProvider space) {
     var optimizers = settings.mode().optimizers().over(settings.defaults().optimizers());
     long flushSeconds =
         Objects.requireNonNullElse(optimizers.flushIntervalSec(), DEFAULT_FLUSH_INTERVAL_SECONDS);
@@ -139,7 +149,7 @@ final class DataPlane {
         Duration.ofSeconds(Math.max(1, flushSeconds)),
         FLUSH_AFTER_BYTES,
         space,
-        new JournalTruncation(system),
+        new PekkoWalTruncator(system),
         new WalOperationReader(system),
         new ReplicaSetReplicator(sets, client),
         new TombstoneRetention(sets, plane.peers()),
@@ -147,21 +157,27 @@ final class DataPlane {
         () -> plane.peers().bounded(settings.clock().instant()));
   }
 
-  private DiskSpace diskSpace() {
-    var free = FreeSpace.of(settings.storagePath());
+  private FreeDiskSpaceProvider diskSpace() {
+    var free = FileSystemSpaceProbe.of(settings.storagePath());
     long reserve = Math.min(DISK_RESERVE_BYTES, free.totalBytes() / DISK_RESERVE_DIVISOR);
     return () -> free.usableBytes() - reserve;
   }
 
   /**
-   * Opens the replicas that the catalog assigns to this peer, and follows the catalog from then on.
+   * Opens the replicas that the catalog assigns to this peer. From then on, opens and removes
+   * replicas as the catalog changes.
    *
    * @param loaded completed when each of these replicas is serving or has failed to open
    */
   void openShards(CompletableFuture<Void> loaded) {
     var departing =
-        new RemovedReplicaDrainer(
-            registry, client, plane.peers(), self, SystemScheduler.INSTANCE, executors.chores());
+        new DeferredReplicaDeleter(
+            registry,
+            client,
+            plane.peers(),
+            self,
+            SystemClockScheduler.INSTANCE,
+            executors.chores());
     var desired =
         new ReplicaAssignmentPublisher(
             catalog,
@@ -170,7 +186,7 @@ final class DataPlane {
             settings.mode().optimizers(),
             host::tell,
             departing,
-            replica -> WriteOnceFiles.isFolder(replica.folder()));
+            replica -> ImmutableFileOperations.isFolder(replica.folder()));
     var reporter =
         new ReplicaStateReporter(
             catalog,
@@ -195,7 +211,7 @@ final class DataPlane {
   CompletionStage<Void> stop() {
     scrubber.close();
     var stopped = new CompletableFuture<Void>();
-    host.tell(new ReplicaHost.Command.Stop(stopped));
+    host.tell(new LocalReplicaManager.Command.Stop(stopped));
     return stopped;
   }
 
@@ -207,11 +223,11 @@ final class DataPlane {
     return replication;
   }
 
-  ActorRef<ReplicaHost.Command> host() {
+  ActorRef<LocalReplicaManager.Command> host() {
     return host;
   }
 
-  HostedReplicaFileAccess files() {
+  DefaultLocalReplicaFileStore files() {
     return files;
   }
 }

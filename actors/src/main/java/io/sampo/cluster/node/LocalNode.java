@@ -3,26 +3,26 @@ package io.sampo.cluster.node;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.membership.ClusterApi;
 import io.sampo.cluster.data.access.AuditLog;
-import io.sampo.cluster.data.collection.NodeDataApis;
+import io.sampo.cluster.data.collection.CollectionAndPointApis;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
 import io.sampo.cluster.data.hosting.PayloadIndexReconciler;
 import io.sampo.cluster.data.hosting.RaftStateFileWriter;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
-import io.sampo.cluster.operations.diagnostics.LogControl;
 import io.sampo.cluster.operations.diagnostics.NodeHealthProbe;
-import io.sampo.cluster.operations.overview.OverviewApi;
+import io.sampo.cluster.operations.diagnostics.RuntimeLoggingConfigurator;
+import io.sampo.cluster.operations.overview.ClusterOverviewApi;
 import io.sampo.cluster.operations.overview.PeerResources;
 import io.sampo.cluster.operations.snapshot.SnapshotService;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.CollectionLoadTimes;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetryCollector;
+import io.sampo.cluster.operations.telemetry.CollectionTelemetryProvider;
 import io.sampo.cluster.operations.telemetry.RequestHistory;
-import io.sampo.cluster.operations.telemetry.SnapshotCounts;
-import io.sampo.cluster.operations.telemetry.TelemetrySource;
-import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
+import io.sampo.cluster.operations.telemetry.SnapshotOperationCounters;
+import io.sampo.cluster.operations.upkeep.QuotaAndIssueServices;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
@@ -45,8 +45,8 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Wires together one node: its metadata plane, standalone or clustered, and all local replicas.
- * Started once per process and storage folder.
+ * Assembles one node from its metadata services and its local replicas, in standalone or
+ * distributed mode. Started once per process and storage folder.
  */
 public final class LocalNode {
 
@@ -87,18 +87,19 @@ public final class LocalNode {
 
   private static final Disk DISK = LocalDisk.INSTANCE;
 
-  private final NodeContext context;
+  private final SharedNodeDependencies context;
   private final DataPlane data;
   private final CompletableFuture<Void> loaded = new CompletableFuture<>();
   private final CollectionLoadTimes openings;
-  private final QuotasAndIssues upkeep;
-  private final NodeDataApis apis;
+  private final QuotaAndIssueServices upkeep;
+  private final CollectionAndPointApis apis;
   private final ClusterApi cluster;
   private final CollectionTelemetryCollector telemetry;
   private final SnapshotService snapshots;
   private final NodeHealthProbe health;
 
-  private LocalNode(ActorSystem<?> system, NodeContext context, CompletionStage<Void> warm) {
+  private LocalNode(
+      ActorSystem<?> system, SharedNodeDependencies context, CompletionStage<Void> warm) {
     this.context = context;
     var moving = new ReshardingMergeThrottle(context.settings().nanoTime());
     data = new DataPlane(system, context, DISK, moving);
@@ -108,7 +109,7 @@ public final class LocalNode {
     servePeers(moving);
     cluster = factory.cluster(loaded.thenCompose(_ -> warm));
     openings = new CollectionLoadTimes(context.settings().nanoTime());
-    var counts = new SnapshotCounts();
+    var counts = new SnapshotOperationCounters();
     telemetry = factory.telemetry(openings, counts);
     snapshots = factory.snapshots(apis, counts);
     health = factory.health(cluster, snapshots.backups().schedules());
@@ -133,7 +134,8 @@ public final class LocalNode {
     settings.metrics().watch(executors, settings.memory());
     JournalExtension.get(system).listen(settings.metrics().journal());
     var plane = MetadataBootstrap.start(system, settings, self, DISK, executors.joins());
-    var node = new LocalNode(system, new NodeContext(settings, self, executors, plane), warm);
+    var node =
+        new LocalNode(system, new SharedNodeDependencies(settings, self, executors, plane), warm);
     return plane
         .recovered()
         .thenCompose(_ -> journal(system, node.catalog()))
@@ -186,8 +188,8 @@ public final class LocalNode {
   }
 
   /**
-   * Opens the WAL before any shard. All shards share it, so a failure must stop the node rather
-   * than disable each shard.
+   * Opens the node's shared WAL before any shard is opened. A failure here stops the node;
+   * otherwise every shard would be reported as damaged.
    */
   private static CompletionStage<Void> journal(ActorSystem<?> system, CatalogState state) {
     return state.collections().isEmpty()
@@ -198,7 +200,10 @@ public final class LocalNode {
   /** The stored Raft state, with this peer's previous URI (empty if it was standalone). */
   public record StoredRaftState(Optional<String> uri) {}
 
-  /** Inspects a storage folder that is not in use, and returns empty if it has no Raft state. */
+  /**
+   * Reads the Raft state from a storage folder that no node is using. Returns empty if the folder
+   * has no Raft state.
+   */
   public static Optional<StoredRaftState> held(Path storagePath) {
     return MetadataBootstrap.held(storagePath);
   }
@@ -212,7 +217,7 @@ public final class LocalNode {
     return context.catalog().state();
   }
 
-  MetadataPlane metadataPlane() {
+  MetadataServices metadataPlane() {
     return context.plane();
   }
 
@@ -233,15 +238,15 @@ public final class LocalNode {
     return apis.internalPoints();
   }
 
-  public WarmupReplicaAccess warmup() {
-    return new WarmupReplicaAccess(context, data.registry(), apis.internalPoints());
+  public JitWarmupDataSource warmup() {
+    return new JitWarmupDataSource(context, data.registry(), apis.internalPoints());
   }
 
   public SnapshotsApi snapshots() {
     return snapshots;
   }
 
-  public QuotasAndIssues upkeep() {
+  public QuotaAndIssueServices upkeep() {
     return upkeep;
   }
 
@@ -249,7 +254,7 @@ public final class LocalNode {
     return cluster;
   }
 
-  public TelemetrySource telemetry() {
+  public CollectionTelemetryProvider telemetry() {
     return telemetry;
   }
 
@@ -260,18 +265,22 @@ public final class LocalNode {
   /**
    * Starts serving diagnostic queries to other peers, and returns the API for this node's clients.
    */
-  public DiagnosticsApi startDiagnostics(AuditLog audit, LogControl logging) {
+  public DiagnosticsApi startDiagnostics(AuditLog audit, RuntimeLoggingConfigurator logging) {
     return new NodeApiFactory(context, data).diagnostics(audit, logging);
   }
 
-  /** Starts recording cluster events and reporting to other peers, and returns the clients' API. */
-  public OverviewApi startOverview(RequestHistory requests, Supplier<PeerResources> resources) {
+  /**
+   * Starts the cluster overview service, which records cluster events and answers other peers'
+   * requests for statistics. Returns its client-facing API.
+   */
+  public ClusterOverviewApi startOverview(
+      RequestHistory requests, Supplier<PeerResources> resources) {
     return new NodeApiFactory(context, data).overview(apis, cluster, requests, resources);
   }
 
   /**
-   * Hands Raft leadership and the singletons over to other peers. Call it before closing the client
-   * ports, to avoid a failover delay.
+   * Hands Raft leadership and the Pekko cluster singletons over to other peers. Call it before
+   * closing the client ports, to avoid a failover delay.
    */
   public CompletionStage<Void> handOver() {
     return context.plane().handOver();

@@ -1,22 +1,22 @@
 package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.consensus.RaftBootstrap;
 import io.sampo.cluster.control.consensus.RaftSettings;
 import io.sampo.cluster.control.consensus.RaftStartMode;
+import io.sampo.cluster.control.consensus.RaftStoreInitializer;
 import io.sampo.cluster.control.consensus.RaftTransport;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.control.membership.JoinClient;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.control.metadata.JoinAdmission;
+import io.sampo.cluster.control.metadata.DisabledRaftGroup;
+import io.sampo.cluster.control.metadata.JoiningPeerInitialState;
 import io.sampo.cluster.control.metadata.MetadataRaftGroupFactory;
 import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.cluster.control.metadata.MetadataStore;
 import io.sampo.cluster.control.metadata.PeerRaftTransport;
 import io.sampo.cluster.control.metadata.PeerRegistry;
-import io.sampo.cluster.control.metadata.PeerRemovalMarker;
-import io.sampo.cluster.control.metadata.RemovedPeerRaftGroup;
+import io.sampo.cluster.control.metadata.PeerRemovedMarkerFile;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.storage.io.Disk;
@@ -54,7 +54,7 @@ final class MetadataBootstrap {
   private final PeerId self;
   private final Path folder;
   private final Disk disk;
-  private final PeerRemovalMarker removal;
+  private final PeerRemovedMarkerFile removal;
   private final StaleShardArchiver formerData;
   private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
 
@@ -65,7 +65,7 @@ final class MetadataBootstrap {
     this.self = self;
     this.folder = folder(settings.storagePath());
     this.disk = disk;
-    this.removal = new PeerRemovalMarker(disk, settings.storagePath().resolve("removed"));
+    this.removal = new PeerRemovedMarkerFile(disk, settings.storagePath().resolve("removed"));
     this.formerData = new StaleShardArchiver(disk, settings.storagePath());
   }
 
@@ -79,7 +79,7 @@ final class MetadataBootstrap {
       return Optional.empty();
     }
     try (var store = LevelDbStore.open(folder)) {
-      return RaftBootstrap.storedMember(store)
+      return RaftStoreInitializer.storedMember(store)
           .map(
               member ->
                   new LocalNode.StoredRaftState(
@@ -91,7 +91,7 @@ final class MetadataBootstrap {
    * Starts Raft and access to the coordinator. Throws a {@link ClusterJoinException}, or a {@code
    * StorageException} if the log is corrupt.
    */
-  static MetadataPlane start(
+  static MetadataServices start(
       ActorSystem<?> system, LocalNode.Settings settings, PeerId self, Disk disk, Executor joins) {
     var boot = new MetadataBootstrap(system, settings, self, disk);
     return settings.cluster().isPresent()
@@ -99,7 +99,7 @@ final class MetadataBootstrap {
         : boot.single();
   }
 
-  private MetadataPlane single() {
+  private MetadataServices single() {
     if (held().isPresent()) {
       onlyMember();
     }
@@ -108,7 +108,7 @@ final class MetadataBootstrap {
     var group =
         MetadataRaftGroupFactory.start(
             folder, start, SINGLE, new NoTransport(), metadata, settings.metrics().raft());
-    return StandaloneMetadataPlane.start(system, settings, self, group, metadata);
+    return StandaloneMetadataServices.start(system, settings, self, group, metadata);
   }
 
   /** Shrinks the Raft group to this peer if a former cluster member is started standalone. */
@@ -127,11 +127,11 @@ final class MetadataBootstrap {
   private void startEmpty(LevelDbStore store, MetadataStateMachine state, PeerRegistry peers) {
     var next = MemberId.of(self, peers.nextIncarnation(self));
     state.replace(metadata.state().with(peers.only(next)));
-    RaftBootstrap.reinit(store, next, settings.uuids().get(), state);
+    RaftStoreInitializer.reinit(store, next, settings.uuids().get(), state);
   }
 
-  private MetadataPlane clustered(DistributedModeSettings setup, Executor joins) {
-    PeerAuthEnforcement.start(
+  private MetadataServices clustered(DistributedModeSettings setup, Executor joins) {
+    PeerAuthActivator.start(
         setup.network().auth(), self, metadata, disk, settings.storagePath(), joins);
     var network = PeerNetwork.start(setup.network(), settings.nanoTime());
     try {
@@ -142,7 +142,7 @@ final class MetadataBootstrap {
     }
   }
 
-  private MetadataPlane clustered(
+  private MetadataServices clustered(
       DistributedModeSettings setup, PeerNetwork network, Executor joins) {
     var liveness = new PeerLivenessTracker(setup.failureTimeout());
     liveness.onBeat(new ClockSkewLogger(liveness.clocks(), settings.clock(), settings.nanoTime()));
@@ -159,7 +159,7 @@ final class MetadataBootstrap {
         new PeerRaftTransport(network, metadata, liveness, settings.clock(), settings.nanoTime());
     var group =
         removal.isSet()
-            ? new RemovedPeerRaftGroup(start.self(), settings.nanoTime().getAsLong())
+            ? new DisabledRaftGroup(start.self(), settings.nanoTime().getAsLong())
             : MetadataRaftGroupFactory.start(
                 folder,
                 start,
@@ -168,7 +168,7 @@ final class MetadataBootstrap {
                 metadata,
                 settings.metrics().raft());
     var plane =
-        new ClusterMetadataPlane(
+        new ClusterMetadataServices(
             setup,
             settings,
             self,
@@ -187,7 +187,7 @@ final class MetadataBootstrap {
 
   private Optional<RaftStartMode.Restored> held() {
     try (var store = LevelDbStore.open(folder)) {
-      return RaftBootstrap.storedMember(store);
+      return RaftStoreInitializer.storedMember(store);
     }
   }
 
@@ -202,8 +202,8 @@ final class MetadataBootstrap {
   }
 
   /**
-   * Returns the start mode for a new group. Fails if collections exist on disk, because their
-   * metadata must have been lost.
+   * Returns the start mode that bootstraps a new Raft group. Fails if collection data exists on
+   * disk, because data without Raft state means that the metadata was lost.
    */
   private RaftStartMode first() {
     var collections = settings.storagePath().resolve("collections");
@@ -217,7 +217,7 @@ final class MetadataBootstrap {
   private void reinit() {
     removal.clear();
     try (var store = LevelDbStore.open(folder)) {
-      if (RaftBootstrap.storedMember(store).isPresent()) {
+      if (RaftStoreInitializer.storedMember(store).isPresent()) {
         LOG.warn("Reinitializing as a single-peer cluster with the local metadata");
         var state = new MetadataStateMachine(store, metadata);
         startEmpty(store, state, metadata.state().peers());
@@ -243,17 +243,17 @@ final class MetadataBootstrap {
       return Optional.empty();
     }
     var admitted = join(setup, bootstrap, joining);
-    // A peer that was removed from this same cluster has lost its replicas. A different cluster id
-    // means instead that another peer ran --reinit.
+    // If the cluster id is unchanged, this peer's replicas were dropped when it was removed. If the
+    // id differs, another peer ran --reinit, and the replicas may still be assigned.
     boolean lostReplicas =
         removed.filter(before -> before.cluster().equals(admitted.cluster())).isPresent();
     if (!admitted.hasReplicas().orElse(!lostReplicas)) {
       formerData.setAside();
     }
     try (var store = LevelDbStore.open(folder)) {
-      RaftBootstrap.forget(store);
+      RaftStoreInitializer.forget(store);
       new MetadataStore(store)
-          .admit(new JoinAdmission(admitted.member().value(), admitted.peers()));
+          .admit(new JoiningPeerInitialState(admitted.member().value(), admitted.peers()));
     }
     removal.clear();
     return Optional.of(
@@ -302,7 +302,7 @@ final class MetadataBootstrap {
       DistributedModeSettings setup,
       MemberId member,
       PeerNetwork network,
-      ClusterMetadataPlane plane) {
+      ClusterMetadataServices plane) {
     var peers = metadata.state().peers();
     var known = peers.of(self);
     if (removal.isSet()

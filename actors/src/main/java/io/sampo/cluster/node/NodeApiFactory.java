@@ -2,23 +2,23 @@ package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.membership.ClusterApi;
-import io.sampo.cluster.control.membership.CollectionClusterReporter;
+import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.membership.ConsensusHealth;
 import io.sampo.cluster.control.membership.StandaloneClusterApi;
 import io.sampo.cluster.data.access.AuditLog;
-import io.sampo.cluster.data.collection.NodeDataApis;
-import io.sampo.cluster.data.hosting.TemporaryEngineFactory;
-import io.sampo.cluster.operations.balance.OwnZone;
+import io.sampo.cluster.data.collection.CollectionAndPointApis;
+import io.sampo.cluster.data.hosting.TemporaryShardEngineFactory;
+import io.sampo.cluster.operations.balance.SameZonePeerPredicate;
 import io.sampo.cluster.operations.diagnostics.AuditSearch;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
-import io.sampo.cluster.operations.diagnostics.LogControl;
 import io.sampo.cluster.operations.diagnostics.MemoryReporter;
 import io.sampo.cluster.operations.diagnostics.NodeDiagnostics;
 import io.sampo.cluster.operations.diagnostics.NodeHealthProbe;
 import io.sampo.cluster.operations.diagnostics.ReplicaLagTracker;
+import io.sampo.cluster.operations.diagnostics.RuntimeLoggingConfigurator;
 import io.sampo.cluster.operations.overview.ClusterEventLog;
-import io.sampo.cluster.operations.overview.OverviewApi;
-import io.sampo.cluster.operations.overview.OverviewService;
+import io.sampo.cluster.operations.overview.ClusterOverviewApi;
+import io.sampo.cluster.operations.overview.ClusterOverviewService;
 import io.sampo.cluster.operations.overview.PeerResources;
 import io.sampo.cluster.operations.schedule.BackupSchedules;
 import io.sampo.cluster.operations.snapshot.LostShardRecreator;
@@ -26,13 +26,13 @@ import io.sampo.cluster.operations.snapshot.SnapshotService;
 import io.sampo.cluster.operations.telemetry.CollectionLoadTimes;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetryCollector;
 import io.sampo.cluster.operations.telemetry.RequestHistory;
-import io.sampo.cluster.operations.telemetry.SnapshotCounts;
+import io.sampo.cluster.operations.telemetry.SnapshotOperationCounters;
 import io.sampo.cluster.operations.upkeep.CatalogQuotaStore;
 import io.sampo.cluster.operations.upkeep.IssueRegistry;
-import io.sampo.cluster.operations.upkeep.NewShardHeapCheck;
 import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.operations.upkeep.PeerQuotaChecker;
-import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
+import io.sampo.cluster.operations.upkeep.QuotaAndIssueServices;
+import io.sampo.cluster.operations.upkeep.ShardCreationMemoryCheck;
 import io.sampo.storage.model.PeerId;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -43,11 +43,11 @@ final class NodeApiFactory {
   private final LocalNode.Settings settings;
   private final PeerId self;
   private final NodeExecutors executors;
-  private final MetadataPlane plane;
+  private final MetadataServices plane;
   private final Catalog catalog;
   private final DataPlane data;
 
-  NodeApiFactory(NodeContext node, DataPlane data) {
+  NodeApiFactory(SharedNodeDependencies node, DataPlane data) {
     settings = node.settings();
     self = node.self();
     executors = node.executors();
@@ -57,7 +57,7 @@ final class NodeApiFactory {
   }
 
   /** Creates the services that enforce resource quotas and collect reports for the issues API. */
-  QuotasAndIssues upkeep() {
+  QuotaAndIssueServices upkeep() {
     var care = settings.mode().upkeep();
     var quotas =
         new NodeQuotaEnforcer(
@@ -66,7 +66,7 @@ final class NodeApiFactory {
             care.usage(),
             settings.nanoTime());
     var upkeep =
-        new QuotasAndIssues(
+        new QuotaAndIssueServices(
             quotas,
             new PeerQuotaChecker(
                 quotas, plane.share(quotas, executors.gathers()), settings.nanoTime()),
@@ -76,14 +76,14 @@ final class NodeApiFactory {
     return upkeep;
   }
 
-  NodeDataApis collectionsAndPoints(QuotasAndIssues upkeep) {
-    return NodeDataApis.of(
-        new NodeDataApis.Dependencies(
+  CollectionAndPointApis collectionsAndPoints(QuotaAndIssueServices upkeep) {
+    return CollectionAndPointApis.of(
+        new CollectionAndPointApis.Dependencies(
             catalog,
             data.registry(),
             plane.gateway(),
             plane.peers(),
-            new OwnZone(catalog, self),
+            new SameZonePeerPredicate(catalog, self),
             plane.replicas(),
             data.replication(),
             data.host(),
@@ -95,17 +95,17 @@ final class NodeApiFactory {
             executors.management(),
             executors.gathers(),
             settings.searchTimeout(),
-            settings.mode().updatesAtOnce(),
+            settings.mode().maxConcurrentUpdates(),
             settings.mode().resharding(),
             settings.nanoTime(),
             upkeep,
-            new NewShardHeapCheck(settings.memory()),
+            new ShardCreationMemoryCheck(settings.memory()),
             settings.clock()));
   }
 
   ClusterApi cluster(CompletableFuture<Void> loaded) {
     var report =
-        new CollectionClusterReporter(
+        new CollectionClusterInfoProvider(
             catalog, data.registry(), self, executors.management(), executors.reads());
     return plane
         .operations(report, data.registry(), loaded, executors.management())
@@ -115,7 +115,8 @@ final class NodeApiFactory {
                     report, loaded, ConsensusHealth.of(plane.group())::isHealthy));
   }
 
-  CollectionTelemetryCollector telemetry(CollectionLoadTimes openings, SnapshotCounts counts) {
+  CollectionTelemetryCollector telemetry(
+      CollectionLoadTimes openings, SnapshotOperationCounters counts) {
     return new CollectionTelemetryCollector(
         new CollectionTelemetryCollector.Dependencies(
             self,
@@ -143,7 +144,7 @@ final class NodeApiFactory {
             executors.management()));
   }
 
-  DiagnosticsApi diagnostics(AuditLog audit, LogControl logging) {
+  DiagnosticsApi diagnostics(AuditLog audit, RuntimeLoggingConfigurator logging) {
     var peers = plane.queries(self, executors.gathers());
     // Memory reports and audit searches can take seconds, so each gets its own thread. They limit
     // their concurrency themselves.
@@ -154,16 +155,16 @@ final class NodeApiFactory {
         logging);
   }
 
-  OverviewApi overview(
-      NodeDataApis apis,
+  ClusterOverviewApi overview(
+      CollectionAndPointApis apis,
       ClusterApi cluster,
       RequestHistory requests,
       Supplier<PeerResources> resources) {
     var events = new ClusterEventLog(catalog.state(), plane.peers().known(), settings.clock());
     catalog.listen(state -> events.observe(state, plane.peers().known()));
     plane.observePeers(events::observe);
-    return new OverviewService(
-        new OverviewService.Dependencies(
+    return new ClusterOverviewService(
+        new ClusterOverviewService.Dependencies(
             self,
             catalog,
             data.registry(),
@@ -179,7 +180,7 @@ final class NodeApiFactory {
             executors.management()));
   }
 
-  SnapshotService snapshots(NodeDataApis apis, SnapshotCounts counts) {
+  SnapshotService snapshots(CollectionAndPointApis apis, SnapshotOperationCounters counts) {
     return SnapshotService.open(
         new SnapshotService.Dependencies(
             settings.snapshots(),
@@ -202,7 +203,7 @@ final class NodeApiFactory {
                 plane.peers(),
                 plane.queries(self, executors.gathers()),
                 executors.backups()),
-            new TemporaryEngineFactory(executors.reads(), settings.clock(), settings.memory()),
+            new TemporaryShardEngineFactory(executors.reads(), settings.clock(), settings.memory()),
             settings.memory(),
             counts,
             settings.clock(),

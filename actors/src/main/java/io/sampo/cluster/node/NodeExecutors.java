@@ -34,7 +34,10 @@ record NodeExecutors(
   /** The limit on flush threads; the disk gains little from more concurrent fsyncs. */
   private static final int MAX_FLUSH_THREADS = 8;
 
-  /** Threads for statistics and admin requests; two, as a report on large shards can be slow. */
+  /**
+   * The number of threads for statistics and admin requests. There are two, so that one slow report
+   * does not block all other requests.
+   */
   private static final int MANAGEMENT_THREADS = 2;
 
   /** Threads for snapshots; two, so that one can be created while another is restored. */
@@ -105,7 +108,10 @@ record NodeExecutors(
     return reads.getActiveCount();
   }
 
-  /** Stops all pools and discards their pending tasks, so nothing may still depend on them. */
+  /**
+   * Stops all thread pools and discards their queued tasks. Call it only after all users of the
+   * pools have stopped.
+   */
   void stop() {
     var all =
         List.of(

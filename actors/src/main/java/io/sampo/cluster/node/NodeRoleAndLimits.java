@@ -1,7 +1,7 @@
 package io.sampo.cluster.node;
 
-import io.sampo.cluster.control.catalog.TransferPolicy;
-import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
+import io.sampo.cluster.control.catalog.ShardTransferSettings;
+import io.sampo.cluster.operations.upkeep.QuotaAndIssueServices;
 import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.schema.OptimizersConfig;
 import java.util.Optional;
@@ -10,10 +10,11 @@ import java.util.OptionalInt;
 /**
  * A node's role and operating limits.
  *
- * @param listener true if its replicas receive writes but serve no reads while another replica can
+ * @param listener true for a listener node, whose replicas receive writes but serve reads only if
+ *     no other replica can
  * @param recoveryMode the error message for point requests in recovery mode, which opens no shards;
  *     empty in normal mode
- * @param updatesAtOnce the limit on concurrent client updates; empty means unlimited
+ * @param maxConcurrentUpdates the limit on concurrent client updates; empty means unlimited
  * @param resharding true if resharding is enabled
  * @param transfers the transfer method and limits for replica recovery
  * @param optimizers overrides of every collection's optimizer settings
@@ -23,12 +24,12 @@ import java.util.OptionalInt;
 public record NodeRoleAndLimits(
     boolean listener,
     Optional<String> recoveryMode,
-    OptionalInt updatesAtOnce,
+    OptionalInt maxConcurrentUpdates,
     boolean resharding,
-    TransferPolicy transfers,
+    ShardTransferSettings transfers,
     OptimizersConfig optimizers,
     long scrubBytesPerSecond,
-    QuotasAndIssues.Settings upkeep) {
+    QuotaAndIssueServices.Settings upkeep) {
   /** The default mode, without restrictions. */
   public static final NodeRoleAndLimits NORMAL =
       new NodeRoleAndLimits(
@@ -36,8 +37,8 @@ public record NodeRoleAndLimits(
           Optional.empty(),
           OptionalInt.empty(),
           true,
-          TransferPolicy.DEFAULT,
+          ShardTransferSettings.DEFAULT,
           OptimizersConfig.UNSET,
           Scrubber.DEFAULT_BYTES_PER_SECOND,
-          QuotasAndIssues.Settings.DEFAULTS);
+          QuotaAndIssueServices.Settings.DEFAULTS);
 }

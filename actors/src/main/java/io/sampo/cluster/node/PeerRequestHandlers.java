@@ -1,25 +1,25 @@
 package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
 import io.sampo.cluster.data.remote.client.PeerFileClient;
 import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
-import io.sampo.cluster.data.remote.server.FileServer;
+import io.sampo.cluster.data.remote.server.ReplicaFileServer;
 import io.sampo.cluster.data.remote.server.ReplicationServer;
 import io.sampo.cluster.data.remote.server.ShardServer;
-import io.sampo.cluster.data.transfer.FileFormatGuard;
-import io.sampo.cluster.data.transfer.ReplicaCheckpointStore;
+import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
+import io.sampo.cluster.data.transfer.TransferFormatCompatibilityCheck;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.replication.DigestAntiEntropy;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.storage.memory.MemoryBudget;
-import io.sampo.storage.shard.ShardRead;
-import io.sampo.transfer.files.LocalReplicaFiles;
+import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.transfer.files.LocalReplicaFileStore;
 import io.sampo.transfer.files.ReplicaFileCopier;
 import io.sampo.transfer.files.TransferRateLimiter;
 import io.sampo.transfer.points.FilteredPointSender;
@@ -35,7 +35,7 @@ import java.util.function.LongSupplier;
 record PeerRequestHandlers(
     PeerNetwork network,
     Catalog catalog,
-    MetadataGateway gateway,
+    MetadataCommandClient gateway,
     PeerShardRequestClient others,
     ReplicaClient client,
     TransferRateLimiter throttle,
@@ -56,12 +56,12 @@ record PeerRequestHandlers(
   void start(
       ReplicaRegistry replicas,
       ReplicationComponents replication,
-      LocalReplicaFiles files,
+      LocalReplicaFileStore files,
       InternalWriteService updates,
       Threads executors) {
     var gathers = executors.gathers();
-    var frozen = new ReplicaCheckpointStore(replicas, catalog, files.frozen(), nanoTime, gathers);
-    FileServer.start(network, frozen, gathers);
+    var frozen = new ReplicaFileSnapshotStore(replicas, catalog, files.frozen(), nanoTime, gathers);
+    ReplicaFileServer.start(network, frozen, gathers);
     var fileCopy =
         new ReplicaFileCopier(new PeerFileClient(others), files, throttle, nanoTime, gathers);
     catalog.listen(_ -> fileCopy.deleteObsoleteDownloads());
@@ -71,14 +71,14 @@ record PeerRequestHandlers(
             replicas,
             nanoTime,
             executors.moves(),
-            new PointStreamPacer(throttle, SystemScheduler.INSTANCE));
+            new PointStreamPacer(throttle, SystemClockScheduler.INSTANCE));
     ShardServer.start(
         network,
         replicas,
         catalog,
         replication,
         new ShardServer.TransferServices(
-            new FileFormatGuard(catalog, others::protocolOf, gateway::execute),
+            new TransferFormatCompatibilityCheck(catalog, others::protocolOf, gateway::execute),
             frozen,
             fileCopy,
             new FilteredPointSender(feed, others::merge),
@@ -95,10 +95,10 @@ record PeerRequestHandlers(
                 replication.sets(),
                 client,
                 (peer, id, deadline) ->
-                    others.view(peer, id).read(new ShardRead.ComputeDigest(), deadline),
+                    others.view(peer, id).read(new ShardReadRequest.ComputeDigest(), deadline),
                 differences,
                 nanoTime,
-                SystemScheduler.INSTANCE,
+                SystemClockScheduler.INSTANCE,
                 gathers))
         .start();
   }

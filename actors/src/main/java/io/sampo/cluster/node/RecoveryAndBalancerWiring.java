@@ -6,15 +6,15 @@ import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.PeerRegistry;
-import io.sampo.cluster.data.collection.api.ReshardingChange;
+import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
 import io.sampo.cluster.data.collection.change.ReshardingAdmission;
 import io.sampo.cluster.operations.balance.BalanceSettings;
 import io.sampo.cluster.operations.balance.Balancer;
 import io.sampo.cluster.operations.balance.ReplicaLoadReport;
 import io.sampo.cluster.operations.balance.ShardSplitter;
-import io.sampo.cluster.operations.balance.core.Voters;
+import io.sampo.cluster.operations.balance.core.RaftVoterLiveness;
 import io.sampo.cluster.operations.recovery.RecoveryScheduler;
-import io.sampo.cluster.operations.upkeep.NewShardHeapCheck;
+import io.sampo.cluster.operations.upkeep.ShardCreationMemoryCheck;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -84,8 +84,8 @@ final class RecoveryAndBalancerWiring {
     return started;
   }
 
-  Voters voters(RaftGroup group) {
-    return new Voters(
+  RaftVoterLiveness voters(RaftGroup group) {
+    return new RaftVoterLiveness(
         group.view().voters().stream().map(MemberId::peer).collect(Collectors.toSet()),
         Set.copyOf(peers.alive()));
   }
@@ -96,7 +96,7 @@ final class RecoveryAndBalancerWiring {
         new ReshardingAdmission(
             metadata.catalog(),
             peers,
-            new NewShardHeapCheck(settings.memory()),
+            new ShardCreationMemoryCheck(settings.memory()),
             settings.uuids(),
             isAllowed);
     return new ShardSplitter(
@@ -104,7 +104,7 @@ final class RecoveryAndBalancerWiring {
         (entry, split) ->
             propose.apply(
                 admission.command(
-                    entry, ReshardingChange.Start.to(split.shardNumber(), split.key()))));
+                    entry, ReshardingControlRequest.Start.to(split.shardNumber(), split.key()))));
   }
 
   RecoveryScheduler.Dependencies recoveries() {
@@ -135,8 +135,8 @@ final class RecoveryAndBalancerWiring {
   }
 
   /**
-   * Returns the time since a peer's last heartbeat. Empty if it is down or in recovery mode, which
-   * excludes it from transfers.
+   * Returns the time since a peer's last heartbeat. Returns empty if the peer cannot take part in
+   * transfers, because it is down or in recovery mode.
    */
   private Optional<Duration> silence(PeerId peer) {
     long now = settings.nanoTime().getAsLong();

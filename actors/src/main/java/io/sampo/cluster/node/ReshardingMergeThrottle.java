@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
  * Thread-safe.
  */
 final class ReshardingMergeThrottle {
-  /** Resharding counts as idle, and merges resume, after this long without a batch of points. */
+  /** Segment merges resume when resharding has moved no points for this long. */
   static final Duration QUIET = Duration.ofMillis(300);
 
   /** Segment merges resume after this long even if resharding still moves points. */
@@ -32,7 +32,9 @@ final class ReshardingMergeThrottle {
     heldUntilNanos = quietNanos;
   }
 
-  /** Wraps an executor so that its tasks signal that points are moving. */
+  /**
+   * Wraps the executor that migrates points, so that each of its tasks marks resharding as active.
+   */
   Executor watching(Executor moves) {
     return task -> {
       moved();

@@ -1,26 +1,27 @@
 package io.sampo.cluster.node;
 
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FileNames;
-import io.sampo.storage.io.WriteOnceFiles;
+import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.PortableFileNames;
 import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Archives the local shards of a joining peer to which the cluster assigns no replica.
+ * Archives the old shard data of a peer that rejoins the cluster without any assigned replicas.
  *
- * <p>They must not be reopened, because they may hold points that were deleted since. They must not
- * be deleted either, because after a forced removal they may be the only copy. They move to {@code
- * former/<n>} with the WAL and metadata, which makes that a complete storage folder.
+ * <p>The shards must not be reopened, because they may hold points that were deleted since. They
+ * must not be deleted either, because after a forced removal they may be the only copy. They are
+ * moved to {@code former/<n>} together with the WAL and the metadata, so that the archive is a
+ * complete storage folder.
  */
 final class StaleShardArchiver {
   private static final Logger LOG = LoggerFactory.getLogger(StaleShardArchiver.class);
 
   /**
-   * The folders to move. The metadata moves last, so that a restart after a crash joins again and
-   * finishes the move.
+   * The folders to archive, in order. The Raft folder is last, so that after a crash the peer
+   * repeats the join and archives the remaining folders.
    */
   private static final List<String> MOVED = List.of("collections", "journal", "raft");
 
@@ -48,7 +49,7 @@ final class StaleShardArchiver {
     disk.replace(unfinished.resolve(PEER_ID), disk.read(storage.resolve(PEER_ID)));
     for (var name : MOVED) {
       if (disk.exists(storage.resolve(name)) && !disk.exists(unfinished.resolve(name))) {
-        WriteOnceFiles.publish(storage.resolve(name), unfinished.resolve(name));
+        ImmutableFileOperations.publish(storage.resolve(name), unfinished.resolve(name));
         disk.forceFolder(storage);
       }
     }
@@ -56,7 +57,7 @@ final class StaleShardArchiver {
     while (disk.exists(former.resolve(Integer.toString(number)))) {
       number++;
     }
-    WriteOnceFiles.publish(unfinished, former.resolve(Integer.toString(number)));
+    ImmutableFileOperations.publish(unfinished, former.resolve(Integer.toString(number)));
   }
 
   /** Logs a warning for each archived folder that still exists. */
@@ -76,8 +77,10 @@ final class StaleShardArchiver {
   }
 
   private List<Path> folders(Path parent) {
-    return WriteOnceFiles.isFolder(parent)
-        ? FileNames.children(parent).stream().filter(WriteOnceFiles::isFolder).toList()
+    return ImmutableFileOperations.isFolder(parent)
+        ? PortableFileNames.children(parent).stream()
+            .filter(ImmutableFileOperations::isFolder)
+            .toList()
         : List.of();
   }
 }

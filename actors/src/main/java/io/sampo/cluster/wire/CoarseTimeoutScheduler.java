@@ -29,9 +29,10 @@ public final class CoarseTimeoutScheduler {
   }
 
   /**
-   * Runs {@code work} after a delay, on a thread that may block briefly.
+   * Runs {@code work} after a delay. The work may block briefly.
    *
-   * @param needed checked first, on the timer thread; must be fast
+   * @param needed evaluated on the timer thread when the delay ends, so it must be fast; if it
+   *     returns false, the work is skipped
    */
   public static void later(Duration pause, BooleanSupplier needed, Runnable work) {
     var _ = schedule(pause, needed, work);
@@ -58,7 +59,9 @@ public final class CoarseTimeoutScheduler {
         TimeUnit.NANOSECONDS);
   }
 
-  /** Returns the delay in nanoseconds, extended so that it ends on a multiple of 25 ms. */
+  /**
+   * Returns the delay in nanoseconds, rounded up so that it expires on the next 25 ms timer tick.
+   */
   static long untilTick(long nowNanos, long pauseNanos) {
     long pause = Math.clamp(pauseNanos, 0, Long.MAX_VALUE - 2 * TICK_NANOS);
     return pause + Math.floorMod(-(Math.floorMod(nowNanos, TICK_NANOS) + pause), TICK_NANOS);

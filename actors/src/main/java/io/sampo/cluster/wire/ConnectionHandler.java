@@ -41,7 +41,6 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   private static final int MAX_HANDSHAKE_FRAMES = 4;
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
 
-  /** The receiver of a connection's events. */
   interface Listener {
     /** Reports that a frame has arrived from a trusted peer. */
     void recordActivity(PeerAddress peer);
@@ -49,7 +48,10 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     /** Reports the {@link PeerProtocolVersions} version that a peer has announced. */
     void onProtocol(PeerAddress peer, int protocol);
 
-    /** Delivers a reassembled message: the header of its {@code last} frame, and the whole body. */
+    /**
+     * Delivers a complete incoming message. {@code last} is its final frame, which supplies the
+     * header, and {@code body} is the reassembled content.
+     */
     void received(Frame last, ByteBuffer body, PeerAddress sender, ConnectionHandler from);
   }
 
@@ -58,7 +60,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   private final Optional<PeerAddress> self;
   private final MessageAssembler assembly;
   private final ConnectionSendQueue outbox;
-  private final PeerAuth auth;
+  private final PeerAuthenticationPolicy auth;
   private final Handshake handshake;
   private @Nullable PeerAddress peer;
   private int silences;
@@ -69,7 +71,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
 
   private ConnectionHandler(
       Listener listener,
-      PeerAuth auth,
+      PeerAuthenticationPolicy auth,
       Channel channel,
       Optional<PeerAddress> self,
       @Nullable PeerAddress peer,
@@ -83,7 +85,8 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     this.handshake = new Handshake(auth, self.isPresent());
     this.assembly = new MessageAssembler(maxBytes);
     this.outbox =
-        new ConnectionSendQueue(channel, DirectWriteChannel.unencrypted(channel), maxBytes);
+        new ConnectionSendQueue(
+            channel, CallerThreadWriteSocketChannel.unencrypted(channel), maxBytes);
   }
 
   /**
@@ -93,7 +96,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
    */
   static ConnectionHandler outgoing(
       Listener listener,
-      PeerAuth auth,
+      PeerAuthenticationPolicy auth,
       Channel channel,
       PeerAddress self,
       PeerAddress peer,
@@ -101,9 +104,8 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     return new ConnectionHandler(listener, auth, channel, Optional.of(self), peer, maxBytes);
   }
 
-  /** Creates the handler of an incoming connection. */
   static ConnectionHandler incoming(
-      Listener listener, PeerAuth auth, Channel channel, long maxBytes) {
+      Listener listener, PeerAuthenticationPolicy auth, Channel channel, long maxBytes) {
     return new ConnectionHandler(listener, auth, channel, Optional.empty(), null, maxBytes);
   }
 
@@ -214,7 +216,10 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     close();
   }
 
-  /** Replies to a handshake frame, and starts sending messages once the handshake allows it. */
+  /**
+   * Sends the response to a handshake frame, if there is one. Then starts sending queued messages
+   * if the handshake has progressed far enough.
+   */
   private void proceed(PeerAddress sender, Optional<Frame> response) {
     if (handshake.trustsOther()) {
       listener.onProtocol(sender, Math.toIntExact(protocol));
@@ -236,7 +241,10 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     }
   }
 
-  /** Closes after the last handshake frame is written, so that the other end learns the reason. */
+  /**
+   * Closes the connection after the last handshake frame has been written, so that the other peer
+   * learns why it was rejected.
+   */
   private void closeSoon() {
     channel.eventLoop().execute(this::close);
   }

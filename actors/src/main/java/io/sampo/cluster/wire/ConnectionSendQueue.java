@@ -49,9 +49,12 @@ final class ConnectionSendQueue {
   private enum DrainResult {
     /** The queue is empty. */
     DONE,
-    /** The socket is full or this thread must stop writing; the event loop sends the rest. */
+    /**
+     * Frames remain, because the socket buffer is full or this thread has reached its write limit.
+     * The event loop sends them.
+     */
     STOPPED,
-    /** A write failed, and the connection is being closed. */
+    /** A socket write failed, and the connection is being closed. */
     FAILED
   }
 
@@ -70,7 +73,10 @@ final class ConnectionSendQueue {
    */
   private final AtomicBoolean draining = new AtomicBoolean();
 
-  /** The unwritten part of a frame when the socket was full. Owned by the draining thread. */
+  /**
+   * The remainder of a frame that did not fit into the socket buffer. Only the thread that is
+   * draining the queue may access it.
+   */
   private @Nullable ByteBuf rest;
 
   private volatile boolean open;
@@ -124,7 +130,7 @@ final class ConnectionSendQueue {
       switch (socket == null ? DrainResult.STOPPED : writeTo(socket)) {
         case DONE -> draining.set(false); // the loop then picks up frames added meanwhile
         case STOPPED -> {
-          channel.eventLoop().execute(this::pumpHere);
+          channel.eventLoop().execute(this::drainOnEventLoop);
           return;
         }
         case FAILED -> {
@@ -181,7 +187,7 @@ final class ConnectionSendQueue {
   }
 
   /** Writes the queued frames on the event loop; other threads do not write until it is done. */
-  private void pumpHere() {
+  private void drainOnEventLoop() {
     var last = channel.newSucceededFuture();
     if (rest != null) {
       last = write(rest);

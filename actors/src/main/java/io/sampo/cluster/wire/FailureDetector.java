@@ -19,21 +19,33 @@ import java.util.function.LongSupplier;
  * peers. Thread-safe.
  */
 final class FailureDetector {
-  /** How long a request is pending before its peer's liveness is checked; most complete sooner. */
+  /**
+   * How long a request may be pending before the detector first checks whether its peer is alive.
+   * Most requests complete sooner.
+   */
   private static final Duration FIRST_CHECK_DELAY = Duration.ofMillis(150);
 
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
-  /** The silence after which the peer's port is probed; slightly above the heartbeat interval. */
+  /**
+   * If nothing arrives from a peer for this long, the detector tries to connect to its port. This
+   * is slightly longer than the heartbeat interval.
+   */
   private static final Duration PROBE_AFTER = Duration.ofMillis(250);
 
-  /** The silence after which a peer counts as paused or partitioned: three missed heartbeats. */
+  /**
+   * If nothing arrives from a peer for this long (about three heartbeats), the peer is considered
+   * paused or partitioned.
+   */
   private static final Duration SILENCE = Duration.ofMillis(700);
 
   /** If a liveness check runs late by this much, this process is assumed to have paused. */
   private static final Duration PAUSE_THRESHOLD = Duration.ofMillis(200);
 
-  /** The time after a pause of this process during which no peer counts as silent. */
+  /**
+   * The grace period after a pause of this process, such as a long GC. During it, missing
+   * heartbeats do not mark a peer as dead.
+   */
   private static final Duration GRACE = Duration.ofMillis(400);
 
   private static final Duration PROBE_TIMEOUT = Duration.ofMillis(200);
@@ -131,7 +143,7 @@ final class FailureDetector {
       known.rejectedNanos = nanoTime.getAsLong();
       known.rejected = true;
     } catch (IOException _) {
-      known.rejected = false; // slow or unreachable: the silence limit decides
+      known.rejected = false; // inconclusive, so leave the decision to the heartbeat timeout
     } finally {
       known.trying = false;
     }

@@ -9,8 +9,8 @@ import java.util.stream.IntStream;
 /**
  * The unit of transmission between peers: a message, or one part of a large message.
  *
- * @param service the code of the {@link PeerRpcService}; in a greeting, the version of the frame
- *     layout
+ * @param service the code of the {@link PeerRpcService}; in a connection's first frame (the
+ *     greeting), the version of the frame layout
  * @param number the correlation id, which the response and all parts repeat; in a greeting and its
  *     reply, the sender's {@link PeerProtocolVersions} version
  * @param part the zero-based index of this part
@@ -25,7 +25,7 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
 
   private static final byte[] NOTHING = new byte[0];
 
-  /** The frame type. The letters are part of the wire format. */
+  /** The frame type. Each type's one-letter code is part of the wire format. */
   enum Kind {
     /** The first frame of a connection, with the initiator's address. */
     GREETING('g'),
@@ -39,7 +39,7 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
     FAILURE('f'),
     /** A keep-alive request. */
     PROBE('p'),
-    /** The response to a keep-alive request or a greeting. */
+    /** The response to a keep-alive request or to the first frame of a connection. */
     ECHO('e'),
     /** An HMAC that proves knowledge of the API key in response to a handshake challenge. */
     PROOF('k');
@@ -75,7 +75,10 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
     return array(content);
   }
 
-  /** Returns a buffer's remaining bytes, copying them unless they span its backing array. */
+  /**
+   * Returns the buffer's remaining bytes as an array. If they cover the whole backing array, that
+   * array is returned without a copy.
+   */
   static byte[] array(ByteBuffer content) {
     if (content.hasArray()
         && content.arrayOffset() == 0
@@ -87,7 +90,6 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
     return copy;
   }
 
-  /** Returns a keep-alive request. */
   static Frame probe() {
     return new Frame(Kind.PROBE, (byte) 0, 0, 0, 1, NOTHING);
   }
@@ -155,7 +157,9 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
     return new Frame(kind, service, number, part, parts, content);
   }
 
-  /** Splits a message into frames of the maximum size for its traffic class ({@code lane}). */
+  /**
+   * Splits a message into frames. The traffic class {@code lane} determines the maximum frame size.
+   */
   static List<Frame> parts(
       Frame.Kind kind, byte service, PeerRpcService.Lane lane, long number, ByteBuffer body) {
     int size = lane.partBytes();

@@ -32,7 +32,10 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
   /** The unfilled part of the current frame's body. */
   private ByteBuffer rest = NOTHING;
 
-  /** The announced length of the current body. Its buffer may still be shorter. */
+  /**
+   * The body length declared in the current frame's header. The body buffer grows as data arrives,
+   * so it may still be smaller.
+   */
   private int bodyBytes;
 
   private long receivedBytes;
@@ -61,9 +64,9 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
       readOn(in).ifPresent(context::fireChannelRead);
     }
     if (frame != null && rest.isDirect()) {
-      var plain = DirectWriteChannel.unencrypted(context.channel());
+      var plain = CallerThreadWriteSocketChannel.unencrypted(context.channel());
       if (plain != null) {
-        plain.readNow(rest); // saves a copy of a file chunk through Netty's buffers
+        plain.readNow(rest); // read directly, to avoid copying through Netty's buffers
         whole(frame).ifPresent(context::fireChannelRead);
       }
     }
@@ -117,7 +120,10 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
     return whole(started);
   }
 
-  /** Enlarges the body's buffer. Only the first large frames of a connection need this copy. */
+  /**
+   * Grows the buffer of the current frame's body. This is needed only early in a connection, while
+   * buffer sizes are limited by the bytes received so far.
+   */
   private void grow(Frame started) {
     var larger = ByteBuffer.allocate((int) Math.min(bodyBytes, 2 * receivedBytes));
     frame = started.with(larger);

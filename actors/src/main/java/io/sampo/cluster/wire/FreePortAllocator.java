@@ -24,12 +24,12 @@ public final class FreePortAllocator {
   private static final int COUNT = FIRST_EPHEMERAL - FIRST;
 
   /**
-   * Multiplier that maps a process id to its first port. It is {@link #COUNT} divided by the golden
-   * ratio, so that processes with similar ids start at distant ports.
+   * The multiplier that derives a process's first port from its process id. The value is {@link
+   * #COUNT} divided by the golden ratio, which spreads consecutive ids far apart.
    */
   private static final int SPREAD = 14_071;
 
-  /** The counter that selects the next port, so that none is reused before all have been used. */
+  /** A counter that cycles through the port range, so that a port is reused as late as possible. */
   private static final AtomicLong TURN = new AtomicLong(ProcessHandle.current().pid() * SPREAD);
 
   private FreePortAllocator() {}

@@ -1,7 +1,7 @@
 package io.sampo.cluster.wire;
 
 import io.sampo.cluster.wire.PeerApiKeys.Purpose;
-import io.sampo.cluster.wire.PeerAuth.Outcome;
+import io.sampo.cluster.wire.PeerAuthenticationPolicy.Outcome;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -22,7 +22,7 @@ final class Handshake {
   private static final String HINT =
       "All peers need the same service.api_key or service.alt_api_key";
 
-  private final PeerAuth auth;
+  private final PeerAuthenticationPolicy auth;
   private final boolean initiates;
   private final byte[] ownNonce;
   private byte[] nonces = NOTHING;
@@ -36,7 +36,7 @@ final class Handshake {
     UNAUTHENTICATED
   }
 
-  Handshake(PeerAuth auth, boolean initiates) {
+  Handshake(PeerAuthenticationPolicy auth, boolean initiates) {
     this.auth = auth;
     this.initiates = initiates;
     this.ownNonce = auth.keys().isEmpty() ? NOTHING : PeerApiKeys.nonce();
@@ -50,14 +50,20 @@ final class Handshake {
     return stage == Stage.AUTHENTICATED || !auth.isEnforced();
   }
 
-  /** Returns true if this end may send. An initiator with a key waits for the handshake. */
+  /**
+   * Returns true if this side may send messages. If it opened the connection and has an API key, it
+   * must wait for the handshake first.
+   */
   boolean maySend() {
     return auth.keys().isEmpty()
         || stage == Stage.AUTHENTICATED
         || (stage == Stage.UNAUTHENTICATED && !isRejected());
   }
 
-  /** Returns true if authentication has failed and either end requires it. */
+  /**
+   * Returns true if authentication has failed and at least one of the two peers requires
+   * authentication.
+   */
   boolean isRejected() {
     return stage == Stage.UNAUTHENTICATED && (otherEnforces || auth.isEnforced());
   }
@@ -71,7 +77,10 @@ final class Handshake {
     return Frame.echo(concat(new byte[] {(byte) (auth.isEnforced() ? 1 : 0)}, ownNonce));
   }
 
-  /** Reads the acceptor's challenge and returns the initiator's API key proof, if one is due. */
+  /**
+   * Handles the authentication challenge from the accepting peer. Returns the frame that proves
+   * knowledge of the API key, or empty if no proof is to be sent.
+   */
   Optional<Frame> onEcho(byte[] body, PeerAddress other) {
     if (!initiates || stage != Stage.BEGUN) {
       return Optional.empty();
@@ -92,7 +101,10 @@ final class Handshake {
     return Optional.empty();
   }
 
-  /** Verifies the other end's proof, once per connection, and returns the frame to send. */
+  /**
+   * Verifies the other peer's proof that it knows the API key, and returns the reply frame, if any.
+   * Only one attempt is allowed per connection.
+   */
   Optional<Frame> onProof(byte[] body, PeerAddress other) {
     if (stage != Stage.AWAITING_PROOF) {
       throw new IllegalArgumentException("a proof without a challenge");

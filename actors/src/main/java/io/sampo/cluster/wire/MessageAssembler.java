@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * take memory. Not thread-safe.
  */
 final class MessageAssembler {
-  /** The limit on incomplete messages; well above what a few peers have in flight. */
+  /** The maximum number of partly received messages. Normal traffic stays far below it. */
   private static final int MAX_MESSAGES = 256;
 
   /** The heap overhead of one part, in addition to its body. */
@@ -57,7 +57,6 @@ final class MessageAssembler {
     }
   }
 
-  /** Creates an assembler that buffers at most {@code maxBytes}. */
   MessageAssembler(long maxBytes) {
     this.maxBytes = maxBytes;
   }

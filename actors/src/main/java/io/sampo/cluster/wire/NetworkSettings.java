@@ -17,15 +17,14 @@ public record NetworkSettings(
     String bindHost,
     int bindPort,
     Duration connectTimeout,
-    Optional<PeerTlsEngines> security,
-    PeerAuth auth) {
-  /** Creates settings without API keys. */
+    Optional<PeerTlsEngineFactory> security,
+    PeerAuthenticationPolicy auth) {
   public NetworkSettings(
       PeerAddress self,
       String bindHost,
       int bindPort,
       Duration connectTimeout,
-      Optional<PeerTlsEngines> security) {
-    this(self, bindHost, bindPort, connectTimeout, security, PeerAuth.NONE);
+      Optional<PeerTlsEngineFactory> security) {
+    this(self, bindHost, bindPort, connectTimeout, security, PeerAuthenticationPolicy.NONE);
   }
 }

@@ -21,8 +21,8 @@ final class OutboundPeerConnection {
   private static final Duration RECONNECT_BACKOFF = Duration.ofMillis(100);
 
   /**
-   * Minimum lifetime of a successful connection. One that closes sooner is treated as refused, for
-   * example by TLS or by a proxy.
+   * A connection that closes within this time counts as a failed connection attempt. TLS or a proxy
+   * may have rejected it.
    */
   private static final Duration MIN_CONNECTION_LIFETIME = Duration.ofSeconds(1);
 
@@ -51,9 +51,10 @@ final class OutboundPeerConnection {
   private boolean closed;
 
   /**
-   * Creates a link without connecting.
+   * Creates the object; the connection is opened on first use.
    *
-   * @param lost receives the correlation id of a response that cannot arrive, and the reason
+   * @param lost called with the correlation id and the reason for each request that fails because
+   *     of the connection
    */
   OutboundPeerConnection(PeerAddress to, Dependencies dependencies, BiConsumer<Long, String> lost) {
     this.to = to;
@@ -101,7 +102,7 @@ final class OutboundPeerConnection {
         return connection.keep(frames, dependencies.maxBytes());
       }
     }
-    return handler.send(frames); // outside the lock, because it may copy them into the socket
+    return handler.send(frames); // outside the lock, because this may write to the socket
   }
 
   /** Closes a connection that is unused and awaits no response. The next message reconnects. */

@@ -12,10 +12,11 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The API keys with which a peer responds to challenges. A proof holds one HMAC per key and is
- * valid if any of them matches, so two peers need only one key in common while keys are rotated.
+ * The API keys that peers use to authenticate each other by challenge and response. A response
+ * holds one HMAC per key, and is valid if any of them matches. During key rotation, two peers
+ * therefore need only one key in common.
  *
- * @param keys {@code service.api_key} and {@code service.alt_api_key}, as far as they are set
+ * @param keys the values of {@code service.api_key} and {@code service.alt_api_key}, if set
  */
 public record PeerApiKeys(List<String> keys) {
   private static final int MAX_KEYS = 2;
@@ -82,8 +83,8 @@ public record PeerApiKeys(List<String> keys) {
   }
 
   /**
-   * Computes the HMAC of a challenge. The signed data contains a zero byte, so the result can never
-   * be a valid JWT signature.
+   * Computes the HMAC of a challenge. The same key also signs JWTs, so the signed data includes a
+   * zero byte, which no JWT contains. The result therefore cannot be misused as a JWT signature.
    */
   private static byte[] mac(String key, Purpose purpose, byte[] challenge) {
     try {

@@ -3,7 +3,7 @@ package io.sampo.cluster.wire;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sampo.cluster.wire.ServiceRegistry.Responses;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +39,7 @@ public final class PeerNetwork implements AutoCloseable {
 
   private final LongSupplier nanoTime;
   private final Inbound inbound = new Inbound();
-  private final PeerAuth auth;
+  private final PeerAuthenticationPolicy auth;
   private final PeerSocketManager sockets;
   private final PeerAddress self;
   private final ServiceRegistry services = new ServiceRegistry();
@@ -127,8 +127,12 @@ public final class PeerNetwork implements AutoCloseable {
     services.serve(service, (_, body) -> new Responses(response.apply(body), Optional.empty()));
   }
 
-  /** Registers a request handler that sends two responses per request. It must not block. */
-  public void onSteps(PeerRpcService service, Function<byte[], TwoPhaseResponse> responses) {
+  /**
+   * Registers a handler that responds twice to each request, for example when a write is logged and
+   * when it is applied. The handler must not block.
+   */
+  public void onTwoPhaseRequest(
+      PeerRpcService service, Function<byte[], InterimAndFinalResponse> responses) {
     services.serve(service, (_, body) -> Responses.twice(responses.apply(body)));
   }
 
@@ -199,7 +203,7 @@ public final class PeerNetwork implements AutoCloseable {
    *
    * @param both whether to wait for the second response; if false, that stage never completes
    */
-  public TwoPhaseResponse askInSteps(
+  public InterimAndFinalResponse askTwoPhase(
       PeerAddress to, PeerRpcService service, byte[] body, boolean both, Duration limit) {
     if (to.equals(self)) {
       return own(service, body, limit);
@@ -208,15 +212,17 @@ public final class PeerNetwork implements AutoCloseable {
     var first = wait(number, to, service, limit);
     if (!both) {
       ask(to, service, body, number, List.of(number));
-      return new TwoPhaseResponse(first, new CompletableFuture<>());
+      return new InterimAndFinalResponse(first, new CompletableFuture<>());
     }
     var last = wait(number + 1, to, service, limit);
     ask(to, service, body, number, List.of(number, number + 1));
-    return new TwoPhaseResponse(first, last);
+    return new InterimAndFinalResponse(first, last);
   }
 
-  /** Serves a request to this peer itself, without a connection. */
-  private TwoPhaseResponse own(PeerRpcService service, byte[] body, Duration limit) {
+  /**
+   * Handles a request that this peer addressed to itself, by calling the local handler directly.
+   */
+  private InterimAndFinalResponse own(PeerRpcService service, byte[] body, Duration limit) {
     var first = new CompletableFuture<byte[]>();
     var last = new CompletableFuture<byte[]>();
     CoarseTimeoutScheduler.limit(first, limit);
@@ -230,7 +236,7 @@ public final class PeerNetwork implements AutoCloseable {
                       pass(responses.first(), first);
                       responses.last().ifPresent(stage -> pass(stage, last));
                     }));
-    return new TwoPhaseResponse(first, last);
+    return new InterimAndFinalResponse(first, last);
   }
 
   private static void pass(CompletionStage<ByteBuffer> from, CompletableFuture<byte[]> to) {
@@ -281,7 +287,7 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   private static String reason(Throwable failure) {
-    return String.valueOf(Failures.cause(failure).getMessage());
+    return String.valueOf(FutureExceptionUnwrapper.cause(failure).getMessage());
   }
 
   private long nextNumber() {
@@ -346,8 +352,8 @@ public final class PeerNetwork implements AutoCloseable {
     }
 
     /**
-     * Completes a pending request. Small responses and those in the caller's buffer are processed
-     * inline, which is cheaper than waking another thread.
+     * Completes a pending request with its response. This runs on the event loop if the response is
+     * small or was read into the caller's buffer, because a thread handoff would cost more.
      */
     private void responded(Frame frame, ByteBuffer body) {
       var waiter = waiting.get(frame.number());

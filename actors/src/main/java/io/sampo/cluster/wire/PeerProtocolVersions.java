@@ -1,8 +1,8 @@
 package io.sampo.cluster.wire;
 
 /**
- * Versions of the peer protocol. A message that {@link #MIN_SUPPORTED} lacks may be sent only to
- * peers whose {@linkplain PeerNetwork#protocolOf version} is {@link #CURRENT}.
+ * The versions of the peer protocol. Message types that were added after {@link #MIN_SUPPORTED} may
+ * be sent only to peers whose {@linkplain PeerNetwork#protocolOf version} is {@link #CURRENT}.
  */
 public final class PeerProtocolVersions {
   /** The oldest release that can run in one cluster with this build. */
@@ -12,9 +12,9 @@ public final class PeerProtocolVersions {
   public static final int MIN_SUPPORTED = 9;
 
   /**
-   * The protocol version of this build. It adds requests for a replica's last searchable operation,
-   * the Resharding replica states, and Raft entries with integers up to 2^64 - 1 and keys of any
-   * length.
+   * The peer protocol version of this build. It adds three features to the previous version: a
+   * request for a replica's last searchable operation; the Resharding replica states; and Raft
+   * entries with unsigned 64-bit integers and JSON keys of any length.
    */
   public static final int CURRENT = 10;
 

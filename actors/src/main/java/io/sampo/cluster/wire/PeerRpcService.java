@@ -51,7 +51,9 @@ public enum PeerRpcService {
       this.partBytes = partBytes;
     }
 
-    /** Returns the frame size at which longer bodies are split. */
+    /**
+     * Returns the maximum body size of one frame. Larger messages are split into several frames.
+     */
     int partBytes() {
       return partBytes;
     }
@@ -65,7 +67,10 @@ public enum PeerRpcService {
     this.lane = lane;
   }
 
-  /** Returns true if pending requests to this service fail early when their peer is found dead. */
+  /**
+   * Returns true if requests to this service fail as soon as the failure detector declares the
+   * target peer dead, instead of timing out.
+   */
   boolean isWatched() {
     return switch (this) {
       case SHARD, COPY, FILE -> true;
@@ -86,8 +91,11 @@ public enum PeerRpcService {
     };
   }
 
-  /** Returns whether each request to this service has two responses. */
-  boolean isInSteps() {
+  /**
+   * Returns true if this service responds twice to each request, for example when a write is logged
+   * and when it is applied.
+   */
+  boolean isTwoPhase() {
     return this == COPY;
   }
 

@@ -36,16 +36,20 @@ final class PeerSocketManager implements AutoCloseable {
   /** The read idle time after which a keep-alive request is sent. */
   private static final int SILENCE_SECONDS = 4;
 
-  /** The bounds on the bytes that Netty buffers for a full socket. */
+  /**
+   * Netty's low and high write buffer watermarks, which limit the bytes buffered while the socket
+   * is full.
+   */
   private static final WriteBufferWaterMark WRITABLE = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
   private static final int MIN_READ_BYTES = 1 << 10;
   private static final int FIRST_READ_BYTES = 16 << 10;
 
   /**
-   * The largest read buffer. With a heap of 512 MiB or less, Netty pools buffers only up to 16.5
-   * KiB and allocates and clears larger ones for each read: 1.5 µs at this size, 9 µs at 512 KiB.
-   * Reads of 16 KiB would always be pooled, but cost more for large messages.
+   * The maximum size of a socket read buffer. The value is a compromise. With a heap of 512 MiB or
+   * less, Netty pools only buffers up to 16.5 KiB, and allocates a larger buffer for each read.
+   * That takes 1.5 µs at this size and 9 µs at 512 KiB. A 16 KiB buffer would be pooled, but large
+   * messages would need more reads.
    */
   private static final int MAX_READ_BYTES = 64 << 10;
 
@@ -76,7 +80,7 @@ final class PeerSocketManager implements AutoCloseable {
     var listening =
         new ServerBootstrap()
             .group(threads)
-            .channelFactory(DirectWriteChannel.Server::new)
+            .channelFactory(CallerThreadWriteSocketChannel.Server::new)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITABLE)
@@ -113,7 +117,7 @@ final class PeerSocketManager implements AutoCloseable {
     ChannelFuture connecting =
         new Bootstrap()
             .group(threads)
-            .channelFactory(DirectWriteChannel::new)
+            .channelFactory(CallerThreadWriteSocketChannel::new)
             .option(ChannelOption.TCP_NODELAY, true)
             .option(
                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
@@ -142,7 +146,7 @@ final class PeerSocketManager implements AutoCloseable {
     return new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, FIRST_READ_BYTES, MAX_READ_BYTES);
   }
 
-  private static SSLEngine accepting(PeerTlsEngines security, Channel channel) {
+  private static SSLEngine accepting(PeerTlsEngineFactory security, Channel channel) {
     var from = (InetSocketAddress) channel.remoteAddress();
     return security.accepting(from.getAddress().getHostAddress(), from.getPort());
   }

@@ -17,7 +17,6 @@ final class ServiceRegistry {
   private final StartupRequestQueue early =
       new StartupRequestQueue(MAX_STARTUP_REQUESTS, PeerNetwork.MAX_MESSAGE_BYTES);
 
-  /** The handler of one service. */
   @FunctionalInterface
   interface Server {
     Responses serve(PeerAddress from, byte[] body);
@@ -29,7 +28,7 @@ final class ServiceRegistry {
       return new Responses(only.thenApply(ByteBuffer::wrap), Optional.empty());
     }
 
-    static Responses twice(TwoPhaseResponse steps) {
+    static Responses twice(InterimAndFinalResponse steps) {
       return new Responses(
           steps.first().thenApply(ByteBuffer::wrap),
           Optional.of(steps.last().thenApply(ByteBuffer::wrap)));
@@ -53,9 +52,9 @@ final class ServiceRegistry {
   }
 
   /**
-   * Handles a request for a service that is not registered yet. Most requests fail at once, since
-   * most callers retry. Requests to replicas wait for the service instead, because an error would
-   * make the caller treat the replica as failed.
+   * Handles a request for a service that is not registered yet. Requests to replicas wait for the
+   * registration, because an error would make the caller treat the replica as failed. Other
+   * requests fail immediately, and their callers usually retry.
    */
   private Responses respondUnregistered(PeerRpcService asked, PeerAddress from, byte[] body) {
     if (!asked.isWatched()) {
@@ -68,7 +67,7 @@ final class ServiceRegistry {
             .thenApply(_ -> respond(Objects.requireNonNull(servers.get(asked)), from, body));
     return new Responses(
         responses.thenCompose(Responses::first),
-        asked.isInSteps()
+        asked.isTwoPhase()
             ? Optional.of(responses.thenCompose(all -> all.last().orElseThrow()))
             : Optional.empty());
   }

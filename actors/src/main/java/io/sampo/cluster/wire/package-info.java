@@ -1,7 +1,4 @@
-/**
- * Connections and messages between peers. This package handles addresses, services and bytes, and
- * must not depend on what the bytes mean.
- */
+/** Connections and RPC between peers. Message bodies are opaque bytes in this package. */
 @NullMarked
 package io.sampo.cluster.wire;
 

@@ -1,6 +1,6 @@
 package io.sampo.cluster.node;
 
-import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.actor.SystemClockScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -80,7 +80,7 @@ final class ActorChaos {
       case FAILED -> fail(actor, victim);
       case STALLED -> {
         actor.suspend();
-        SystemScheduler.INSTANCE.later(
+        SystemClockScheduler.INSTANCE.later(
             Duration.ofMillis(random.nextInt(MAX_STALL_MILLIS)), () -> actor.resume(null));
       }
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.membership.CollectionClusterInfo;
 import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
-import io.sampo.cluster.data.collection.api.ReshardingChange;
+import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
 import io.sampo.cluster.node.ActorChaos.Fault;
 import io.sampo.cluster.node.ActorChaos.Victim;
 import io.sampo.storage.model.ShardId;
@@ -114,7 +114,8 @@ class ActorChaosTest {
 
   private void reshard() {
     var asked = peers.getFirst();
-    var start = new ReshardingChange.Start(report(asked).shardCount() < 3, null, null, null, null);
+    var start =
+        new ReshardingControlRequest.Start(report(asked).shardCount() < 3, null, null, null, null);
     get(asked.node().collections().reshard("c", start, LIMIT));
   }
 

@@ -7,7 +7,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.operations.snapshot.BackupsApi.Backup;
 import io.sampo.cluster.operations.snapshot.RestoreOptions;
-import io.sampo.cluster.operations.snapshot.SnapshotScope;
+import io.sampo.cluster.operations.snapshot.ShardCollectionOrNodeRef;
 import io.sampo.cluster.operations.snapshot.SnapshotSource;
 import io.sampo.cluster.operations.snapshot.TestBucket;
 import io.sampo.cluster.wire.FreePortAllocator;
@@ -198,7 +198,7 @@ class BackupsTest {
       create(node, "c");
       write(node, "c", 0, POINTS, 1);
       var before = points(node, "c");
-      var scope = new SnapshotScope.OfCollection("c");
+      var scope = new ShardCollectionOrNodeRef.OfCollection("c");
       var options = new RestoreOptions(RestoreOptions.Priority.SNAPSHOT, null, null);
       var restores = new LinkedHashMap<Long, Runnable>();
       for (boolean up : List.of(false, true)) {

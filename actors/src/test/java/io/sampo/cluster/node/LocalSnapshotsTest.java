@@ -11,13 +11,13 @@ import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
 import io.sampo.cluster.operations.snapshot.RestoreOptions;
 import io.sampo.cluster.operations.snapshot.S3BucketSettings;
+import io.sampo.cluster.operations.snapshot.ShardCollectionOrNodeRef;
 import io.sampo.cluster.operations.snapshot.ShardManifest;
 import io.sampo.cluster.operations.snapshot.SnapshotEntry;
-import io.sampo.cluster.operations.snapshot.SnapshotScope;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.snapshot.SnapshotSource;
 import io.sampo.cluster.operations.snapshot.TestBucket;
-import io.sampo.cluster.operations.telemetry.SnapshotCounts;
+import io.sampo.cluster.operations.telemetry.SnapshotOperationCounters;
 import io.sampo.cluster.operations.telemetry.TestInstruments;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.AliasAction;
@@ -79,7 +79,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LocalSnapshotsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
-  private static final SnapshotScope C = new SnapshotScope.OfCollection("c");
+  private static final ShardCollectionOrNodeRef C = new ShardCollectionOrNodeRef.OfCollection("c");
   private static final int POINTS = 1000;
 
   @TempDir Path folder = Path.of(".");
@@ -146,7 +146,7 @@ class LocalSnapshotsTest {
 
     assertThat(await(node().snapshots().list(C))).containsExactly(first, second);
     assertThat(await(node().telemetry().collections()).getFirst().snapshots())
-        .isEqualTo(new SnapshotCounts.Counts(0, 0, 2));
+        .isEqualTo(new SnapshotOperationCounters.Counts(0, 0, 2));
     assertThat(first.name()).matches("c-4711-[-0-9]{19}\\.snapshot");
     assertThat(first.checksum()).hasSize(64);
     assertThat(file(first)).hasSize(first.sizeBytes());
@@ -188,7 +188,7 @@ class LocalSnapshotsTest {
     }
     await(node().snapshots().delete(C, snapshot.name()));
     assertThat(file(snapshot)).doesNotExist();
-    recover(new SnapshotScope.OfCollection("d"), fetched, null);
+    recover(new ShardCollectionOrNodeRef.OfCollection("d"), fetched, null);
     assertThat(points("d")).isEqualTo(before);
   }
 
@@ -274,11 +274,11 @@ class LocalSnapshotsTest {
             null,
             selector);
     await(node().points().update("k", written, WriteOptions.WAIT));
-    var snapshot = await(node().snapshots().create(new SnapshotScope.OfCollection("k")));
+    var snapshot = await(node().snapshots().create(new ShardCollectionOrNodeRef.OfCollection("k")));
     await(node().collections().delete("k", null));
 
     recover(
-        new SnapshotScope.OfCollection("k"),
+        new ShardCollectionOrNodeRef.OfCollection("k"),
         folder.resolve("snapshots/k").resolve(snapshot.name()),
         null);
 
@@ -297,7 +297,7 @@ class LocalSnapshotsTest {
 
   @Test
   void aShardIsRestoredAndTheOthersStay() {
-    var shard = new SnapshotScope.OfShard("c", new ShardId(0));
+    var shard = new ShardCollectionOrNodeRef.OfShard("c", new ShardId(0));
     var snapshot = await(node().snapshots().create(shard));
     write("c", LongStream.range(0, POINTS).mapToObj(id -> point(id, 2)).toList());
     var file = folder.resolve("snapshots/c/shards/0").resolve(snapshot.name());
@@ -314,7 +314,7 @@ class LocalSnapshotsTest {
     create("d", 1, 2);
     write("d", List.of(point(7, 7)));
     await(node().collections().changeAliases(List.of(new AliasAction.Create("c", "also")), null));
-    var all = new SnapshotScope.OfNode();
+    var all = new ShardCollectionOrNodeRef.OfNode();
     var before = points("c");
     var snapshot = await(node().snapshots().create(all));
     var given =
@@ -339,7 +339,9 @@ class LocalSnapshotsTest {
       var before = points("c");
 
       var snapshot = await(node().snapshots().create(C));
-      var shard = await(node().snapshots().create(new SnapshotScope.OfShard("c", new ShardId(1))));
+      var shard =
+          await(
+              node().snapshots().create(new ShardCollectionOrNodeRef.OfShard("c", new ShardId(1))));
 
       assertThat(await(node().snapshots().list(C))).containsExactly(snapshot);
       assertThat(shard.name()).contains("-shard-1-4711-");
@@ -365,8 +367,8 @@ class LocalSnapshotsTest {
   @Test
   void aPartialSnapshotHoldsWhatAShardLacks() throws IOException {
     create("d", 2, 2);
-    var source = new SnapshotScope.OfShard("c", new ShardId(0));
-    var target = new SnapshotScope.OfShard("d", new ShardId(0));
+    var source = new ShardCollectionOrNodeRef.OfShard("c", new ShardId(0));
+    var target = new ShardCollectionOrNodeRef.OfShard("d", new ShardId(0));
     follow(source, target);
     var first = await(node().snapshots().manifest(target));
     assertThat(first).isEqualTo(await(node().snapshots().manifest(source)));
@@ -388,7 +390,7 @@ class LocalSnapshotsTest {
     assertThat(copied).hasSizeBetween(POINTS / 4, POINTS - 1);
     write("d", LongStream.range(0, POINTS).mapToObj(id -> point(id, 3)).toList());
     var before = points("d");
-    assertThatThrownBy(() -> recover(new SnapshotScope.OfCollection("d"), missed, null))
+    assertThatThrownBy(() -> recover(new ShardCollectionOrNodeRef.OfCollection("d"), missed, null))
         .hasMessageContaining("it is a partial snapshot");
     assertThat(points("d")).isEqualTo(before);
   }
@@ -396,8 +398,8 @@ class LocalSnapshotsTest {
   @Test
   void aPartialSnapshotBringsRedefinedAndDeletedPayloadIndexes() throws IOException {
     create("d", 2, 2);
-    var source = new SnapshotScope.OfShard("c", new ShardId(0));
-    var target = new SnapshotScope.OfShard("d", new ShardId(0));
+    var source = new ShardCollectionOrNodeRef.OfShard("c", new ShardId(0));
+    var target = new ShardCollectionOrNodeRef.OfShard("d", new ShardId(0));
     var year = JsonPath.of("year");
     var collections = node().collections();
 
@@ -421,7 +423,8 @@ class LocalSnapshotsTest {
   }
 
   /** Syncs the target shard from the source with a partial snapshot, as a client would. */
-  private void follow(SnapshotScope.OfShard source, SnapshotScope.OfShard target)
+  private void follow(
+      ShardCollectionOrNodeRef.OfShard source, ShardCollectionOrNodeRef.OfShard target)
       throws IOException {
     var file = folder.resolve("snapshots/partial");
     save(source, await(node().snapshots().manifest(target)), file);
@@ -429,7 +432,7 @@ class LocalSnapshotsTest {
     Files.delete(file);
   }
 
-  private void save(SnapshotScope.OfShard source, ShardManifest known, Path file)
+  private void save(ShardCollectionOrNodeRef.OfShard source, ShardManifest known, Path file)
       throws IOException {
     var made = await(node().snapshots().createTemporary(source, known)).orElseThrow();
     try (var content = made.content().get()) {
@@ -440,8 +443,8 @@ class LocalSnapshotsTest {
   @Test
   void aShardFollowsThatOfAnotherServer() throws IOException {
     create("d", 2, 2);
-    var source = new SnapshotScope.OfShard("c", new ShardId(1));
-    var target = new SnapshotScope.OfShard("d", new ShardId(1));
+    var source = new ShardCollectionOrNodeRef.OfShard("c", new ShardId(1));
+    var target = new ShardCollectionOrNodeRef.OfShard("d", new ShardId(1));
     var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         "/collections/d/shards/1/snapshot/partial/create", call -> passOthers(source, call));
@@ -460,7 +463,8 @@ class LocalSnapshotsTest {
     assertThat(folder.resolve("storage/frozen")).isEmptyDirectory();
   }
 
-  private void passOthers(SnapshotScope.OfShard source, HttpExchange call) throws IOException {
+  private void passOthers(ShardCollectionOrNodeRef.OfShard source, HttpExchange call)
+      throws IOException {
     try (call) {
       var known = new HashSet<String>();
       new ObjectMapper()
@@ -494,17 +498,21 @@ class LocalSnapshotsTest {
     Files.write(broken, Arrays.copyOf(bytes, bytes.length / 2));
 
     assertThatThrownBy(() -> recover(C, broken, null)).hasMessageContaining("cut short");
-    assertThatThrownBy(() -> recover(new SnapshotScope.OfCollection("new"), broken, null))
+    assertThatThrownBy(
+            () -> recover(new ShardCollectionOrNodeRef.OfCollection("new"), broken, null))
         .hasMessageContaining("cut short");
     assertThatThrownBy(() -> recover(C, file(snapshot), "0".repeat(64)))
         .hasMessageContaining("checksum mismatch");
-    assertThatThrownBy(() -> recover(new SnapshotScope.OfCollection("other"), file(snapshot), null))
+    assertThatThrownBy(
+            () -> recover(new ShardCollectionOrNodeRef.OfCollection("other"), file(snapshot), null))
         .hasMessageContaining("its vectors differ");
     assertThatThrownBy(
-            () -> recover(new SnapshotScope.OfCollection("single"), file(snapshot), null))
+            () ->
+                recover(new ShardCollectionOrNodeRef.OfCollection("single"), file(snapshot), null))
         .hasMessageContaining("2 shards, and the collection has 1");
     assertThatThrownBy(
-            () -> recover(new SnapshotScope.OfCollection("a/../b"), file(snapshot), null))
+            () ->
+                recover(new ShardCollectionOrNodeRef.OfCollection("a/../b"), file(snapshot), null))
         .hasMessageContaining("collection_name");
     assertThat(points("c")).isEqualTo(before);
     assertThat(node().collections().list()).containsExactly("c", "other", "single");
@@ -538,11 +546,13 @@ class LocalSnapshotsTest {
         };
     for (var fault : faults) {
       var tampered = new TamperedSnapshot(snapshot).header(fault[0], fault[1]);
-      assertRejected(new SnapshotScope.OfCollection("new"), tampered, fault[2]);
+      assertRejected(new ShardCollectionOrNodeRef.OfCollection("new"), tampered, fault[2]);
     }
     for (var name : List.of(".", "..")) {
       assertRejected(
-          new SnapshotScope.OfCollection(name), new TamperedSnapshot(snapshot), "cannot be named");
+          new ShardCollectionOrNodeRef.OfCollection(name),
+          new TamperedSnapshot(snapshot),
+          "cannot be named");
     }
     assertThat(node().collections().list()).containsExactly("c");
     assertThat(node().collections().aliases()).isEmpty();
@@ -660,13 +670,14 @@ class LocalSnapshotsTest {
 
   @Test
   void aMissingCollectionIsReportedBeforeTheSnapshotOfAShardIsRead() {
-    var shard = new SnapshotScope.OfShard("absent", new ShardId(0));
+    var shard = new ShardCollectionOrNodeRef.OfShard("absent", new ShardId(0));
 
     assertThatThrownBy(() -> recover(shard, folder.resolve("snapshots/none"), null))
         .hasMessageContaining("Collection `absent` doesn't exist");
   }
 
-  private void assertRejected(SnapshotScope scope, TamperedSnapshot snapshot, String message)
+  private void assertRejected(
+      ShardCollectionOrNodeRef scope, TamperedSnapshot snapshot, String message)
       throws IOException {
     var file = snapshot.writeTo(folder.resolve("snapshots/tampered"));
     assertBadInput(() -> recover(scope, file, null), message);
@@ -681,11 +692,11 @@ class LocalSnapshotsTest {
             e -> assertThat(e.rejection()).isInstanceOf(Rejection.BadInput.class));
   }
 
-  private void recover(SnapshotScope scope, Path file, @Nullable String checksum) {
+  private void recover(ShardCollectionOrNodeRef scope, Path file, @Nullable String checksum) {
     recover(scope, file.toUri(), checksum);
   }
 
-  private void recover(SnapshotScope scope, URI location, @Nullable String checksum) {
+  private void recover(ShardCollectionOrNodeRef scope, URI location, @Nullable String checksum) {
     var recovery = new RestoreOptions(RestoreOptions.Priority.SNAPSHOT, checksum, null);
     await(node().snapshots().recover(scope, new SnapshotSource.Location(location), recovery));
   }

@@ -19,7 +19,7 @@ import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.model.WriteOptions;
-import io.sampo.transfer.files.FileProgress;
+import io.sampo.transfer.files.FileTransferProgress;
 import io.sampo.transfer.model.TransferMethod;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -138,7 +138,7 @@ class MovedFilesTest {
   }
 
   /** Waits until the transfer has copied some but not all files, and returns its progress. */
-  private static FileProgress awaitSome(TestNode peer) {
+  private static FileTransferProgress awaitSome(TestNode peer) {
     while (true) {
       var report = report(peer);
       assertThat(report.transfers()).hasSize(1);

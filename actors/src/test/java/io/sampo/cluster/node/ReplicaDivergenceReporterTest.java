@@ -8,7 +8,7 @@ import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.data.remote.client.PeerReplicationClient;
-import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
+import io.sampo.cluster.operations.telemetry.RemoteCallMetricsRecorder;
 import io.sampo.cluster.operations.upkeep.Issue;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.cluster.wire.TestPeer;
@@ -16,7 +16,7 @@ import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.PointStamps;
+import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.Stamp;
@@ -89,7 +89,7 @@ class ReplicaDivergenceReporterTest {
         new ClusterStateHolder(ClusterState.of(new PeerRegistry(known, new TreeMap<>()))),
         from.id(),
         Runnable::run,
-        new RemoteCallRecorder(InstantSource.system(), System::nanoTime));
+        new RemoteCallMetricsRecorder(InstantSource.system(), System::nanoTime));
   }
 
   /**
@@ -102,7 +102,7 @@ class ReplicaDivergenceReporterTest {
     var point =
         new ReplicatedPoint(
             PointId.num(1),
-            PointStamps.put(new Stamp(STRANGER, 1, 1, hlt)),
+            PointWriteTimestamps.put(new Stamp(STRANGER, 1, 1, hlt)),
             Payloads.encode(Map.of("value", value)),
             Map.of("", new VectorValue.Dense(new float[] {1, 2})));
     var operation =

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.data.collection.api.NewShardKey;
-import io.sampo.cluster.data.collection.api.ReshardingChange;
+import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.ShardId;
@@ -107,19 +107,19 @@ class ReshardingTest {
   }
 
   private void reshard(TestNode asked, int shards, @Nullable ShardKey key) {
-    ask(asked, ReshardingChange.Start.to(shards, key));
-    ask(asked, new ReshardingChange.Await(ReshardingChange.Step.FINISHED, null));
+    ask(asked, ReshardingControlRequest.Start.to(shards, key));
+    ask(asked, new ReshardingControlRequest.Await(ReshardingControlRequest.Step.FINISHED, null));
   }
 
-  private static void ask(TestNode asked, ReshardingChange change) {
+  private static void ask(TestNode asked, ReshardingControlRequest change) {
     get(asked.node().collections().reshard("c", change, Duration.ofSeconds(60)));
   }
 
   /** Starts a resharding, tries to abort it, and waits for its end. The abort may come too late. */
   private void giveUp(TestNode asked, boolean up) {
-    ask(asked, new ReshardingChange.Start(up, null, null, null, null));
+    ask(asked, new ReshardingControlRequest.Start(up, null, null, null, null));
     try {
-      ask(asked, new ReshardingChange.Abort());
+      ask(asked, new ReshardingControlRequest.Abort());
     } catch (CompletionException e) {
       assertThat(e).hasMessageContaining("read hash ring has been committed already");
     }
@@ -178,14 +178,14 @@ class ReshardingTest {
     var asked = peers.getFirst();
 
     // The stopped peer may still count as alive, and must not get the new shard.
-    ask(asked, new ReshardingChange.Start(true, null, null, asked.id(), null));
+    ask(asked, new ReshardingControlRequest.Start(true, null, null, asked.id(), null));
     awaitStates(ACTIVE, ACTIVE, ACTIVE, RESHARDING);
-    ask(asked, new ReshardingChange.Abort());
+    ask(asked, new ReshardingControlRequest.Abort());
     awaitStates(ACTIVE, ACTIVE, ACTIVE);
 
-    ask(asked, new ReshardingChange.Start(false, null, null, null, null));
+    ask(asked, new ReshardingControlRequest.Start(false, null, null, null, null));
     awaitStates(RESHARDING_SCALE_DOWN, RESHARDING_SCALE_DOWN, ACTIVE);
-    ask(asked, new ReshardingChange.Abort());
+    ask(asked, new ReshardingControlRequest.Abort());
     awaitStates(ACTIVE, ACTIVE, ACTIVE);
   }
 

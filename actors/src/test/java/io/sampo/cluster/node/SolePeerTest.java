@@ -3,7 +3,7 @@ package io.sampo.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.sampo.cluster.control.coordinator.SupervisorShardRegion;
+import io.sampo.cluster.control.coordinator.CollectionSupervisorShardRegion;
 import io.sampo.cluster.control.membership.ClusterStatus;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
 import io.sampo.cluster.operations.balance.BalanceSettings;
@@ -111,7 +111,8 @@ class SolePeerTest {
                     "pekko.cluster.jmx.enabled",
                     "off"))
             .withFallback(TestPeer.remoting(0))
-            .withFallback(ConfigFactory.load().getConfig(SupervisorShardRegion.CONFIG_PATH))
+            .withFallback(
+                ConfigFactory.load().getConfig(CollectionSupervisorShardRegion.CONFIG_PATH))
             .withFallback(ConfigFactory.load()));
   }
 

@@ -3,7 +3,7 @@ package io.sampo.cluster.replication;
 import io.sampo.cluster.data.collection.read.ReshardingReadRetrier;
 import io.sampo.cluster.data.collection.routing.ShardReadTarget;
 import io.sampo.cluster.data.collection.write.ShardUpdateDispatcher;
-import io.sampo.shard.core.ReplicaSetRules;
+import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Condition;
@@ -16,7 +16,7 @@ import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateRequest.UpdateMode;
 import io.sampo.storage.model.WriteOptions;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -146,14 +146,14 @@ final class CollectionClients {
           found.thenAccept(
               points -> {
                 cluster.trace("peer", entry.id(), "reads by the metadata", entry.knows().index());
-                if (isInformed(entry)) {
+                if (receivesMetadataUpdates(entry)) {
                   life.process.run(() -> history.read(begunNanos, points));
                 }
               });
         });
   }
 
-  private boolean isInformed(SimulatedPeer entry) {
+  private boolean receivesMetadataUpdates(SimulatedPeer entry) {
     return entry.knows().index() == cluster.consensus().latest().index()
         || (cluster.network().isWholeFor(4 * SECOND)
             && !entry.wasFullWithin(4 * SECOND)
@@ -176,7 +176,7 @@ final class CollectionClients {
     var id = cluster.consensus().collection().replica(shard.shard());
     var set = entry.life().sets.of(id);
     var peers =
-        ReplicaSetRules.readers(
+        ReplicaRoutingAndConsistencyRules.readers(
             set,
             new ArrayList<>(set.states().keySet()),
             entry.life().view::isAlive,
@@ -185,7 +185,8 @@ final class CollectionClients {
       return pending();
     }
     var filter =
-        ((ShardRead.MatchingIds) shard.restrictToOwned(new ShardRead.MatchingIds(Filter.ALL)))
+        ((ShardReadRequest.MatchingIds)
+                shard.restrictToOwned(new ShardReadRequest.MatchingIds(Filter.ALL)))
             .filter();
     return cluster
         .network()

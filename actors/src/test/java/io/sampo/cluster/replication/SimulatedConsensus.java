@@ -2,13 +2,13 @@ package io.sampo.cluster.replication;
 
 import io.sampo.cluster.control.catalog.CatalogChange;
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.catalog.CatalogDecision;
+import io.sampo.cluster.control.catalog.CatalogCommandDecision;
 import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingReplicaStateRules;
-import io.sampo.cluster.control.catalog.TransferPolicy;
+import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.coordinator.Coordinator;
 import io.sampo.cluster.control.coordinator.CoordinatorRequest;
@@ -191,7 +191,7 @@ final class SimulatedConsensus {
       this.recoveries =
           new RecoveryScheduler(
               new RecoveryScheduler.Dependencies(
-                  () -> TransferPolicy.DEFAULT,
+                  () -> ShardTransferSettings.DEFAULT,
                   peer.life()::silence,
                   recover -> peer.life().gateway.execute(recover, PROPOSAL_TIMEOUT),
                   cluster.time()::nowNanos));
@@ -235,7 +235,7 @@ final class SimulatedConsensus {
       return response;
     }
 
-    private CatalogDecision decide(CatalogCommand command) {
+    private CatalogCommandDecision decide(CatalogCommand command) {
       if (command instanceof CatalogCommand.DeclareDead(var id, var shard, var dead, var from, _)) {
         if (cluster.lacks(SafetyMechanism.CLAIMANT)) {
           command = new CatalogCommand.DeclareDead(id, shard, dead, from, dead);
@@ -244,7 +244,7 @@ final class SimulatedConsensus {
           var event =
               new CatalogEvent.ReplicaStateSet(
                   latest.index() + 1, "c", shard.value(), dead.value(), ReplicaState.DEAD);
-          return new CatalogDecision(List.of(event), true, Optional.empty());
+          return new CatalogCommandDecision(List.of(event), true, Optional.empty());
         }
       }
       var decision = CatalogStateMachine.decide(latest, command, MAX_COLLECTIONS);

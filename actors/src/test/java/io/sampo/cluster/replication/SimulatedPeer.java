@@ -2,7 +2,7 @@ package io.sampo.cluster.replication;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.shard.actor.ModelledDisk;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
@@ -150,7 +150,7 @@ final class SimulatedPeer {
         () ->
             life.routes
                 .router(ReplicationSimulation.SHARD)
-                .write(new ShardWrite.Schema(update), WriteOptions.WAIT)
+                .write(new ShardWriteRequest.Schema(update), WriteOptions.WAIT)
                 .thenAccept(_ -> acknowledged.accept(point)));
   }
 

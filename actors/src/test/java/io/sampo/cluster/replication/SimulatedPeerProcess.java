@@ -1,25 +1,25 @@
 package io.sampo.cluster.replication;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.catalog.CatalogReplicaStates;
+import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
 import io.sampo.cluster.control.consensus.FakeGroup;
 import io.sampo.cluster.control.consensus.MemberId;
-import io.sampo.cluster.control.coordinator.MetadataGateway;
-import io.sampo.cluster.control.coordinator.PeerProtocolCheck;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.control.coordinator.ProtocolVersionCheck;
 import io.sampo.cluster.control.formation.Heartbeat;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.data.collection.routing.ReshardingWriteFence;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.collection.routing.ShardRouter;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
-import io.sampo.cluster.data.hosting.HostedReplicaFileAccess;
-import io.sampo.cluster.data.hosting.RemovedReplicaDrainer;
+import io.sampo.cluster.data.hosting.DefaultLocalReplicaFileStore;
+import io.sampo.cluster.data.hosting.DeferredReplicaDeleter;
 import io.sampo.cluster.data.hosting.ReplicaAssignmentPublisher;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.cluster.data.remote.client.SimulatedShardTransport;
 import io.sampo.cluster.data.remote.server.SimulatedShardServer;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
-import io.sampo.cluster.operations.resharding.ReshardingPort;
+import io.sampo.cluster.operations.resharding.ReshardingClusterClient;
 import io.sampo.shard.actor.ModelledDisk;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
@@ -28,7 +28,7 @@ import io.sampo.shard.actor.SimulatedReplicas;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.port.RemoteWriteProgress;
+import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.Replicator;
 import io.sampo.shard.port.TombstonePolicy;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -41,7 +41,7 @@ import io.sampo.shard.replication.TombstoneRetention;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.transfer.points.ReplicaPointStreamer;
-import io.sampo.transfer.port.TransferPort;
+import io.sampo.transfer.port.ShardTransferClusterClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -68,9 +68,9 @@ final class SimulatedPeerProcess {
   final ReplicaRegistry registry;
   final SimulatedPeerView view;
   final ReplicaSetTracker sets;
-  final MetadataGateway gateway;
-  final TransferPort transfers;
-  final ReshardingPort reshardings;
+  final MetadataCommandClient gateway;
+  final ShardTransferClusterClient transfers;
+  final ReshardingClusterClient reshardings;
   final RoutingTable routes;
   final SimulatedReplicas replicas;
   private final SimulatedPeer peer;
@@ -81,7 +81,7 @@ final class SimulatedPeerProcess {
   private final ReplicationComponents replication;
   private final SimulatedShardServer end;
   private final ReplicaAssignmentPublisher desired;
-  private final HostedReplicaFileAccess files;
+  private final DefaultLocalReplicaFileStore files;
 
   /** Replica snapshots downloaded from other peers, by local path. */
   private final Map<Path, ModelledDisk.ReplicaImage> come = new HashMap<>();
@@ -94,7 +94,7 @@ final class SimulatedPeerProcess {
     catalog = new Catalog(peer.knows(), process);
     registry = new ReplicaRegistry(process);
     view = new SimulatedPeerView(peer, cluster, liveness);
-    var committed = new CatalogReplicaStates(catalog);
+    var committed = new CatalogReplicaMetadataView(catalog);
     sets = new ReplicaSetTracker(committed, peer.id());
     var client = client();
     gateway = gateway();
@@ -134,7 +134,7 @@ final class SimulatedPeerProcess {
     end = end();
     var folders = new ShardFolders(Path.of("p" + peer.id()));
     files =
-        new HostedReplicaFileAccess(
+        new DefaultLocalReplicaFileStore(
             Path.of("frozen"),
             catalog,
             folders,
@@ -148,7 +148,7 @@ final class SimulatedPeerProcess {
             peer.id(),
             OptimizersConfig.UNSET,
             replicas::want,
-            new RemovedReplicaDrainer(registry, client, departed(), peer.id(), process, process),
+            new DeferredReplicaDeleter(registry, client, departed(), peer.id(), process, process),
             replica -> peer.disk().logged(replica.id()).isPresent());
   }
 
@@ -189,12 +189,12 @@ final class SimulatedPeerProcess {
                 ((ReplicaClient.DeltaResponse) offer).missing(), Optional.empty()));
   }
 
-  private MetadataGateway gateway() {
-    return new MetadataGateway(
+  private MetadataCommandClient gateway() {
+    return new MetadataCommandClient(
         new FakeGroup(FakeGroup.leading(peer.member()))
             .see(() -> FakeGroup.following(peer.member(), cluster.consensus().leaderOf(peer))),
         (request, limit) -> cluster.consensus().ask(peer, request, limit),
-        PeerProtocolCheck.alone(),
+        ProtocolVersionCheck.alone(),
         catalog,
         peer.id(),
         peer::clock,
@@ -230,7 +230,7 @@ final class SimulatedPeerProcess {
         (ask, arguments) -> arguments.getLast().equals(peer.id()) && (boolean) ask.get());
   }
 
-  private TransferPort transfers() {
+  private ShardTransferClusterClient transfers() {
     var whole = line.transfers(catalog, () -> gateway, view);
     var step =
         lacks(SafetyMechanism.KNOWN)
@@ -239,7 +239,10 @@ final class SimulatedPeerProcess {
     return step.isEmpty()
         ? whole
         : SafetyMechanism.change(
-            TransferPort.class, whole, step, (_, _) -> CompletableFuture.completedFuture(null));
+            ShardTransferClusterClient.class,
+            whole,
+            step,
+            (_, _) -> CompletableFuture.completedFuture(null));
   }
 
   private TombstonePolicy deletions() {
@@ -414,7 +417,7 @@ final class SimulatedPeerProcess {
     }
 
     @Override
-    public List<List<RemoteWriteProgress>> send(
+    public List<List<RemoteWriteCompletionFutures>> send(
         ReplicaId replica, List<OperationLogged> operations, boolean await) {
       operations.forEach(taken -> cluster.stamped(replica, taken));
       return copying.send(replica, operations, await);

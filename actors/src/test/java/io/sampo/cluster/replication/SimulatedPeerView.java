@@ -63,8 +63,8 @@ final class SimulatedPeerView implements ClusterMembershipView {
   public boolean mayHaveMissedMetadata() {
     long now = cluster.time().nowNanos();
     return !cluster.lacks(SafetyMechanism.WAKING)
-        && liveness.hasJustWoken(now)
-        && !(liveness.hasHeardAllSinceWaking(now, now().toEpochMilli()) && isUpToDate());
+        && liveness.hasJustResumed(now)
+        && !(liveness.hasFreshHeartbeatsSinceResume(now, now().toEpochMilli()) && isUpToDate());
   }
 
   @Override
@@ -88,7 +88,7 @@ final class SimulatedPeerView implements ClusterMembershipView {
   }
 
   @Override
-  public boolean isInformed() {
+  public boolean receivesMetadataUpdates() {
     return !self.isFull();
   }
 

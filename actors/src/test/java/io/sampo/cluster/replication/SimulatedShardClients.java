@@ -4,8 +4,8 @@ import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.data.collection.routing.ReadQuorum;
-import io.sampo.cluster.data.collection.routing.ShardWrite;
-import io.sampo.shard.core.ReplicaSetRules;
+import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
+import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
@@ -99,7 +99,7 @@ final class SimulatedShardClients {
         .life()
         .routes
         .router(SHARD)
-        .write(new ShardWrite.Schema(update), options)
+        .write(new ShardWriteRequest.Schema(update), options)
         .thenAccept(_ -> cluster.book().acknowledge(write, options.await()));
   }
 
@@ -114,7 +114,7 @@ final class SimulatedShardClients {
           var set = entry.life().sets.of(SHARD);
           int responses = ReadQuorum.of(consistency, set.states().size()).responses();
           var peers =
-              ReplicaSetRules.readers(
+              ReplicaRoutingAndConsistencyRules.readers(
                   set,
                   new ArrayList<>(set.states().keySet()),
                   entry.life().view::isAlive,

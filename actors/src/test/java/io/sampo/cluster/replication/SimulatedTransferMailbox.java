@@ -5,7 +5,7 @@ import io.sampo.transfer.actor.ReplicaTransferActor;
 import io.sampo.transfer.actor.TransferActor;
 import io.sampo.transfer.model.Transfer;
 import io.sampo.transfer.model.TransferStage;
-import io.sampo.transfer.port.TransferPort;
+import io.sampo.transfer.port.ShardTransferClusterClient;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -24,7 +24,7 @@ final class SimulatedTransferMailbox implements TransferActor.Mailbox {
   SimulatedTransferMailbox(
       Transfer transfer,
       ReplicaState target,
-      TransferPort port,
+      ShardTransferClusterClient port,
       VirtualProcess process,
       Consumer<TransferStage> stages) {
     this.actor = ReplicaTransferActor.of(transfer, target, port);

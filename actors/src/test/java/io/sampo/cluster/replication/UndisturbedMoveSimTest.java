@@ -4,7 +4,7 @@ import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
@@ -84,7 +84,7 @@ class UndisturbedMoveSimTest {
                 at.life()
                     .routes
                     .router(SHARD)
-                    .write(new ShardWrite.Schema(update), options)
+                    .write(new ShardWriteRequest.Schema(update), options)
                     .whenComplete(
                         (_, failure) -> outcomes.add(failure == null ? "" : failure.toString())));
   }

@@ -175,15 +175,17 @@ class PeerNetworkTest {
   void aRequestAboutAReplicaWaitsUntilThePeerHasStarted() throws Exception {
     var about = ask(PeerRpcService.SHARD, new byte[1], PATIENCE);
     var steps =
-        one.network().askInSteps(other.address(), PeerRpcService.COPY, new byte[2], true, PATIENCE);
+        one.network()
+            .askTwoPhase(other.address(), PeerRpcService.COPY, new byte[2], true, PATIENCE);
     other.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
     assertThat(get(ask(PeerRpcService.JOIN, new byte[0], PATIENCE))).isEmpty();
 
     other.network().onRequest(PeerRpcService.SHARD, CompletableFuture::completedFuture);
     other
         .network()
-        .onSteps(
-            PeerRpcService.COPY, body -> new TwoPhaseResponse(respond("first"), respond("last")));
+        .onTwoPhaseRequest(
+            PeerRpcService.COPY,
+            body -> new InterimAndFinalResponse(respond("first"), respond("last")));
 
     assertThat(get(about)).hasSize(1);
     assertThat(get(steps.first())).asString().isEqualTo("first");
@@ -247,15 +249,15 @@ class PeerNetworkTest {
     var asked = new CompletableFuture<byte[]>();
     other
         .network()
-        .onSteps(
+        .onTwoPhaseRequest(
             PeerRpcService.COPY,
             body -> {
               asked.complete(body);
-              return new TwoPhaseResponse(respond("first"), new CompletableFuture<>());
+              return new InterimAndFinalResponse(respond("first"), new CompletableFuture<>());
             });
     var steps =
         one.network()
-            .askInSteps(
+            .askTwoPhase(
                 other.address(), PeerRpcService.COPY, new byte[1], true, PATIENCE.plus(PATIENCE));
     assertThat(get(steps.first())).asString().isEqualTo("first");
     get(asked);
@@ -392,7 +394,7 @@ class PeerNetworkTest {
   void anOlderPeerIsRejectedAndTheLogNamesTheReleaseToUpgradeTo() throws Exception {
     var served = new CompletableFuture<byte[]>();
     other.network().onMessage(PeerRpcService.JOIN, served::complete);
-    var logger = (Logger) LoggerFactory.getLogger(PeerAuth.class);
+    var logger = (Logger) LoggerFactory.getLogger(PeerAuthenticationPolicy.class);
     var log = new ListAppender<ILoggingEvent>();
     log.start();
     logger.addAppender(log);

@@ -9,10 +9,10 @@ import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.LocalShardView;
+import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardInfo;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.ShardStats;
 import java.nio.file.Path;
@@ -70,7 +70,7 @@ final class ModelledEngine implements ShardEngine {
   }
 
   @Override
-  public LocalShardView view() {
+  public LocalShardReader view() {
     return new View();
   }
 
@@ -116,32 +116,32 @@ final class ModelledEngine implements ShardEngine {
   @Override
   public void close() {}
 
-  private final class View implements LocalShardView {
+  private final class View implements LocalShardReader {
     @Override
-    public <A> CompletionStage<A> read(ShardRead<A> request, Deadline deadline) {
+    public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
       return CompletableFuture.completedStage(respond(request));
     }
 
     @Override
-    public <A> A readSync(ShardRead.SingleThreaded<A> request, Deadline deadline) {
+    public <A> A readSync(ShardReadRequest.SingleThreaded<A> request, Deadline deadline) {
       return respond(request);
     }
 
-    private <A> A respond(ShardRead<A> request) {
-      if (request instanceof ShardRead.ReadPointStates states) {
+    private <A> A respond(ShardReadRequest<A> request) {
+      if (request instanceof ShardReadRequest.ReadPointStates states) {
         return request.respond(points.after(states.after(), states.limit(), states.among()));
       }
-      if (request instanceof ShardRead.MatchingIds(var filter)) {
+      if (request instanceof ShardReadRequest.MatchingIds(var filter)) {
         return request.respond(points.matching(filter).stream().map(PointRecord::id).toList());
       }
-      if (request instanceof ShardRead.Count count) {
+      if (request instanceof ShardReadRequest.Count count) {
         return request.respond((long) points.matching(count.filter()).size());
       }
-      if (request instanceof ShardRead.Retrieve retrieve) {
+      if (request instanceof ShardReadRequest.Retrieve retrieve) {
         return request.respond(
             points.matching(Filter.must(new Condition.HasId(Set.copyOf(retrieve.ids())))));
       }
-      if (request instanceof ShardRead.ComputeDigest) {
+      if (request instanceof ShardReadRequest.ComputeDigest) {
         return request.respond(points.digest());
       }
       throw new IllegalArgumentException("not modelled: " + request);

@@ -2,13 +2,13 @@ package io.sampo.shard.actor;
 
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.digest.DigestBuilder;
-import io.sampo.storage.filter.RingHash;
+import io.sampo.storage.filter.PointIdShardingHash;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
-import io.sampo.storage.model.PointStamps;
+import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * write.
  */
 public final class ModelledPoints {
-  private final TreeMap<PointId, PointStamps> points = new TreeMap<>();
+  private final TreeMap<PointId, PointWriteTimestamps> points = new TreeMap<>();
   private final Map<PointId, Payload> payloads = new HashMap<>();
 
   /** Returns an independent copy. */
@@ -37,9 +37,9 @@ public final class ModelledPoints {
 
   void apply(Stamp stamp, UpdateOperation update) {
     if (update instanceof UpdateOperation.Upsert(var some)) {
-      some.forEach(point -> join(point.id(), PointStamps.put(stamp), point.payload()));
+      some.forEach(point -> join(point.id(), PointWriteTimestamps.put(stamp), point.payload()));
     } else if (update instanceof UpdateOperation.DeletePoints(var ids)) {
-      ids.forEach(id -> join(id, PointStamps.deleted(stamp), Payload.EMPTY));
+      ids.forEach(id -> join(id, PointWriteTimestamps.deleted(stamp), Payload.EMPTY));
     } else if (update instanceof UpdateOperation.MergePoints(var states)) {
       states.forEach(state -> join(state.id(), state.stamps(), state.payload()));
     } else if (update instanceof UpdateOperation.Reset) {
@@ -49,11 +49,13 @@ public final class ModelledPoints {
     }
   }
 
-  private void join(PointId id, PointStamps stamps, Payload payload) {
-    if (stamps.existence().isAfter(points.getOrDefault(id, PointStamps.UNKNOWN).existence())) {
+  private void join(PointId id, PointWriteTimestamps stamps, Payload payload) {
+    if (stamps
+        .existence()
+        .isAfter(points.getOrDefault(id, PointWriteTimestamps.UNKNOWN).existence())) {
       payloads.put(id, payload);
     }
-    points.merge(id, stamps, PointStamps::joined);
+    points.merge(id, stamps, PointWriteTimestamps::joined);
   }
 
   void forgetDeletions(long hltBelow) {
@@ -61,7 +63,7 @@ public final class ModelledPoints {
   }
 
   /** Returns the stamps of the point's last write, or null if the point is unknown. */
-  public @Nullable PointStamps of(PointId id) {
+  public @Nullable PointWriteTimestamps of(PointId id) {
     return points.get(id);
   }
 
@@ -98,7 +100,8 @@ public final class ModelledPoints {
   /** Evaluates a condition on point ids, the only kind that the simulation uses. */
   private static boolean matches(PointId id, Condition condition) {
     return (condition instanceof Condition.HasId(var ids) && ids.contains(id))
-        || (condition instanceof Condition.HashIn ranges && RingHash.isIn(RingHash.of(id), ranges))
+        || (condition instanceof Condition.HashIn ranges
+            && PointIdShardingHash.isIn(PointIdShardingHash.of(id), ranges))
         || (condition instanceof Condition.Sub(var filter) && matches(id, filter));
   }
 

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 /**
- * Replaces {@link ReplicaHost} in simulations: opens, updates and removes the replicas of one
- * process. They run the real {@link ReplicaCommandHandler} on a fake engine.
+ * Replaces {@link LocalReplicaManager} in simulations: opens, updates and removes the replicas of
+ * one process. They run the real {@link ReplicaCommandHandler} on a fake engine.
  */
 public final class SimulatedReplicas {
   private final ReplicaRegistry registry;
@@ -24,7 +24,7 @@ public final class SimulatedReplicas {
   private final ReplicaSettings settings;
   private final Scheduler process;
   private final LongSupplier diskNanos;
-  private final Map<ReplicaId, DesiredReplica> desired = new HashMap<>();
+  private final Map<ReplicaId, LocalReplicaAssignment> desired = new HashMap<>();
   private final Map<ReplicaId, SimulatedMailbox> running = new HashMap<>();
 
   /**
@@ -46,8 +46,8 @@ public final class SimulatedReplicas {
   }
 
   /** Opens the desired replicas and removes all others. */
-  public void want(ReplicaHost.Command.SetDesired want) {
-    var wanted = want.replicas().stream().map(DesiredReplica::id).toList();
+  public void want(LocalReplicaManager.Command.SetDesired want) {
+    var wanted = want.replicas().stream().map(LocalReplicaAssignment::id).toList();
     for (var gone : List.copyOf(new ArrayList<>(desired.keySet()))) {
       if (!wanted.contains(gone)) {
         desired.remove(gone);
@@ -78,7 +78,7 @@ public final class SimulatedReplicas {
             new ModelledEngine(log),
             new WalDeltaReader(disk),
             process,
-            new ApplyWorker.Setup(wanted.folder(), process, _ -> {}));
+            new WalApplyWorker.Setup(wanted.folder(), process, _ -> {}));
     if (wanted.alone()) {
       replica.markCaughtUp();
     }
@@ -86,7 +86,7 @@ public final class SimulatedReplicas {
     follow(wanted);
   }
 
-  private void follow(DesiredReplica wanted) {
+  private void follow(LocalReplicaAssignment wanted) {
     var actor = running.get(wanted.id());
     if (actor != null) {
       if (wanted.alone()) {
@@ -116,7 +116,7 @@ public final class SimulatedReplicas {
   }
 
   /** Installs another replica's snapshot into a local replica. */
-  public void adopt(ReplicaHost.Command.Adopt adopt, ModelledDisk.ReplicaImage frozen) {
+  public void adopt(LocalReplicaManager.Command.Adopt adopt, ModelledDisk.ReplicaImage frozen) {
     var id = adopt.id();
     var actor = running.get(id);
     if (actor == null) {

@@ -1,9 +1,9 @@
 package io.sampo.grpc.call;
 
 import io.sampo.cluster.data.access.Rights;
+import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.model.MissingShards;
 import io.sampo.storage.model.Reservation;
-import io.sampo.storage.model.UsageAccount;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ public record Call<Q>(
     @Nullable MissingShards missing,
     long startedNanos,
     LongSupplier clock,
-    @Nullable UsageAccount usage,
+    @Nullable HardwareUsageCounter usage,
     Reservation memory) {
 
   /** Returns the seconds since the call arrived. */
@@ -36,7 +36,7 @@ public record Call<Q>(
     return (clock.getAsLong() - startedNanos) / 1e9;
   }
 
-  Call<Q> chargedTo(UsageAccount account) {
+  Call<Q> chargedTo(HardwareUsageCounter account) {
     return new Call<>(
         message,
         rights,

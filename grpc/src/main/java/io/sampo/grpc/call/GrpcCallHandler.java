@@ -6,6 +6,6 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** The HTTP handler of one gRPC method. It reports errors as responses and never throws. */
-sealed interface GrpcCallHandler permits UnaryEndpoint, StreamEndpoint {
+sealed interface GrpcCallHandler permits UnaryCallHandler, StreamingCallHandler {
   CompletionStage<HttpResponse> handle(HttpRequest request, Rights rights);
 }

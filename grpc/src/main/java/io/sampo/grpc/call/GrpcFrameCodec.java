@@ -4,7 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
-import io.sampo.storage.memory.AllocationCharger;
+import io.sampo.storage.memory.AllocationTracker;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -49,7 +49,7 @@ final class GrpcFrameCodec {
   }
 
   /** Returns the message of a complete frame. Decompression is charged to {@code memory}. */
-  static ByteBuffer open(byte[] frame, boolean gzip, int maxBytes, AllocationCharger memory)
+  static ByteBuffer open(byte[] frame, boolean gzip, int maxBytes, AllocationTracker memory)
       throws IOException {
     if (frame[0] == 0) {
       return ByteBuffer.wrap(frame, HEADER_BYTES, frame.length - HEADER_BYTES);
@@ -63,7 +63,7 @@ final class GrpcFrameCodec {
   }
 
   /** Decompresses a frame, usually with one allocation, as the gzip trailer states the size. */
-  private static byte[] inflate(byte[] frame, int maxBytes, AllocationCharger memory)
+  private static byte[] inflate(byte[] frame, int maxBytes, AllocationTracker memory)
       throws IOException {
     var compressed = new ByteArrayInputStream(frame, HEADER_BYTES, frame.length - HEADER_BYTES);
     try (var in = new GZIPInputStream(compressed, 8192)) {

@@ -57,7 +57,10 @@ public sealed interface GrpcMethod {
     Q decode(CodedInputStream in) throws IOException;
   }
 
-  /** Decodes the common shape of a request in one pass, and accounts for its memory itself. */
+  /**
+   * An optimized single-pass decoder for the most common form of a request. It reserves the memory
+   * for its result itself.
+   */
   @FunctionalInterface
   interface FastPath<Q> {
     /**

@@ -19,12 +19,12 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 public final class GrpcRouter implements Function<HttpRequest, CompletionStage<HttpResponse>> {
   private final Map<String, RegisteredMethod> methods = new HashMap<>();
   private final ClientSecuritySettings security;
-  private final EndpointContext context;
+  private final GrpcHandlerDependencies context;
 
   private record RegisteredMethod(RequiredAccess access, GrpcCallHandler endpoint) {}
 
   public GrpcRouter(
-      List<GrpcMethod> methods, ClientSecuritySettings security, EndpointContext context) {
+      List<GrpcMethod> methods, ClientSecuritySettings security, GrpcHandlerDependencies context) {
     this.security = security;
     this.context = context;
     for (var method : methods) {
@@ -61,7 +61,10 @@ public final class GrpcRouter implements Function<HttpRequest, CompletionStage<H
                 });
   }
 
-  /** Calls the endpoint, which fails without reading a request whose encoding is unsupported. */
+  /**
+   * Calls the method's handler. If the handler fails before reading the request, as it does for an
+   * unsupported encoding, builds the error response.
+   */
   private CompletionStage<HttpResponse> dispatch(
       RegisteredMethod method, HttpRequest request, Rights rights) {
     return method
@@ -75,15 +78,15 @@ public final class GrpcRouter implements Function<HttpRequest, CompletionStage<H
   }
 
   private CompletionStage<HttpResponse> fail(HttpRequest request, Throwable failure) {
-    var response = EndpointContext.errorResponse(failure);
-    context.audit(request, EndpointContext.status(response), null);
-    return RequestDrain.discard(request, context).thenApply(_ -> response);
+    var response = GrpcHandlerDependencies.errorResponse(failure);
+    context.audit(request, GrpcHandlerDependencies.status(response), null);
+    return UnreadRequestBodyDiscarder.discard(request, context).thenApply(_ -> response);
   }
 
   private GrpcCallHandler endpoint(GrpcMethod method) {
     return switch (method) {
-      case GrpcMethod.Unary<?, ?> unary -> new UnaryEndpoint<>(unary, context);
-      case GrpcMethod.Streaming<?, ?> streaming -> new StreamEndpoint<>(streaming, context);
+      case GrpcMethod.Unary<?, ?> unary -> new UnaryCallHandler<>(unary, context);
+      case GrpcMethod.Streaming<?, ?> streaming -> new StreamingCallHandler<>(streaming, context);
     };
   }
 }

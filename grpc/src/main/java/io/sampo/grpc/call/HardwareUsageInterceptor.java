@@ -3,7 +3,7 @@ package io.sampo.grpc.call;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.sampo.proto.Points;
-import io.sampo.storage.shard.InMemoryUsageAccount;
+import io.sampo.storage.shard.InMemoryHardwareUsageCounter;
 import java.util.Map;
 
 /** Adds the hardware usage of a request to its response. */
@@ -24,7 +24,7 @@ public final class HardwareUsageInterceptor {
         method.fastPath(),
         method.collection(),
         call -> {
-          var account = new InMemoryUsageAccount();
+          var account = new InMemoryHardwareUsageCounter();
           return method
               .handler()
               .apply(call.chargedTo(account))

@@ -44,7 +44,10 @@ final class RequestHeapEstimator {
   private final CodedInputStream in;
   private long bytes;
 
-  /** Size of the longest full-text string. Only one is tokenized at a time, so it sets the peak. */
+  /**
+   * Size of the request's longest full-text string. It determines the peak memory for tokenizing,
+   * because strings are tokenized one at a time.
+   */
   private long maxTextBytes;
 
   private RequestHeapEstimator(CodedInputStream in) {
@@ -52,7 +55,7 @@ final class RequestHeapEstimator {
   }
 
   /** Returns the estimate in bytes. A malformed message is counted up to the error. */
-  static long of(ProtobufFieldTable layout, CodedInputStream in) {
+  static long of(ProtobufFieldsByTag layout, CodedInputStream in) {
     var cost = new RequestHeapEstimator(in);
     try {
       cost.message(layout, 0);
@@ -62,7 +65,7 @@ final class RequestHeapEstimator {
     return cost.bytes + TOKENIZED_BYTE * cost.maxTextBytes;
   }
 
-  private void message(ProtobufFieldTable layout, int depth) throws IOException {
+  private void message(ProtobufFieldsByTag layout, int depth) throws IOException {
     bytes += MESSAGE;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       var field = layout.field(tag);
@@ -91,7 +94,7 @@ final class RequestHeapEstimator {
     }
   }
 
-  private void delimited(ProtobufFieldTable.Field field, int depth) throws IOException {
+  private void delimited(ProtobufFieldsByTag.Field field, int depth) throws IOException {
     long length = in.getBytesUntilLimit();
     switch (field.type()) {
       case MESSAGE -> {
@@ -116,7 +119,7 @@ final class RequestHeapEstimator {
     }
   }
 
-  private static int number(ProtobufFieldTable.Field field) {
+  private static int number(ProtobufFieldsByTag.Field field) {
     return switch (field.type()) {
       case INT, FLOAT -> NARROW_NUMBER;
       default -> WIDE_NUMBER;

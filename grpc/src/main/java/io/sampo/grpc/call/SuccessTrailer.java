@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds the trailer of a successful unary call, which marks a partial result. */
 final class SuccessTrailer {
   private static final Trailer COMPLETE =
-      Trailer.create().addHeader(RawHeader.create(EndpointContext.STATUS, "0"));
+      Trailer.create().addHeader(RawHeader.create(GrpcHandlerDependencies.STATUS, "0"));
 
   /** Keeps the trailer below 8 KiB, the default metadata limit of gRPC clients. */
   private static final int MAX_LISTED_SHARDS = 500;

@@ -12,7 +12,6 @@ import org.apache.pekko.stream.StreamIdleTimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Maps exceptions to gRPC statuses. */
 public final class GrpcStatusMapper {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcStatusMapper.class);
 
@@ -45,7 +44,6 @@ public final class GrpcStatusMapper {
     };
   }
 
-  /** Returns the gRPC status for a rejected request. */
   public static Status status(Rejection rejection) {
     var code =
         switch (rejection) {

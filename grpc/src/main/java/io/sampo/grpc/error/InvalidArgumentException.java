@@ -11,7 +11,6 @@ public final class InvalidArgumentException extends RuntimeException {
     super(text, null, false, false);
   }
 
-  /** Returns the message for the client. */
   public String text() {
     return String.valueOf(getMessage());
   }

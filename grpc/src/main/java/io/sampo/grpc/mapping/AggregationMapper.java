@@ -1,6 +1,6 @@
 package io.sampo.grpc.mapping;
 
-import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.cluster.data.collection.api.RequestValidationLimits;
 import io.sampo.proto.Points;
 import io.sampo.storage.model.DistanceMatrix;
 import io.sampo.storage.model.FacetHit;
@@ -20,7 +20,6 @@ public final class AggregationMapper {
 
   private AggregationMapper() {}
 
-  /** Maps a {@code QueryGroups} request. */
   public static GroupRequest groups(Points.QueryPointGroups m) {
     var query =
         Points.QueryPoints.newBuilder()
@@ -51,11 +50,11 @@ public final class AggregationMapper {
             .limitedTo(
                 m.hasLimit()
                     ? RequestOptionsMapper.count(m.getLimit())
-                    : RequestLimits.DEFAULT_LIMIT),
+                    : RequestValidationLimits.DEFAULT_LIMIT),
         JsonPathMapper.path(m.getGroupBy()),
         m.hasGroupSize()
             ? RequestOptionsMapper.count(m.getGroupSize())
-            : RequestLimits.DEFAULT_GROUP_SIZE,
+            : RequestValidationLimits.DEFAULT_GROUP_SIZE,
         lookup(m.hasWithLookup(), m.getWithLookup()));
   }
 
@@ -175,7 +174,9 @@ public final class AggregationMapper {
   public static FacetRequest facet(Points.FacetCounts m) {
     return new FacetRequest(
         JsonPathMapper.path(m.getKey()),
-        m.hasLimit() ? RequestOptionsMapper.count(m.getLimit()) : RequestLimits.DEFAULT_LIMIT,
+        m.hasLimit()
+            ? RequestOptionsMapper.count(m.getLimit())
+            : RequestValidationLimits.DEFAULT_LIMIT,
         FilterMapper.filter(m.hasFilter(), m.getFilter()),
         m.hasShardKeySelector() ? ShardKeyMapper.selector(m.getShardKeySelector()) : null);
   }
@@ -194,10 +195,10 @@ public final class AggregationMapper {
     return new MatrixRequest(
         m.hasSample()
             ? RequestOptionsMapper.count(m.getSample())
-            : RequestLimits.DEFAULT_MATRIX_SAMPLE,
+            : RequestValidationLimits.DEFAULT_MATRIX_SAMPLE,
         m.hasLimit()
             ? RequestOptionsMapper.count(m.getLimit())
-            : RequestLimits.DEFAULT_MATRIX_LIMIT,
+            : RequestValidationLimits.DEFAULT_MATRIX_LIMIT,
         FilterMapper.filter(m.hasFilter(), m.getFilter()),
         m.getUsing(),
         m.hasShardKeySelector() ? ShardKeyMapper.selector(m.getShardKeySelector()) : null);

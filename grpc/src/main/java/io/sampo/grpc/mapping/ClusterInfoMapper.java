@@ -22,7 +22,7 @@ public final class ClusterInfoMapper {
               .setShardId(shard.shard())
               .setPointsCount(shard.points())
               .setState(state(shard.state()));
-      OptionalProtoFields.set(shard.key(), key -> local.setShardKey(ShardKeyMapper.key(key)));
+      OptionalProtoFieldMapper.set(shard.key(), key -> local.setShardKey(ShardKeyMapper.key(key)));
     }
     for (var shard : collection.remote()) {
       var remote =
@@ -31,7 +31,7 @@ public final class ClusterInfoMapper {
               .setShardId(shard.shard())
               .setPeerId(shard.peer().value())
               .setState(state(shard.state()));
-      OptionalProtoFields.set(shard.key(), key -> remote.setShardKey(ShardKeyMapper.key(key)));
+      OptionalProtoFieldMapper.set(shard.key(), key -> remote.setShardKey(ShardKeyMapper.key(key)));
     }
     for (var transfer : collection.transfers()) {
       result
@@ -41,7 +41,7 @@ public final class ClusterInfoMapper {
           .setTo(transfer.to())
           .setSync(transfer.sync());
     }
-    OptionalProtoFields.set(
+    OptionalProtoFieldMapper.set(
         collection.resharding(),
         resharding -> {
           var operation =
@@ -53,7 +53,7 @@ public final class ClusterInfoMapper {
                       resharding.up()
                           ? Collections.ReshardingDirection.Up
                           : Collections.ReshardingDirection.Down);
-          OptionalProtoFields.set(
+          OptionalProtoFieldMapper.set(
               resharding.key(), key -> operation.setShardKey(ShardKeyMapper.key(key)));
         });
     return result.build();

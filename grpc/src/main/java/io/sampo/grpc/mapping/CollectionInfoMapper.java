@@ -1,6 +1,6 @@
 package io.sampo.grpc.mapping;
 
-import static io.sampo.grpc.mapping.OptionalProtoFields.set;
+import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.set;
 
 import com.google.protobuf.Timestamp;
 import io.sampo.proto.Collections;
@@ -110,9 +110,9 @@ public final class CollectionInfoMapper {
     if (!params.sparseVectors().isEmpty()) {
       result.setSparseVectorsConfig(VectorConfigMapper.sparse(params.sparseVectors()));
     }
-    MemorySettingMapper.set(
+    MemoryResidencySettingMapper.set(
         params.payloadMemory(), memory -> result.getPayloadBuilder().setMemory(memory));
-    MemorySettingMapper.set(
+    MemoryResidencySettingMapper.set(
         params.idTracker(), memory -> result.getIdTrackerBuilder().setMemory(memory));
     return result.build();
   }

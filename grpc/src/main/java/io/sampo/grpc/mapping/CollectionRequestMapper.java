@@ -1,6 +1,6 @@
 package io.sampo.grpc.mapping;
 
-import static io.sampo.grpc.mapping.OptionalProtoFields.bool;
+import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.bool;
 
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
@@ -29,7 +29,7 @@ public final class CollectionRequestMapper {
         count(create.hasReplicationFactor(), create.getReplicationFactor()),
         count(create.hasWriteConsistencyFactor(), create.getWriteConsistencyFactor()),
         bool(create.hasOnDiskPayload(), create.getOnDiskPayload()),
-        MemorySettingMapper.memory(create.getPayload()),
+        MemoryResidencySettingMapper.memory(create.getPayload()),
         IndexConfigMapper.hnsw(create.getHnswConfig()),
         IndexConfigMapper.optimizers(create.getOptimizersConfig()),
         IndexConfigMapper.wal(create.getWalConfig()),
@@ -38,7 +38,7 @@ public final class CollectionRequestMapper {
             : null,
         create.hasStrictModeConfig() ? StrictModeMapper.config(create.getStrictModeConfig()) : null,
         metadata(create.getMetadataMap()),
-        MemorySettingMapper.memory(create.getIdTracker()),
+        MemoryResidencySettingMapper.memory(create.getIdTracker()),
         create.hasRescoringStrategy()
             ? IndexConfigMapper.rescoring(create.getRescoringStrategy())
             : null);
@@ -70,11 +70,11 @@ public final class CollectionRequestMapper {
                 count(params.hasReplicationFactor(), params.getReplicationFactor()),
                 count(params.hasWriteConsistencyFactor(), params.getWriteConsistencyFactor()),
                 count(params.hasReadFanOutFactor(), params.getReadFanOutFactor()),
-                OptionalProtoFields.number(
+                OptionalProtoFieldMapper.number(
                     params.hasReadFanOutDelayMs(), params.getReadFanOutDelayMs()),
                 bool(params.hasOnDiskPayload(), params.getOnDiskPayload()),
-                MemorySettingMapper.memory(params.getPayload()),
-                MemorySettingMapper.memory(params.getIdTracker()))
+                MemoryResidencySettingMapper.memory(params.getPayload()),
+                MemoryResidencySettingMapper.memory(params.getIdTracker()))
             : null,
         update.hasQuantizationConfig()
             ? QuantizationMapper.diff(update.getQuantizationConfig())

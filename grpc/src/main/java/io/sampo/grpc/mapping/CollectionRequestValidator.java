@@ -1,6 +1,6 @@
 package io.sampo.grpc.mapping;
 
-import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.cluster.data.collection.api.RequestValidationLimits;
 import io.sampo.cluster.data.collection.api.ValidationErrors;
 import io.sampo.proto.Collections;
 import io.sampo.proto.Points;
@@ -29,7 +29,7 @@ public final class CollectionRequestValidator {
     sparse(v, create.getSparseVectorsConfig());
     strictMode(v, create.getStrictModeConfig());
     if (create.getPayload().getMemory() == Collections.Memory.Pinned) {
-      RequestLimits.PAYLOAD_MEMORY.check(v, "payload.memory", Memory.PINNED);
+      RequestValidationLimits.PAYLOAD_MEMORY.check(v, "payload.memory", Memory.PINNED);
     }
     PointRequestValidator.enforce(v);
   }
@@ -63,7 +63,8 @@ public final class CollectionRequestValidator {
     v.collectionName("collection_name", create.getCollectionName());
     var params = create.getFieldIndexParams().getIntegerIndexParams();
     if (params.hasLookup() && !params.getLookup() && params.hasRange() && !params.getRange()) {
-      v.custom("field_index_params.index_params.lookup", RequestLimits.NO_LOOKUP_OR_RANGE);
+      v.custom(
+          "field_index_params.index_params.lookup", RequestValidationLimits.NO_LOOKUP_OR_RANGE);
     }
     PointRequestValidator.enforce(v);
   }
@@ -72,7 +73,7 @@ public final class CollectionRequestValidator {
     var v = new ValidationErrors();
     v.collectionName("collection_name", create.getCollectionName());
     if (create.hasDenseConfig()) {
-      RequestLimits.VECTOR_SIZE.check(
+      RequestValidationLimits.VECTOR_SIZE.check(
           v, "vector_config.dense_config.size", create.getDenseConfig().getSize());
     }
     PointRequestValidator.enforce(v);
@@ -100,11 +101,11 @@ public final class CollectionRequestValidator {
   }
 
   private static void vector(ValidationErrors v, String path, Collections.VectorParams params) {
-    RequestLimits.VECTOR_SIZE.check(v, path + ".size", params.getSize());
+    RequestValidationLimits.VECTOR_SIZE.check(v, path + ".size", params.getSize());
     hnsw(v, path + ".hnsw_config", params.getHnswConfig());
     quantization(v, path + ".quantization_config.quantization", params.getQuantizationConfig());
     if (params.getMemory() == Collections.Memory.Pinned) {
-      RequestLimits.DENSE_VECTOR_MEMORY.check(v, path + ".memory", Memory.PINNED);
+      RequestValidationLimits.DENSE_VECTOR_MEMORY.check(v, path + ".memory", Memory.PINNED);
     }
   }
 
@@ -112,7 +113,7 @@ public final class CollectionRequestValidator {
     for (var params : sparse.getMapMap().values()) {
       var datatype = VectorConfigMapper.datatype(params.getIndex().getDatatypeValue());
       if (datatype != null) {
-        RequestLimits.SPARSE_DATATYPE.check(
+        RequestValidationLimits.SPARSE_DATATYPE.check(
             v, "sparse_vectors_config.map.?.index.datatype", datatype);
       }
     }
@@ -120,10 +121,10 @@ public final class CollectionRequestValidator {
 
   private static void hnsw(ValidationErrors v, String path, Collections.HnswConfigDiff hnsw) {
     if (hnsw.hasEfConstruct()) {
-      RequestLimits.EF_CONSTRUCT.check(v, path + ".ef_construct", hnsw.getEfConstruct());
+      RequestValidationLimits.EF_CONSTRUCT.check(v, path + ".ef_construct", hnsw.getEfConstruct());
     }
     if (hnsw.hasFullScanThreshold()) {
-      RequestLimits.FULL_SCAN_THRESHOLD_KB.check(
+      RequestValidationLimits.FULL_SCAN_THRESHOLD_KB.check(
           v, path + ".full_scan_threshold", hnsw.getFullScanThreshold());
     }
   }
@@ -136,11 +137,11 @@ public final class CollectionRequestValidator {
   private static void optimizers(
       ValidationErrors v, String path, Collections.OptimizersConfigDiff optimizers) {
     if (optimizers.hasDeletedThreshold()) {
-      RequestLimits.FRACTION.check(
+      RequestValidationLimits.FRACTION.check(
           v, path + ".deleted_threshold", optimizers.getDeletedThreshold());
     }
     if (optimizers.hasVacuumMinVectorNumber()) {
-      RequestLimits.VACUUM_MIN_VECTORS.check(
+      RequestValidationLimits.VACUUM_MIN_VECTORS.check(
           v, path + ".vacuum_min_vector_number", optimizers.getVacuumMinVectorNumber());
     }
     positive(
@@ -153,7 +154,7 @@ public final class CollectionRequestValidator {
   private static void quantization(
       ValidationErrors v, String path, Collections.QuantizationConfig quantization) {
     if (quantization.getScalar().hasQuantile()) {
-      RequestLimits.QUANTILE.check(
+      RequestValidationLimits.QUANTILE.check(
           v, path + ".quantile", (double) quantization.getScalar().getQuantile());
     }
   }
@@ -166,7 +167,7 @@ public final class CollectionRequestValidator {
     positive(v, path + "write_rate_limit", strict.hasWriteRateLimit(), strict.getWriteRateLimit());
     positive(v, path + "max_points_count", strict.hasMaxPointsCount(), strict.getMaxPointsCount());
     if (strict.hasMaxResidentMemoryPercent()) {
-      RequestLimits.PERCENT.check(
+      RequestValidationLimits.PERCENT.check(
           v,
           path + "max_resident_memory_percent",
           Integer.toUnsignedLong(strict.getMaxResidentMemoryPercent()));

@@ -1,8 +1,8 @@
 package io.sampo.grpc.mapping;
 
-import static io.sampo.grpc.mapping.OptionalProtoFields.bool;
-import static io.sampo.grpc.mapping.OptionalProtoFields.number;
-import static io.sampo.grpc.mapping.OptionalProtoFields.set;
+import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.bool;
+import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.number;
+import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.set;
 
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
@@ -26,7 +26,7 @@ final class IndexConfigMapper {
         bool(hnsw.hasOnDisk(), hnsw.getOnDisk()),
         number(hnsw.hasPayloadM(), hnsw.getPayloadM()),
         bool(hnsw.hasInlineStorage(), hnsw.getInlineStorage()),
-        MemorySettingMapper.memory(hnsw.hasMemory(), hnsw.getMemoryValue()),
+        MemoryResidencySettingMapper.memory(hnsw.hasMemory(), hnsw.getMemoryValue()),
         hnsw.hasIndexingAlgorithm() ? algorithm(hnsw.getIndexingAlgorithm()) : null,
         hnsw.hasIndexingEffort() ? effort(hnsw.getIndexingEffort()) : null);
   }
@@ -40,7 +40,7 @@ final class IndexConfigMapper {
     set(hnsw.onDisk(), result::setOnDisk);
     set(hnsw.payloadM(), result::setPayloadM);
     set(hnsw.inlineStorage(), result::setInlineStorage);
-    MemorySettingMapper.set(hnsw.memory(), result::setMemory);
+    MemoryResidencySettingMapper.set(hnsw.memory(), result::setMemory);
     set(hnsw.indexingAlgorithm(), value -> result.setIndexingAlgorithm(algorithm(value)));
     set(hnsw.indexingEffort(), value -> result.setIndexingEffort(effort(value)));
     return result.build();
@@ -118,7 +118,7 @@ final class IndexConfigMapper {
       var threads = optimizers.getMaxOptimizationThreads();
       return switch (threads.getVariantCase()) {
         case VALUE ->
-            new OptimizationThreads.Fixed(OptionalProtoFields.saturated(threads.getValue()));
+            new OptimizationThreads.Fixed(OptionalProtoFieldMapper.saturated(threads.getValue()));
         case SETTING -> new OptimizationThreads.Auto();
         case VARIANT_NOT_SET ->
             throw new InvalidArgumentException("Malformed max_optimization_threads");
@@ -126,7 +126,7 @@ final class IndexConfigMapper {
     }
     return optimizers.hasDeprecatedMaxOptimizationThreads()
         ? new OptimizationThreads.Fixed(
-            OptionalProtoFields.saturated(optimizers.getDeprecatedMaxOptimizationThreads()))
+            OptionalProtoFieldMapper.saturated(optimizers.getDeprecatedMaxOptimizationThreads()))
         : null;
   }
 

@@ -1,6 +1,6 @@
 package io.sampo.grpc.mapping;
 
-import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.cluster.data.collection.api.RequestValidationLimits;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Common;
 import io.sampo.proto.Points;
@@ -23,7 +23,8 @@ public final class LegacyQueryMapper {
     var negative = examples(m.getNegativeList(), m.getNegativeVectorsList());
     var strategy = QueryMapper.strategy(m.getStrategy(), m.getStrategyValue());
     if (positive.isEmpty() && (strategy == Query.Strategy.AVERAGE_VECTOR || negative.isEmpty())) {
-      throw new RejectedException(new Rejection.BadRequest(RequestLimits.NO_POSITIVE_EXAMPLE));
+      throw new RejectedException(
+          new Rejection.BadRequest(RequestValidationLimits.NO_POSITIVE_EXAMPLE));
     }
     return new QueryRequest(
         List.of(),
@@ -55,7 +56,8 @@ public final class LegacyQueryMapper {
             .map(pair -> new ContextPair(example(pair.getPositive()), example(pair.getNegative())))
             .toList();
     if (!m.hasTarget() && pairs.isEmpty()) {
-      throw new RejectedException(new Rejection.BadRequest(RequestLimits.NO_TARGET_OR_CONTEXT));
+      throw new RejectedException(
+          new Rejection.BadRequest(RequestValidationLimits.NO_TARGET_OR_CONTEXT));
     }
     return new QueryRequest(
         List.of(),

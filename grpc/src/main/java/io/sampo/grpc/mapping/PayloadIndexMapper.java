@@ -1,8 +1,8 @@
 package io.sampo.grpc.mapping;
 
-import static io.sampo.grpc.mapping.OptionalProtoFields.bool;
-import static io.sampo.grpc.mapping.OptionalProtoFields.number;
-import static io.sampo.grpc.mapping.OptionalProtoFields.set;
+import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.bool;
+import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.number;
+import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.set;
 
 import com.google.protobuf.Message;
 import io.sampo.grpc.error.InvalidArgumentException;
@@ -66,7 +66,7 @@ public final class PayloadIndexMapper {
                 true,
                 principal(
                     bool(p.hasOnDisk(), p.getOnDisk()),
-                    MemorySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
+                    MemoryResidencySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
                     bool(p.hasEnableHnsw(), p.getEnableHnsw()),
                     bool(p.hasIsPrincipal(), p.getIsPrincipal())));
           }
@@ -77,7 +77,7 @@ public final class PayloadIndexMapper {
                 true,
                 principal(
                     bool(p.hasOnDisk(), p.getOnDisk()),
-                    MemorySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
+                    MemoryResidencySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
                     bool(p.hasEnableHnsw(), p.getEnableHnsw()),
                     bool(p.hasIsPrincipal(), p.getIsPrincipal())));
           }
@@ -88,7 +88,7 @@ public final class PayloadIndexMapper {
                 true,
                 principal(
                     bool(p.hasOnDisk(), p.getOnDisk()),
-                    MemorySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
+                    MemoryResidencySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
                     bool(p.hasEnableHnsw(), p.getEnableHnsw()),
                     null));
           }
@@ -99,7 +99,7 @@ public final class PayloadIndexMapper {
                 true,
                 principal(
                     bool(p.hasOnDisk(), p.getOnDisk()),
-                    MemorySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
+                    MemoryResidencySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
                     bool(p.hasEnableHnsw(), p.getEnableHnsw()),
                     null));
           }
@@ -110,7 +110,7 @@ public final class PayloadIndexMapper {
                 true,
                 new Params(
                     bool(p.hasOnDisk(), p.getOnDisk()),
-                    MemorySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
+                    MemoryResidencySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
                     bool(p.hasEnableHnsw(), p.getEnableHnsw()),
                     bool(p.hasIsTenant(), p.getIsTenant()),
                     null,
@@ -144,7 +144,7 @@ public final class PayloadIndexMapper {
   private static Params keyword(Collections.KeywordIndexParams p) {
     return new Params(
         bool(p.hasOnDisk(), p.getOnDisk()),
-        MemorySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
+        MemoryResidencySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
         bool(p.hasEnableHnsw(), p.getEnableHnsw()),
         bool(p.hasIsTenant(), p.getIsTenant()),
         p.hasPrefix() ? true : null,
@@ -158,7 +158,7 @@ public final class PayloadIndexMapper {
   private static Params integer(Collections.IntegerIndexParams p) {
     return new Params(
         bool(p.hasOnDisk(), p.getOnDisk()),
-        MemorySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
+        MemoryResidencySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
         bool(p.hasEnableHnsw(), p.getEnableHnsw()),
         null,
         null,
@@ -180,7 +180,7 @@ public final class PayloadIndexMapper {
   private static Params text(Collections.TextIndexParams p) {
     return new Params(
         bool(p.hasOnDisk(), p.getOnDisk()),
-        MemorySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
+        MemoryResidencySettingMapper.memory(p.hasMemory(), p.getMemoryValue()),
         bool(p.hasEnableHnsw(), p.getEnableHnsw()),
         null,
         null,
@@ -263,7 +263,7 @@ public final class PayloadIndexMapper {
         if (Boolean.TRUE.equals(params.prefix())) {
           p.setPrefix(Collections.KeywordPrefixParams.getDefaultInstance());
         }
-        MemorySettingMapper.set(params.memory(), p::setMemory);
+        MemoryResidencySettingMapper.set(params.memory(), p::setMemory);
         set(params.nested(), p::setNested);
       }
       case INTEGER -> {
@@ -273,7 +273,7 @@ public final class PayloadIndexMapper {
         set(params.isPrincipal(), p::setIsPrincipal);
         set(params.onDisk(), p::setOnDisk);
         set(params.enableHnsw(), p::setEnableHnsw);
-        MemorySettingMapper.set(params.memory(), p::setMemory);
+        MemoryResidencySettingMapper.set(params.memory(), p::setMemory);
         set(params.nested(), p::setNested);
       }
       case FLOAT -> {
@@ -281,14 +281,14 @@ public final class PayloadIndexMapper {
         set(params.onDisk(), p::setOnDisk);
         set(params.isPrincipal(), p::setIsPrincipal);
         set(params.enableHnsw(), p::setEnableHnsw);
-        MemorySettingMapper.set(params.memory(), p::setMemory);
+        MemoryResidencySettingMapper.set(params.memory(), p::setMemory);
         set(params.nested(), p::setNested);
       }
       case GEO -> {
         var p = result.getGeoIndexParamsBuilder();
         set(params.onDisk(), p::setOnDisk);
         set(params.enableHnsw(), p::setEnableHnsw);
-        MemorySettingMapper.set(params.memory(), p::setMemory);
+        MemoryResidencySettingMapper.set(params.memory(), p::setMemory);
         set(params.nested(), p::setNested);
       }
       case TEXT -> text(params, result.getTextIndexParamsBuilder());
@@ -296,7 +296,7 @@ public final class PayloadIndexMapper {
         var p = result.getBoolIndexParamsBuilder();
         set(params.onDisk(), p::setOnDisk);
         set(params.enableHnsw(), p::setEnableHnsw);
-        MemorySettingMapper.set(params.memory(), p::setMemory);
+        MemoryResidencySettingMapper.set(params.memory(), p::setMemory);
         set(params.nested(), p::setNested);
       }
       case DATETIME -> {
@@ -304,7 +304,7 @@ public final class PayloadIndexMapper {
         set(params.onDisk(), p::setOnDisk);
         set(params.isPrincipal(), p::setIsPrincipal);
         set(params.enableHnsw(), p::setEnableHnsw);
-        MemorySettingMapper.set(params.memory(), p::setMemory);
+        MemoryResidencySettingMapper.set(params.memory(), p::setMemory);
         set(params.nested(), p::setNested);
       }
       case UUID -> {
@@ -312,7 +312,7 @@ public final class PayloadIndexMapper {
         set(params.isTenant(), p::setIsTenant);
         set(params.onDisk(), p::setOnDisk);
         set(params.enableHnsw(), p::setEnableHnsw);
-        MemorySettingMapper.set(params.memory(), p::setMemory);
+        MemoryResidencySettingMapper.set(params.memory(), p::setMemory);
         set(params.nested(), p::setNested);
       }
     }
@@ -323,7 +323,7 @@ public final class PayloadIndexMapper {
   private static void text(Params params, Collections.TextIndexParams.Builder p) {
     set(params.onDisk(), p::setOnDisk);
     set(params.enableHnsw(), p::setEnableHnsw);
-    MemorySettingMapper.set(params.memory(), p::setMemory);
+    MemoryResidencySettingMapper.set(params.memory(), p::setMemory);
     set(params.nested(), p::setNested);
     var text = params.text();
     if (text == null) {

@@ -1,6 +1,6 @@
 package io.sampo.grpc.mapping;
 
-import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.cluster.data.collection.api.RequestValidationLimits;
 import io.sampo.cluster.data.collection.api.ValidationErrors;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Common;
@@ -29,7 +29,6 @@ public final class PointRequestValidator {
     return new InvalidArgumentException("Validation error in body: " + violations);
   }
 
-  /** Validates only the collection name. */
   public static void collectionName(String collection) {
     enforce(of(collection));
   }
@@ -61,7 +60,7 @@ public final class PointRequestValidator {
   public static void updateVectors(Points.UpdatePointVectors update) {
     var v = of(update.getCollectionName());
     if (update.getPointsCount() == 0) {
-      v.add("points", RequestLimits.NO_POINTS_TO_UPDATE);
+      v.add("points", RequestValidationLimits.NO_POINTS_TO_UPDATE);
     }
     if (update.hasUpdateFilter()) {
       filter(v, "update_filter", update.getUpdateFilter());
@@ -72,7 +71,7 @@ public final class PointRequestValidator {
   public static void deleteVectors(Points.DeletePointVectors delete) {
     var v = of(delete.getCollectionName());
     if (delete.getVectors().getNamesCount() == 0) {
-      v.add("vectors", RequestLimits.NO_VECTORS_TO_DELETE);
+      v.add("vectors", RequestValidationLimits.NO_VECTORS_TO_DELETE);
     }
     selector(v, "points_selector", delete.getPointsSelector());
     enforce(v);
@@ -101,13 +100,13 @@ public final class PointRequestValidator {
       case CLEAR_PAYLOAD -> selector(v, path + ".points", operation.getClearPayload().getPoints());
       case UPDATE_VECTORS -> {
         if (operation.getUpdateVectors().getPointsCount() == 0) {
-          v.add(path + ".points", RequestLimits.NO_POINTS_TO_UPDATE);
+          v.add(path + ".points", RequestValidationLimits.NO_POINTS_TO_UPDATE);
         }
         filter(v, path + ".update_filter", operation.getUpdateVectors().getUpdateFilter());
       }
       case DELETE_VECTORS -> {
         if (operation.getDeleteVectors().getVectors().getNamesCount() == 0) {
-          v.add(path + ".vectors", RequestLimits.NO_VECTORS_TO_DELETE);
+          v.add(path + ".vectors", RequestValidationLimits.NO_VECTORS_TO_DELETE);
         }
         selector(v, path + ".points_selector", operation.getDeleteVectors().getPointsSelector());
       }
@@ -217,10 +216,11 @@ public final class PointRequestValidator {
       case NEAREST_WITH_MMR -> {
         var mmr = query.getNearestWithMmr().getMmr();
         if (mmr.hasDiversity()) {
-          RequestLimits.FRACTION.check(v, path + ".mmr.diversity", (double) mmr.getDiversity());
+          RequestValidationLimits.FRACTION.check(
+              v, path + ".mmr.diversity", (double) mmr.getDiversity());
         }
         if (mmr.hasCandidatesLimit()) {
-          RequestLimits.MMR_CANDIDATES.check(
+          RequestValidationLimits.MMR_CANDIDATES.check(
               v, path + ".mmr.candidates_limit", Integer.toUnsignedLong(mmr.getCandidatesLimit()));
         }
       }
@@ -231,7 +231,7 @@ public final class PointRequestValidator {
       }
       case RELEVANCE_FEEDBACK -> {
         if (query.getRelevanceFeedback().getFeedbackCount() == 0) {
-          v.add(path + ".feedback", RequestLimits.NO_FEEDBACK);
+          v.add(path + ".feedback", RequestValidationLimits.NO_FEEDBACK);
         }
         v.atLeast(
             path + ".strategy.variant.b",
@@ -261,15 +261,15 @@ public final class PointRequestValidator {
     if (params.hasMaxSparseDims()) {
       v.atLeast(path + ".max_sparse_dims", params.getMaxSparseDims(), 1);
       if (params.getExact()) {
-        v.add(path + ".max_sparse_dims", RequestLimits.NOT_WITH_EXACT);
+        v.add(path + ".max_sparse_dims", RequestValidationLimits.NOT_WITH_EXACT);
       }
     }
     if (params.getQuantization().hasOversampling()) {
-      RequestLimits.OVERSAMPLING.check(
+      RequestValidationLimits.OVERSAMPLING.check(
           v, path + ".quantization.oversampling", params.getQuantization().getOversampling());
     }
     if (params.getAcorn().hasMaxSelectivity()) {
-      RequestLimits.FRACTION.check(
+      RequestValidationLimits.FRACTION.check(
           v, path + ".acorn.max_selectivity", params.getAcorn().getMaxSelectivity());
     }
   }
@@ -287,7 +287,7 @@ public final class PointRequestValidator {
     conditions(v, path + ".must", filter.getMustList());
     conditions(v, path + ".must_not", filter.getMustNotList());
     if (filter.hasMinShould()) {
-      RequestLimits.MIN_SHOULD_COUNT.check(
+      RequestValidationLimits.MIN_SHOULD_COUNT.check(
           v, path + ".min_should.min_count", filter.getMinShould().getMinCount());
       conditions(v, path + ".min_should.conditions", filter.getMinShould().getConditionsList());
     }
@@ -316,7 +316,7 @@ public final class PointRequestValidator {
     if (slice.getTotal() == 0) {
       v.atLeast(path + ".total", 0L, 1);
     } else if (Integer.compareUnsigned(slice.getIndex(), slice.getTotal()) >= 0) {
-      v.custom(path + ".index", RequestLimits.SLICE_OUT_OF_RANGE);
+      v.custom(path + ".index", RequestValidationLimits.SLICE_OUT_OF_RANGE);
     }
   }
 
@@ -332,7 +332,7 @@ public final class PointRequestValidator {
             || field.hasIsEmpty()
             || field.hasIsNull();
     if (!any) {
-      v.custom(path + ".match", RequestLimits.NO_FIELD_CONDITION);
+      v.custom(path + ".match", RequestValidationLimits.NO_FIELD_CONDITION);
     }
     if (field.hasGeoPolygon()) {
       var polygon = field.getGeoPolygon();
@@ -345,11 +345,11 @@ public final class PointRequestValidator {
   }
 
   private static void ring(ValidationErrors v, String path, List<Common.GeoPoint> points) {
-    if (points.size() < RequestLimits.MIN_RING_POINTS) {
+    if (points.size() < RequestValidationLimits.MIN_RING_POINTS) {
       v.add(
           path + ".points",
           "value invalid, the size must be at least %d, got %d"
-              .formatted(RequestLimits.MIN_RING_POINTS, points.size()));
+              .formatted(RequestValidationLimits.MIN_RING_POINTS, points.size()));
     } else if (!points.getFirst().equals(points.getLast())) {
       v.add(
           path + ".points",

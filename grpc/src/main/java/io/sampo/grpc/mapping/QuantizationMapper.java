@@ -1,7 +1,7 @@
 package io.sampo.grpc.mapping;
 
-import static io.sampo.grpc.mapping.OptionalProtoFields.bool;
-import static io.sampo.grpc.mapping.OptionalProtoFields.set;
+import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.bool;
+import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.set;
 
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
@@ -42,7 +42,7 @@ final class QuantizationMapper {
     return new QuantizationConfig.Scalar(
         scalar.hasQuantile() ? scalar.getQuantile() : null,
         bool(scalar.hasAlwaysRam(), scalar.getAlwaysRam()),
-        MemorySettingMapper.memory(scalar.hasMemory(), scalar.getMemoryValue()));
+        MemoryResidencySettingMapper.memory(scalar.hasMemory(), scalar.getMemoryValue()));
   }
 
   private static QuantizationConfig product(Collections.ProductQuantization product) {
@@ -58,13 +58,13 @@ final class QuantizationMapper {
                   "Unknown compression ratio: " + product.getCompressionValue());
         },
         bool(product.hasAlwaysRam(), product.getAlwaysRam()),
-        MemorySettingMapper.memory(product.hasMemory(), product.getMemoryValue()));
+        MemoryResidencySettingMapper.memory(product.hasMemory(), product.getMemoryValue()));
   }
 
   private static QuantizationConfig binary(Collections.BinaryQuantization binary) {
     return new QuantizationConfig.Binary(
         bool(binary.hasAlwaysRam(), binary.getAlwaysRam()),
-        MemorySettingMapper.memory(binary.hasMemory(), binary.getMemoryValue()),
+        MemoryResidencySettingMapper.memory(binary.hasMemory(), binary.getMemoryValue()),
         binary.hasEncoding()
             ? switch (binary.getEncoding()) {
               case OneBit -> QuantizationConfig.Encoding.ONE_BIT;
@@ -102,7 +102,7 @@ final class QuantizationMapper {
             }
             : null,
         bool(turbo.hasAlwaysRam(), turbo.getAlwaysRam()),
-        MemorySettingMapper.memory(turbo.hasMemory(), turbo.getMemoryValue()));
+        MemoryResidencySettingMapper.memory(turbo.hasMemory(), turbo.getMemoryValue()));
   }
 
   static Collections.QuantizationConfig config(QuantizationConfig config) {
@@ -112,7 +112,7 @@ final class QuantizationMapper {
         var scalar = result.getScalarBuilder().setType(Collections.QuantizationType.Int8);
         set(quantile, scalar::setQuantile);
         set(alwaysRam, scalar::setAlwaysRam);
-        MemorySettingMapper.set(memory, scalar::setMemory);
+        MemoryResidencySettingMapper.set(memory, scalar::setMemory);
       }
       case QuantizationConfig.Product(var compression, var alwaysRam, var memory) -> {
         var product = result.getProductBuilder();
@@ -125,7 +125,7 @@ final class QuantizationMapper {
               case X64 -> Collections.CompressionRatio.x64;
             });
         set(alwaysRam, product::setAlwaysRam);
-        MemorySettingMapper.set(memory, product::setMemory);
+        MemoryResidencySettingMapper.set(memory, product::setMemory);
       }
       case QuantizationConfig.Binary binary -> binary(binary, result.getBinaryBuilder());
       case QuantizationConfig.Turbo(var bits, var alwaysRam, var memory) -> {
@@ -141,7 +141,7 @@ final class QuantizationMapper {
           }
         }
         set(alwaysRam, turbo::setAlwaysRam);
-        MemorySettingMapper.set(memory, turbo::setMemory);
+        MemoryResidencySettingMapper.set(memory, turbo::setMemory);
       }
     }
     return result.build();
@@ -150,7 +150,7 @@ final class QuantizationMapper {
   private static void binary(
       QuantizationConfig.Binary binary, Collections.BinaryQuantization.Builder result) {
     set(binary.alwaysRam(), result::setAlwaysRam);
-    MemorySettingMapper.set(binary.memory(), result::setMemory);
+    MemoryResidencySettingMapper.set(binary.memory(), result::setMemory);
     switch (binary.encoding()) {
       case ONE_BIT -> result.setEncoding(Collections.BinaryQuantizationEncoding.OneBit);
       case TWO_BITS -> result.setEncoding(Collections.BinaryQuantizationEncoding.TwoBits);

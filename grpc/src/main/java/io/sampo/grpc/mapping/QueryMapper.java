@@ -1,7 +1,7 @@
 package io.sampo.grpc.mapping;
 
 import io.sampo.cluster.data.collection.api.QueryBatchRequest;
-import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.cluster.data.collection.api.RequestValidationLimits;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Points;
 import io.sampo.storage.model.Filter;
@@ -33,7 +33,7 @@ public final class QueryMapper {
         query.hasScoreThreshold() ? query.getScoreThreshold() : null,
         query.hasLimit()
             ? RequestOptionsMapper.count(query.getLimit())
-            : RequestLimits.DEFAULT_LIMIT,
+            : RequestValidationLimits.DEFAULT_LIMIT,
         RequestOptionsMapper.count(query.getOffset()),
         PointAndFieldSelectorMapper.payload(
             query.hasWithPayload(), query.getWithPayload(), PayloadSelector.NONE),
@@ -89,7 +89,7 @@ public final class QueryMapper {
         prefetch.hasScoreThreshold() ? prefetch.getScoreThreshold() : null,
         prefetch.hasLimit()
             ? RequestOptionsMapper.count(prefetch.getLimit())
-            : RequestLimits.DEFAULT_LIMIT,
+            : RequestValidationLimits.DEFAULT_LIMIT,
         prefetch.hasLookupFrom() ? lookup(prefetch.getLookupFrom()) : null);
   }
 
@@ -109,7 +109,7 @@ public final class QueryMapper {
     var quantization = params.getQuantization();
     var acorn = params.getAcorn();
     return new SearchParams(
-        params.hasHnswEf() ? OptionalProtoFields.saturated(params.getHnswEf()) : null,
+        params.hasHnswEf() ? OptionalProtoFieldMapper.saturated(params.getHnswEf()) : null,
         params.getExact(),
         params.getIndexedOnly(),
         params.hasQuantization()
@@ -123,7 +123,7 @@ public final class QueryMapper {
                 acorn.getEnable(), acorn.hasMaxSelectivity() ? acorn.getMaxSelectivity() : null)
             : null,
         params.hasIdf() ? corpus(params.getIdf()) : null,
-        OptionalProtoFields.number(params.hasMaxSparseDims(), params.getMaxSparseDims()));
+        OptionalProtoFieldMapper.number(params.hasMaxSparseDims(), params.getMaxSparseDims()));
   }
 
   private static Filter corpus(Points.IdfParams idf) {

@@ -65,7 +65,6 @@ public final class RequestOptionsMapper {
     };
   }
 
-  /** Returns the write options. */
   public static WriteOptions write(Call<? extends Message> call) {
     var request = call.message();
     var ordering = (Points.WriteOrdering) request.getField(field(request, "ordering"));

@@ -9,7 +9,7 @@ import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Cbor;
-import io.sampo.storage.shard.HeapSizes;
+import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * values takes up to a hundred times more heap as messages than in its stored encoding.
  */
 public final class ResponseHeapEstimator {
-  /** Results up to this size need no reservation: their messages are small and short-lived. */
+  /** Results up to this size are not counted against the memory budget, as they are short-lived. */
   private static final long MAX_UNRESERVED_BYTES = 32 << 10;
 
   /** Heap per point, group, facet hit or matrix pair, including its id messages. */
@@ -35,15 +35,15 @@ public final class ResponseHeapEstimator {
   private static final long STRUCT_BYTES = 320;
 
   /**
-   * Maximum extra heap reserved for duplicate dense vectors. Small responses carry each vector in
-   * both the current and the deprecated field.
+   * Maximum extra heap for sending each dense vector twice. Small responses fill both the current
+   * protobuf field and the deprecated one that older clients read.
    */
   private static final long MAX_DOUBLED_BYTES = 4 << 20;
 
   private ResponseHeapEstimator() {}
 
   static void reserveRecords(Reservation memory, List<PointRecord> records) {
-    if (records.stream().mapToLong(HeapSizes::of).sum() > MAX_UNRESERVED_BYTES) {
+    if (records.stream().mapToLong(ResultHeapSizeEstimator::of).sum() > MAX_UNRESERVED_BYTES) {
       reserve(memory, records.stream());
     }
   }
@@ -52,7 +52,7 @@ public final class ResponseHeapEstimator {
     long bytes = 0;
     for (var hits : lists) {
       for (var hit : hits) {
-        bytes += HeapSizes.of(hit);
+        bytes += ResultHeapSizeEstimator.of(hit);
       }
     }
     if (bytes > MAX_UNRESERVED_BYTES) {
@@ -121,6 +121,6 @@ public final class ResponseHeapEstimator {
     for (var vector : vectors.values()) {
       lists += vector instanceof VectorValue.Multi multi ? multi.rows() : 1;
     }
-    return lists * LIST_BYTES + HeapSizes.of(null, vectors) * 3 / 2;
+    return lists * LIST_BYTES + ResultHeapSizeEstimator.of(null, vectors) * 3 / 2;
   }
 }

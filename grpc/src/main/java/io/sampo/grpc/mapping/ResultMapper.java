@@ -23,8 +23,9 @@ public final class ResultMapper {
     if (record.vectors() != null) {
       result.setVectors(VectorMapper.output(record.vectors(), form));
     }
-    OptionalProtoFields.set(record.shardKey(), key -> result.setShardKey(ShardKeyMapper.key(key)));
-    OptionalProtoFields.set(record.orderValue(), value -> result.setOrderValue(order(value)));
+    OptionalProtoFieldMapper.set(
+        record.shardKey(), key -> result.setShardKey(ShardKeyMapper.key(key)));
+    OptionalProtoFieldMapper.set(record.orderValue(), value -> result.setOrderValue(order(value)));
     return result.build();
   }
 
@@ -45,8 +46,9 @@ public final class ResultMapper {
     if (hit.vectors() != null) {
       result.setVectors(VectorMapper.output(hit.vectors(), form));
     }
-    OptionalProtoFields.set(hit.shardKey(), key -> result.setShardKey(ShardKeyMapper.key(key)));
-    OptionalProtoFields.set(hit.orderValue(), value -> result.setOrderValue(order(value)));
+    OptionalProtoFieldMapper.set(
+        hit.shardKey(), key -> result.setShardKey(ShardKeyMapper.key(key)));
+    OptionalProtoFieldMapper.set(hit.orderValue(), value -> result.setOrderValue(order(value)));
     if (hit.prefetch() != null) {
       hit.prefetch().forEach(prefetch -> result.addPrefetch(prefetch(prefetch)));
     }
@@ -62,7 +64,7 @@ public final class ResultMapper {
         .map(
             query -> {
               var result = Points.BatchResult.newBuilder().addAllResult(hits(query.hits(), form));
-              OptionalProtoFields.set(query.error(), error -> result.setError(error(error)));
+              OptionalProtoFieldMapper.set(query.error(), error -> result.setError(error(error)));
               return result.build();
             })
         .toList();
@@ -78,7 +80,7 @@ public final class ResultMapper {
                   case NOT_FOUND -> Points.QueryBatchErrorCode.NotFound;
                   case BAD_REQUEST -> Points.QueryBatchErrorCode.BadRequest;
                 });
-    OptionalProtoFields.set(error.point(), id -> result.setPointId(PointIdMapper.id(id)));
+    OptionalProtoFieldMapper.set(error.point(), id -> result.setPointId(PointIdMapper.id(id)));
     return result.build();
   }
 
@@ -102,7 +104,8 @@ public final class ResultMapper {
 
   public static Points.ScrollResponse.Builder page(ScrollPage page, VectorOutputFormat form) {
     var result = Points.ScrollResponse.newBuilder().addAllResult(records(page.points(), form));
-    OptionalProtoFields.set(page.next(), next -> result.setNextPageOffset(PointIdMapper.id(next)));
+    OptionalProtoFieldMapper.set(
+        page.next(), next -> result.setNextPageOffset(PointIdMapper.id(next)));
     return result;
   }
 
@@ -115,7 +118,7 @@ public final class ResultMapper {
                   case COMPLETED -> Points.UpdateStatus.Completed;
                   case WAIT_TIMEOUT -> Points.UpdateStatus.WaitTimeout;
                 });
-    OptionalProtoFields.set(update.operationId(), result::setOperationId);
+    OptionalProtoFieldMapper.set(update.operationId(), result::setOperationId);
     return result.build();
   }
 }

@@ -1,6 +1,6 @@
 package io.sampo.grpc.mapping;
 
-import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.cluster.data.collection.api.RequestValidationLimits;
 import io.sampo.cluster.data.collection.api.ValidationErrors;
 import io.sampo.proto.Common;
 import io.sampo.proto.Points;
@@ -57,7 +57,7 @@ public final class SearchRequestValidator {
   public static void matrix(Points.SearchMatrixPoints matrix) {
     var v = PointRequestValidator.of(matrix.getCollectionName());
     if (matrix.hasSample()) {
-      v.atLeast("sample", matrix.getSample(), RequestLimits.MIN_MATRIX_SAMPLE);
+      v.atLeast("sample", matrix.getSample(), RequestValidationLimits.MIN_MATRIX_SAMPLE);
     }
     if (matrix.hasLimit()) {
       v.atLeast("limit", matrix.getLimit(), 1);

@@ -37,7 +37,6 @@ public final class ShardKeyMapper {
     };
   }
 
-  /** Maps a request to create a shard key. */
   public static NewShardKey newShardKey(Collections.CreateShardKey create) {
     return new NewShardKey(
         key(create.getShardKey()),

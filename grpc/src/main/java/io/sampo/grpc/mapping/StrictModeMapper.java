@@ -1,10 +1,10 @@
 package io.sampo.grpc.mapping;
 
-import static io.sampo.grpc.mapping.OptionalProtoFields.bool;
-import static io.sampo.grpc.mapping.OptionalProtoFields.number;
-import static io.sampo.grpc.mapping.OptionalProtoFields.set;
-import static io.sampo.grpc.mapping.OptionalProtoFields.setInt;
-import static io.sampo.grpc.mapping.OptionalProtoFields.unsigned;
+import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.bool;
+import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.number;
+import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.set;
+import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.setInt;
+import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.unsigned;
 
 import io.sampo.proto.Collections;
 import io.sampo.storage.schema.StrictModeConfig;
@@ -50,7 +50,7 @@ final class StrictModeMapper {
         .forEach(
             (name, limit) -> {
               if (limit.hasMaxVectors()) {
-                result.put(name, OptionalProtoFields.saturated(limit.getMaxVectors()));
+                result.put(name, OptionalProtoFieldMapper.saturated(limit.getMaxVectors()));
               }
             });
     return result;
@@ -63,7 +63,7 @@ final class StrictModeMapper {
         .forEach(
             (name, limit) -> {
               if (limit.hasMaxLength()) {
-                result.put(name, OptionalProtoFields.saturated(limit.getMaxLength()));
+                result.put(name, OptionalProtoFieldMapper.saturated(limit.getMaxLength()));
               }
             });
     return result;

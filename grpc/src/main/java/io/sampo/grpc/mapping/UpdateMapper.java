@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class UpdateMapper {
   private UpdateMapper() {}
 
-  public static UpdateRequest.Upsert upsert(UpsertMessage message) {
+  public static UpdateRequest.Upsert upsert(DecodedUpsertRequest message) {
     var upsert = message.rest();
     return new UpdateRequest.Upsert(
         message.decoded().isEmpty() ? points(upsert.getPointsList()) : message.decoded(),

@@ -40,7 +40,10 @@ public final class UpsertDecoder {
   private static final int UNNAMED = Points.Vectors.VECTOR_FIELD_NUMBER << 3 | DELIMITED;
   private static final int DENSE = Points.Vector.DENSE_FIELD_NUMBER << 3 | DELIMITED;
 
-  /** The {@code data} tag in both {@code DenseVector} and older clients' flat {@code Vector}. */
+  /**
+   * The wire tag of the {@code data} field. It is the same in {@code DenseVector} and in the {@code
+   * Vector} message that older clients use.
+   */
   private static final int DATA = Points.DenseVector.DATA_FIELD_NUMBER << 3 | DELIMITED;
 
   private static final int MAP_KEY = 1 << 3 | DELIMITED;
@@ -60,7 +63,10 @@ public final class UpsertDecoder {
 
   private static final long COST_PER_POINT = 512;
 
-  /** Worst-case heap per byte of the other request fields, which the generated parser reads. */
+  /**
+   * Worst-case heap usage per encoded byte of the fields other than the points. The generated
+   * protobuf parser decodes those fields.
+   */
   private static final long COST_PER_OTHER_BYTE = 256;
 
   private static final int MAX_OTHER_BYTES = 1024;
@@ -94,7 +100,8 @@ public final class UpsertDecoder {
    *
    * @param reserve tries to reserve the bytes of the whole decoded request; called at most once
    */
-  public static @Nullable UpsertMessage tryDecode(ByteBuffer message, LongPredicate reserve) {
+  public static @Nullable DecodedUpsertRequest tryDecode(
+      ByteBuffer message, LongPredicate reserve) {
     try {
       return reserve.test(new UpsertDecoder(message).heapCost())
           ? new UpsertDecoder(message).request()
@@ -124,7 +131,7 @@ public final class UpsertDecoder {
         + COST_PER_OTHER_BYTE * otherBytes;
   }
 
-  private UpsertMessage request() throws IOException {
+  private DecodedUpsertRequest request() throws IOException {
     var points = new ArrayList<Point>();
     var other = new ByteArrayOutputStream();
     while (!in.isAtEnd()) {
@@ -138,7 +145,7 @@ public final class UpsertDecoder {
         other.write(message.array(), message.arrayOffset() + start, length);
       }
     }
-    return new UpsertMessage(Points.UpsertPoints.parseFrom(other.toByteArray()), points);
+    return new DecodedUpsertRequest(Points.UpsertPoints.parseFrom(other.toByteArray()), points);
   }
 
   private Point point() throws IOException {

@@ -1,7 +1,7 @@
 package io.sampo.grpc.mapping;
 
-import static io.sampo.grpc.mapping.OptionalProtoFields.bool;
-import static io.sampo.grpc.mapping.OptionalProtoFields.set;
+import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.bool;
+import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.set;
 
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
@@ -47,7 +47,7 @@ public final class VectorConfigMapper {
             ? QuantizationMapper.config(params.getQuantizationConfig())
             : null,
         bool(params.hasOnDisk(), params.getOnDisk()),
-        MemorySettingMapper.memory(params.hasMemory(), params.getMemoryValue()),
+        MemoryResidencySettingMapper.memory(params.hasMemory(), params.getMemoryValue()),
         params.hasDatatype() ? datatype(params.getDatatypeValue()) : null,
         multivector(params.hasMultivectorConfig(), params.getMultivectorConfig()));
   }
@@ -112,9 +112,9 @@ public final class VectorConfigMapper {
 
   private static SparseVectorParams.Index index(Collections.SparseIndexConfig index) {
     return new SparseVectorParams.Index(
-        OptionalProtoFields.number(index.hasFullScanThreshold(), index.getFullScanThreshold()),
+        OptionalProtoFieldMapper.number(index.hasFullScanThreshold(), index.getFullScanThreshold()),
         bool(index.hasOnDisk(), index.getOnDisk()),
-        MemorySettingMapper.memory(index.hasMemory(), index.getMemoryValue()),
+        MemoryResidencySettingMapper.memory(index.hasMemory(), index.getMemoryValue()),
         index.hasDatatype() ? datatype(index.getDatatypeValue()) : null);
   }
 
@@ -144,7 +144,7 @@ public final class VectorConfigMapper {
         diff.hasHnswConfig() ? IndexConfigMapper.hnsw(diff.getHnswConfig()) : null,
         diff.hasQuantizationConfig() ? QuantizationMapper.diff(diff.getQuantizationConfig()) : null,
         bool(diff.hasOnDisk(), diff.getOnDisk()),
-        MemorySettingMapper.memory(diff.hasMemory(), diff.getMemoryValue()));
+        MemoryResidencySettingMapper.memory(diff.hasMemory(), diff.getMemoryValue()));
   }
 
   /** Maps a request to add a named vector to a collection. */
@@ -192,7 +192,7 @@ public final class VectorConfigMapper {
         params.quantizationConfig(),
         quantization -> result.setQuantizationConfig(QuantizationMapper.config(quantization)));
     set(params.onDisk(), result::setOnDisk);
-    MemorySettingMapper.set(params.memory(), result::setMemory);
+    MemoryResidencySettingMapper.set(params.memory(), result::setMemory);
     set(params.datatype(), datatype -> result.setDatatype(datatype(datatype)));
     if (params.multivector()) {
       result.setMultivectorConfig(
@@ -225,7 +225,7 @@ public final class VectorConfigMapper {
     var result = Collections.SparseIndexConfig.newBuilder();
     set(index.fullScanThreshold(), result::setFullScanThreshold);
     set(index.onDisk(), result::setOnDisk);
-    MemorySettingMapper.set(index.memory(), result::setMemory);
+    MemoryResidencySettingMapper.set(index.memory(), result::setMemory);
     set(index.datatype(), datatype -> result.setDatatype(datatype(datatype)));
     return result.build();
   }

@@ -1,13 +1,13 @@
 package io.sampo.grpc.mapping;
 
-import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.cluster.data.collection.api.RequestValidationLimits;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Points;
 import io.sampo.proto.Points.DenseVector;
 import io.sampo.storage.model.VectorInput;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.text.InferenceModels;
-import io.sampo.storage.text.InferenceModels.Use;
+import io.sampo.storage.text.LocalEmbeddingInference;
+import io.sampo.storage.text.LocalEmbeddingInference.Use;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -134,7 +134,7 @@ public final class VectorMapper {
     if (indices.length != values.length) {
       throw violation("values", "Validation error: must be the same length as indices [{}]");
     }
-    if (RequestLimits.hasDuplicates(indices)) {
+    if (RequestValidationLimits.hasDuplicates(indices)) {
       throw violation("indices", "Validation error: must be unique [{}]");
     }
     return new VectorValue.Sparse(indices, values);
@@ -145,7 +145,9 @@ public final class VectorMapper {
     if (rows == 0) {
       throw violation("data", "multi vector must not be empty");
     }
-    var error = RequestLimits.multivectorError(rows, row -> vector.getVectors(row).getDataCount());
+    var error =
+        RequestValidationLimits.multivectorError(
+            rows, row -> vector.getVectors(row).getDataCount());
     if (error.isPresent()) {
       throw violation("data", error.get());
     }
@@ -166,7 +168,7 @@ public final class VectorMapper {
 
   /** Embeds a document. Only the built-in BM25 model is available. */
   private static VectorValue inferred(Points.Document document, Use use) {
-    return InferenceModels.infer(
+    return LocalEmbeddingInference.infer(
         document.getModel(),
         document.getText(),
         JsonValueMapper.toJava(document.getOptionsMap()),
@@ -175,7 +177,7 @@ public final class VectorMapper {
 
   /** Rejects an image or object input, because no embedding model is available for it. */
   private static VectorValue inferred(String model, Use use) {
-    return InferenceModels.infer(model, null, Map.of(), use);
+    return LocalEmbeddingInference.infer(model, null, Map.of(), use);
   }
 
   /** Maps a point's vectors to a message: a single unnamed vector directly, others as a map. */

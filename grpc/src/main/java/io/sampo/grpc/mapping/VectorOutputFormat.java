@@ -38,20 +38,29 @@ public enum VectorOutputFormat {
     return this != DENSE;
   }
 
-  /** Reserves memory and builds a response, with the dense vector fields that suit the client. */
+  /**
+   * Reserves memory for a response and builds it. Dense vectors go into the current protobuf field,
+   * the deprecated one or both, depending on the response size and the client.
+   */
   public static <A extends MessageLite> A ofRecords(
       Call<?> call, List<PointRecord> records, Function<VectorOutputFormat, A> buildResponse) {
     ResponseHeapEstimator.reserveRecords(call.memory(), records);
     return fit(call, records.stream().map(PointRecord::vectors), buildResponse);
   }
 
-  /** Reserves memory and builds a response, with the dense vector fields that suit the client. */
+  /**
+   * Reserves memory for a response and builds it. Dense vectors go into the current protobuf field,
+   * the deprecated one or both, depending on the response size and the client.
+   */
   public static <A extends MessageLite> A ofHits(
       Call<?> call, List<ScoredPoint> hits, Function<VectorOutputFormat, A> buildResponse) {
     return ofBatch(call, List.of(hits), buildResponse);
   }
 
-  /** Reserves memory and builds a response, with the dense vector fields that suit the client. */
+  /**
+   * Reserves memory for a response and builds it. Dense vectors go into the current protobuf field,
+   * the deprecated one or both, depending on the response size and the client.
+   */
   public static <A extends MessageLite> A ofBatch(
       Call<?> call, List<List<ScoredPoint>> batch, Function<VectorOutputFormat, A> buildResponse) {
     ResponseHeapEstimator.reserveHits(call.memory(), batch);

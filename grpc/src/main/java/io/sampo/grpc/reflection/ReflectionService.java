@@ -21,11 +21,11 @@ import java.util.stream.Stream;
  */
 public final class ReflectionService {
   private final List<ServiceDescriptor> services;
-  private final DescriptorIndex files;
+  private final ProtoDescriptorIndex files;
 
   private ReflectionService(List<ServiceDescriptor> services) {
     this.services = services;
-    this.files = new DescriptorIndex(services);
+    this.files = new ProtoDescriptorIndex(services);
   }
 
   /** Returns the reflection methods that describe these services. */

@@ -7,6 +7,7 @@ import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.grpc.call.Call;
 import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.grpc.mapping.CollectionRequestValidator;
+import io.sampo.grpc.mapping.DecodedUpsertRequest;
 import io.sampo.grpc.mapping.JsonPathMapper;
 import io.sampo.grpc.mapping.PayloadIndexMapper;
 import io.sampo.grpc.mapping.PointRequestValidator;
@@ -15,7 +16,6 @@ import io.sampo.grpc.mapping.RequestOptionsMapper;
 import io.sampo.grpc.mapping.ResultMapper;
 import io.sampo.grpc.mapping.UpdateMapper;
 import io.sampo.grpc.mapping.UpsertDecoder;
-import io.sampo.grpc.mapping.UpsertMessage;
 import io.sampo.grpc.mapping.VectorConfigMapper;
 import io.sampo.grpc.mapping.VectorOutputFormat;
 import io.sampo.proto.Points;
@@ -47,7 +47,7 @@ public final class PointsService {
             PointsGrpc.getUpsertMethod().getFullMethodName(),
             RequiredAccess.CHANGE_POINTS,
             Points.UpsertPoints.getDefaultInstance(),
-            UpsertMessage::parse,
+            DecodedUpsertRequest::parse,
             UpsertDecoder::tryDecode,
             upsert -> Optional.of(upsert.rest().getCollectionName()),
             service::upsert),
@@ -98,7 +98,7 @@ public final class PointsService {
         GrpcMethod.unary(RequiredAccess.READ, PointsGrpc.getCountMethod(), service::count));
   }
 
-  private CompletionStage<PointsOperationResponse> upsert(Call<UpsertMessage> call) {
+  private CompletionStage<PointsOperationResponse> upsert(Call<DecodedUpsertRequest> call) {
     var m = call.message().rest();
     PointRequestValidator.filtered(
         m.getCollectionName(), "update_filter", m.hasUpdateFilter(), m.getUpdateFilter());

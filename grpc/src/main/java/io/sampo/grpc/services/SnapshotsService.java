@@ -3,8 +3,8 @@ package io.sampo.grpc.services;
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
 import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.operations.snapshot.ShardCollectionOrNodeRef;
 import io.sampo.cluster.operations.snapshot.SnapshotEntry;
-import io.sampo.cluster.operations.snapshot.SnapshotScope;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.grpc.call.Call;
 import io.sampo.grpc.call.GrpcMethod;
@@ -20,7 +20,7 @@ import io.sampo.proto.SnapshotsService.ListFullSnapshotsRequest;
 import io.sampo.proto.SnapshotsService.ListSnapshotsRequest;
 import io.sampo.proto.SnapshotsService.ListSnapshotsResponse;
 import io.sampo.proto.SnapshotsService.SnapshotDescription;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
@@ -69,24 +69,24 @@ public final class SnapshotsService {
   }
 
   private CompletionStage<CreateSnapshotResponse> createFull(Call<CreateFullSnapshotRequest> call) {
-    return create(call, new SnapshotScope.OfNode());
+    return create(call, new ShardCollectionOrNodeRef.OfNode());
   }
 
   private CompletionStage<ListSnapshotsResponse> listFull(Call<ListFullSnapshotsRequest> call) {
-    return list(call, new SnapshotScope.OfNode());
+    return list(call, new ShardCollectionOrNodeRef.OfNode());
   }
 
   private CompletionStage<DeleteSnapshotResponse> deleteFull(Call<DeleteFullSnapshotRequest> call) {
-    return delete(call, new SnapshotScope.OfNode(), call.message().getSnapshotName());
+    return delete(call, new ShardCollectionOrNodeRef.OfNode(), call.message().getSnapshotName());
   }
 
-  private static SnapshotScope collection(String name) {
+  private static ShardCollectionOrNodeRef collection(String name) {
     PointRequestValidator.collectionName(name);
-    return new SnapshotScope.OfCollection(name);
+    return new ShardCollectionOrNodeRef.OfCollection(name);
   }
 
   private CompletionStage<CreateSnapshotResponse> create(
-      Call<? extends Message> call, SnapshotScope scope) {
+      Call<? extends Message> call, ShardCollectionOrNodeRef scope) {
     return awaited(call, snapshots.create(scope))
         .thenApply(
             created -> {
@@ -98,7 +98,8 @@ public final class SnapshotsService {
             });
   }
 
-  private CompletionStage<ListSnapshotsResponse> list(Call<?> call, SnapshotScope scope) {
+  private CompletionStage<ListSnapshotsResponse> list(
+      Call<?> call, ShardCollectionOrNodeRef scope) {
     return snapshots
         .list(scope)
         .thenApply(
@@ -111,7 +112,7 @@ public final class SnapshotsService {
   }
 
   private CompletionStage<DeleteSnapshotResponse> delete(
-      Call<? extends Message> call, SnapshotScope scope, String name) {
+      Call<? extends Message> call, ShardCollectionOrNodeRef scope, String name) {
     return awaited(call, snapshots.delete(scope, name))
         .thenApply(_ -> DeleteSnapshotResponse.newBuilder().setTime(call.seconds()).build());
   }
@@ -131,7 +132,8 @@ public final class SnapshotsService {
         (_, failure) -> {
           if (failure != null) {
             LOG.warn(
-                "A background snapshot operation failed: {}", Failures.cause(failure).getMessage());
+                "A background snapshot operation failed: {}",
+                FutureExceptionUnwrapper.cause(failure).getMessage());
           }
         });
     return CompletableFuture.completedStage(Optional.empty());

@@ -17,7 +17,9 @@ import java.util.stream.Collectors;
 
 /** Returns UNIMPLEMENTED for the declared methods that have no handler. */
 public final class UnimplementedMethods {
-  /** Matches the names of read-only methods, which need no manage access. */
+  /**
+   * Matches the names of read-only gRPC methods, which do not require admin (manage) permission.
+   */
   private static final Pattern READS =
       Pattern.compile(
           "qdrant\\.StorageRead/.*|.*/(List|Search|Recommend|Discover|Query|Facet)[A-Za-z]*");

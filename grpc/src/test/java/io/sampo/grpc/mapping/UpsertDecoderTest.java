@@ -107,7 +107,7 @@ class UpsertDecoderTest {
     if (fast == null) {
       return false;
     }
-    var parsed = UpsertMessage.parse(CodedInputStream.newInstance(bytes)).rest();
+    var parsed = DecodedUpsertRequest.parse(CodedInputStream.newInstance(bytes)).rest();
     var fields = new HashMap<>(parsed.getAllFields());
     fields.remove(parsed.getDescriptorForType().findFieldByName("points"));
     assertThat(fast.rest().getAllFields()).isEqualTo(fields);

@@ -29,8 +29,8 @@ class ProtoFilesTest {
       Pattern.compile("(\\d+) (\\w+)([*?]?):(map<\\w+,\\w+>|[\\w.]+)");
   private static final Pattern VALUE = Pattern.compile("(\\w+)=(\\d+)");
 
-  private final DescriptorIndex files =
-      new DescriptorIndex(
+  private final ProtoDescriptorIndex files =
+      new ProtoDescriptorIndex(
           List.of(
               CollectionsGrpc.getServiceDescriptor(),
               PointsGrpc.getServiceDescriptor(),

@@ -34,7 +34,7 @@ public record ErrorResponse(int status, String text, OptionalLong retryAfterSeco
       case RejectedException rejected -> of(rejected.rejection());
       case RequestErrorException faulty -> of(faulty.fault());
       case StorageException storage -> {
-        LOG.error("a request failed at the disk", storage);
+        LOG.error("A request failed with a storage error", storage);
         yield of(rejection(storage.failure()));
       }
       case StreamIdleTimeoutException _ ->
@@ -44,7 +44,7 @@ public record ErrorResponse(int status, String text, OptionalLong retryAfterSeco
       case CompletionException wrapper when wrapper.getCause() != null -> of(wrapper.getCause());
       case ExecutionException wrapper when wrapper.getCause() != null -> of(wrapper.getCause());
       default -> {
-        LOG.error("a request failed for a reason that is not the client's", failure);
+        LOG.error("A request failed with an unexpected error", failure);
         yield of(new Rejection.Internal(failure.toString()));
       }
     };

@@ -11,12 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A parsed JSON tree. Used for all request bodies except upserts, which are streamed. */
 public sealed interface Json {
-  /** {@code null}. */
   record Null() implements Json {
     static final Null NULL = new Null();
   }
 
-  /** A boolean. */
   record Bool(boolean value) implements Json {}
 
   /** An integer that fits a long. */
@@ -28,10 +26,8 @@ public sealed interface Json {
   /** Any other finite number. */
   record Real(double value) implements Json {}
 
-  /** A string. */
   record Text(String value) implements Json {}
 
-  /** An array. */
   record Arr(List<Json> elements) implements Json {}
 
   /** An object. If a key is repeated, the last value wins. */
@@ -60,10 +56,10 @@ public sealed interface Json {
     var members = new LinkedHashMap<String, Json>();
     reader.beginObject();
     for (var name = reader.nextName(); name != null; name = reader.nextName()) {
-      reader.charge(JsonHeapCost.MEMBER);
+      reader.charge(JsonHeapSizeEstimates.MEMBER);
       members.put(name, reader.value());
     }
-    reader.charge(JsonHeapCost.tokens(members));
+    reader.charge(JsonHeapSizeEstimates.tokens(members));
     return new Obj(members);
   }
 

@@ -27,7 +27,9 @@ public final class JsonObjectAccessor {
     return members.containsKey(name);
   }
 
-  /** Uses the field {@code old} if {@code name} is absent. */
+  /**
+   * Accepts {@code old} as an alternative name for the field {@code name}, if the latter is absent.
+   */
   public JsonObjectAccessor alias(String name, String old) {
     var value = members.get(old);
     if (value != null) {
@@ -62,7 +64,7 @@ public final class JsonObjectAccessor {
   public <T> @Nullable T optional(
       String name,
       JsonValueConverters.Converter<T> reader,
-      ValidationPath at,
+      FieldValidationContext at,
       ValidationRule<T> rule) {
     return at.check(optional(name, reader), name, rule);
   }

@@ -1,6 +1,6 @@
 package io.sampo.http.json;
 
-import io.sampo.storage.memory.AllocationCharger;
+import io.sampo.storage.memory.AllocationTracker;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.payload.Utf8;
 import java.util.Arrays;
@@ -19,7 +19,6 @@ public final class JsonReader {
   /** Maximum nesting of arrays and objects, as in Qdrant. */
   private static final int MAX_DEPTH = 128;
 
-  /** The type of a JSON value. */
   public enum Kind {
     OBJECT,
     ARRAY,
@@ -33,7 +32,7 @@ public final class JsonReader {
   private static final int LONG_VECTOR = 1 << 14;
 
   private final JsonCursor text;
-  private final AllocationCharger memory;
+  private final AllocationTracker memory;
   private final NumberReader numbers;
   private final JsonStringReader strings;
   private int depth;
@@ -48,14 +47,14 @@ public final class JsonReader {
 
   /** Returns a reader that charges its allocations to the request's memory reservation. */
   public static JsonReader of(byte[] body, Reservation memory) {
-    var meter = new AllocationCharger(memory, Math.max(0, memory.bytes() - body.length));
+    var meter = new AllocationTracker(memory, Math.max(0, memory.bytes() - body.length));
     if (!Utf8.isPlain(body)) {
       meter.charge(3L * body.length);
     }
     return new JsonReader(Utf8.of(body), meter);
   }
 
-  private JsonReader(byte[] bytes, AllocationCharger memory) {
+  private JsonReader(byte[] bytes, AllocationTracker memory) {
     this.text = new JsonCursor(bytes, 0, bytes.length);
     this.memory = memory;
     this.numbers = new NumberReader(text);
@@ -164,7 +163,6 @@ public final class JsonReader {
     return true;
   }
 
-  /** Reads {@code true} or {@code false}. */
   public boolean bool() {
     if (peek() != Kind.BOOLEAN) {
       throw text.syntaxError("expected a boolean");
@@ -174,7 +172,6 @@ public final class JsonReader {
     return value;
   }
 
-  /** Reads {@code null}. */
   public void readNull() {
     if (peek() != Kind.NULL) {
       throw text.syntaxError("expected null");
@@ -194,7 +191,6 @@ public final class JsonReader {
     }
   }
 
-  /** Reads a string. */
   public String string() {
     text.skipSpace();
     if (!text.isAt('"')) {
@@ -242,7 +238,7 @@ public final class JsonReader {
       float value = numbers.plainFloat();
       values[count++] = Float.isNaN(value) ? float32() : value;
     } while (text.skipToNumber() || nextElement());
-    memory.charge(JsonHeapCost.NUMBER + (long) JsonHeapCost.FLOAT * count);
+    memory.charge(JsonHeapSizeEstimates.NUMBER + (long) JsonHeapSizeEstimates.FLOAT * count);
     return count == values.length ? values : Arrays.copyOf(values, count);
   }
 
@@ -251,10 +247,10 @@ public final class JsonReader {
     var kind = peek();
     memory.charge(
         switch (kind) {
-          case OBJECT -> JsonHeapCost.OBJECT;
-          case ARRAY -> JsonHeapCost.ARRAY;
-          case NUMBER -> JsonHeapCost.NUMBER;
-          case STRING, BOOLEAN, NULL -> JsonHeapCost.LITERAL;
+          case OBJECT -> JsonHeapSizeEstimates.OBJECT;
+          case ARRAY -> JsonHeapSizeEstimates.ARRAY;
+          case NUMBER -> JsonHeapSizeEstimates.NUMBER;
+          case STRING, BOOLEAN, NULL -> JsonHeapSizeEstimates.LITERAL;
         });
     return switch (kind) {
       case OBJECT -> Json.readObject(this);
@@ -270,8 +266,8 @@ public final class JsonReader {
   }
 
   /**
-   * Parses the next value as a tree and converts it. Then releases three quarters of the memory
-   * reserved for the tree; the rest covers the converted value.
+   * Parses the next value as a JSON tree and converts it. Only a quarter of the tree's memory stays
+   * charged afterwards, as an estimate of the converted result's size.
    */
   public <T> T convert(Function<Json, T> conversion) {
     long before = memory.chargedBytes();
@@ -331,7 +327,10 @@ public final class JsonReader {
     return text.end;
   }
 
-  /** Resumes at {@code position} after another parser read the value found by {@link #peek}. */
+  /**
+   * Continues parsing at {@code position}. Call this after another parser has consumed the value
+   * that {@link #peek} found.
+   */
   public void jumpTo(int position) {
     text.at = position;
   }

@@ -1,6 +1,6 @@
 package io.sampo.http.json;
 
-import io.sampo.storage.memory.AllocationCharger;
+import io.sampo.storage.memory.AllocationTracker;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
@@ -11,9 +11,9 @@ final class JsonStringReader {
   private static final String UNTERMINATED = "EOF while parsing a string";
 
   private final JsonCursor text;
-  private final AllocationCharger memory;
+  private final AllocationTracker memory;
 
-  JsonStringReader(JsonCursor text, AllocationCharger memory) {
+  JsonStringReader(JsonCursor text, AllocationTracker memory) {
     this.memory = memory;
     this.text = text;
   }
@@ -24,7 +24,9 @@ final class JsonStringReader {
     while (!text.isAtEnd()) {
       byte c = text.bytes[text.at];
       if (c == '"') {
-        memory.charge(JsonHeapCost.STRING + (long) JsonHeapCost.ASCII_BYTE * (text.at - start));
+        memory.charge(
+            JsonHeapSizeEstimates.STRING
+                + (long) JsonHeapSizeEstimates.ASCII_BYTE * (text.at - start));
         return new String(text.bytes, start, text.at++ - start, StandardCharsets.ISO_8859_1);
       }
       if (c == '\\' || c < ' ') {
@@ -37,7 +39,7 @@ final class JsonStringReader {
 
   /** Slow path for a string with escapes or non-ASCII characters. */
   private String readAny(int start) {
-    memory.charge(JsonHeapCost.STRING);
+    memory.charge(JsonHeapSizeEstimates.STRING);
     var string = new StringBuilder();
     int runStart = start;
     while (!text.isAtEnd()) {
@@ -60,7 +62,8 @@ final class JsonStringReader {
   }
 
   private void decode(StringBuilder string, int from, int to) {
-    memory.charge(JsonHeapCost.UTF8_BYTE * (to - from + 1L)); // includes the escape that may follow
+    memory.charge(
+        JsonHeapSizeEstimates.UTF8_BYTE * (to - from + 1L)); // includes the escape that may follow
     if (from == to) {
       return;
     }

@@ -2,7 +2,7 @@ package io.sampo.http.json;
 
 /** Parses JSON numbers directly from bytes to primitives. Not thread-safe. */
 final class NumberReader {
-  /** Accumulator bound: below it, one more decimal digit can be appended without overflow. */
+  /** A number below this value can take one more decimal digit without overflowing a long. */
   private static final long ROOM_FOR_ONE = 100_000_000_000_000_000L;
 
   private final JsonCursor text;

@@ -2,13 +2,13 @@ package io.sampo.http.metrics;
 
 import io.sampo.cluster.control.membership.ClusterStatus;
 import io.sampo.cluster.control.membership.ClusterStatus.ConsensusThread;
-import io.sampo.cluster.operations.telemetry.Anonymization;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Local;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Shard;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry.View;
 import io.sampo.cluster.operations.telemetry.ProcessTelemetry;
-import io.sampo.cluster.operations.telemetry.SnapshotCounts.Counts;
+import io.sampo.cluster.operations.telemetry.SnapshotOperationCounters.Counts;
+import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
 import io.sampo.storage.shard.ShardStats;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +23,10 @@ public final class NodeMetricsRenderer {
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final View view;
-  private final Anonymization anonymity;
+  private final TelemetryAnonymizationMode anonymity;
   private final PrometheusTextBuilder out;
 
-  private NodeMetricsRenderer(View view, Anonymization anonymity, String prefix) {
+  private NodeMetricsRenderer(View view, TelemetryAnonymizationMode anonymity, String prefix) {
     this.view = view;
     this.anonymity = anonymity;
     this.out = new PrometheusTextBuilder(prefix);
@@ -39,7 +39,7 @@ public final class NodeMetricsRenderer {
    * @param prefix prefix of all metric names
    */
   public static String of(
-      View view, Anonymization anonymity, boolean perCollection, String prefix) {
+      View view, TelemetryAnonymizationMode anonymity, boolean perCollection, String prefix) {
     var metrics = new NodeMetricsRenderer(view, anonymity, prefix);
     metrics.node();
     metrics.points();

@@ -35,7 +35,6 @@ final class PrometheusTextBuilder {
       return sample("", text(value), List.of(labels));
     }
 
-    /** Writes an integer sample. */
     Family sample(long value, String... labels) {
       return sample("", Long.toString(value), List.of(labels));
     }

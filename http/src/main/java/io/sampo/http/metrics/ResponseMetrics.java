@@ -11,7 +11,7 @@ final class ResponseMetrics {
   private static final double MICROS_PER_SECOND = 1e6;
 
   /** The statistics of one endpoint and status code, with their labels. */
-  private record Row(List<String> labels, boolean wentWell, LatencyStats durations) {}
+  private record Row(List<String> labels, boolean isSuccessStatus, LatencyStats durations) {}
 
   private final List<Row> rows = new ArrayList<>();
 
@@ -21,7 +21,7 @@ final class ResponseMetrics {
         (endpoint, byStatus) -> {
           int space = endpoint.indexOf(' ');
           var path = endpoint.substring(space + 1);
-          if (isAboutPoints(path)) {
+          if (isPointEndpoint(path)) {
             add(
                 List.of("method", endpoint.substring(0, space), "endpoint", path),
                 byStatus,
@@ -42,7 +42,7 @@ final class ResponseMetrics {
   }
 
   /** Returns true for the endpoints that get metrics: those on points, indexes and facets. */
-  private static boolean isAboutPoints(String path) {
+  private static boolean isPointEndpoint(String path) {
     var collection = "/collections/{collection_name}";
     return path.startsWith(collection + "/points")
         || path.startsWith(collection + "/index")
@@ -65,7 +65,7 @@ final class ResponseMetrics {
     var name = interfaceName + "_responses_";
     var total = out.counter(name + "total", "Responses by endpoint and status.");
     rows.forEach(row -> total.sample("", count(row.durations().count()), row.labels()));
-    var good = rows.stream().filter(Row::wentWell).toList();
+    var good = rows.stream().filter(Row::isSuccessStatus).toList();
     var avg = out.gauge(name + "avg_duration_seconds", "Mean latency of successful requests.");
     good.forEach(row -> avg.sample("", seconds(row.durations().avgMicros()), row.labels()));
     var min = out.gauge(name + "min_duration_seconds", "Minimum latency of successful requests.");

@@ -7,7 +7,7 @@ import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.response.ClusterStatusWriter;
-import io.sampo.http.json.response.ShardBalancerJson;
+import io.sampo.http.json.response.ShardBalancerJsonCodec;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -100,12 +100,12 @@ public final class ClusterRoutes {
   }
 
   private CompletionStage<RestResponse> plan(RestCall call) {
-    return RestResponseFactory.later(cluster.plan(), ShardBalancerJson::plan);
+    return RestResponseFactory.later(cluster.plan(), ShardBalancerJsonCodec::plan);
   }
 
   private CompletionStage<RestResponse> balance(RestCall call) {
     return RestResponseFactory.bool(
-        cluster.balance(RequestBodyParser.read(call, ShardBalancerJson::auto).orElse(null)));
+        cluster.balance(RequestBodyParser.read(call, ShardBalancerJsonCodec::auto).orElse(null)));
   }
 
   private static String quoted(String text) {

@@ -2,10 +2,10 @@ package io.sampo.http.routes;
 
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
-import io.sampo.http.json.request.CollectionReader;
+import io.sampo.http.json.request.CollectionRequestReader;
 import io.sampo.http.json.request.FieldSchemaReader;
 import io.sampo.http.json.response.CollectionInfoWriter;
-import io.sampo.http.json.response.OptimizationsWriter;
+import io.sampo.http.json.response.OptimizerStatusJsonWriter;
 import io.sampo.http.json.response.PointWriter;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -77,23 +77,23 @@ public final class CollectionRoutes {
   private CompletionStage<RestResponse> optimizations(RestCall call) {
     var name = RequestParamParser.collection(call);
     var most = RequestParamParser.number(call, "completed_limit", COMPLETED);
-    var parts = OptimizationsWriter.Part.parse(call.query().get("with"));
+    var parts = OptimizerStatusJsonWriter.Part.parse(call.query().get("with"));
     return RestResponseFactory.later(
         collections.optimizations(name),
-        (all, out) -> new OptimizationsWriter(all, parts, most).write(out));
+        (all, out) -> new OptimizerStatusJsonWriter(all, parts, most).write(out));
   }
 
   private CompletionStage<RestResponse> create(RestCall call) {
     var name = RequestParamParser.newCollection(call);
     var timeout = RequestParamParser.timeout(call);
-    var settings = RequestBodyParser.read(call, CollectionReader::create);
+    var settings = RequestBodyParser.read(call, CollectionRequestReader::create);
     return RestResponseFactory.bool(collections.create(name, settings, timeout));
   }
 
   private CompletionStage<RestResponse> update(RestCall call) {
     var name = RequestParamParser.collection(call);
     var timeout = RequestParamParser.timeout(call);
-    var diff = RequestBodyParser.read(call, CollectionReader::diff);
+    var diff = RequestBodyParser.read(call, CollectionRequestReader::diff);
     return RestResponseFactory.bool(collections.update(name, diff, timeout));
   }
 
@@ -104,7 +104,7 @@ public final class CollectionRoutes {
 
   private CompletionStage<RestResponse> changeAliases(RestCall call) {
     var timeout = RequestParamParser.timeout(call);
-    var actions = RequestBodyParser.read(call, CollectionReader::aliasActions);
+    var actions = RequestBodyParser.read(call, CollectionRequestReader::aliasActions);
     return RestResponseFactory.bool(collections.changeAliases(actions, timeout));
   }
 
@@ -147,7 +147,7 @@ public final class CollectionRoutes {
     var name = RequestParamParser.collection(call);
     var vector = RequestParamParser.vectorName(call);
     var options = RequestParamParser.writeOptions(call);
-    var settings = RequestBodyParser.read(call, CollectionReader::newVector);
+    var settings = RequestBodyParser.read(call, CollectionRequestReader::newVector);
     return RestResponseFactory.later(
         collections.createVectorName(name, vector, settings, options), PointWriter::result);
   }

@@ -3,9 +3,9 @@ package io.sampo.http.routes;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.telemetry.SlowRequestLog;
-import io.sampo.http.json.JsonPageWriter;
-import io.sampo.http.json.request.DiagnosticsReader;
-import io.sampo.http.json.response.DiagnosticsWriter;
+import io.sampo.http.json.JsonFragmentWriter;
+import io.sampo.http.json.request.DiagnosticsRequestReader;
+import io.sampo.http.json.response.DiagnosticsResponseWriter;
 import io.sampo.http.json.response.MemoryReportWriter;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -51,37 +51,39 @@ public final class DiagnosticRoutes {
   private CompletionStage<RestResponse> logger() {
     var logging = diagnostics.logging();
     return RestResponseFactory.now(
-        out -> DiagnosticsWriter.logger(logging.settings(), logging.file(), out));
+        out -> DiagnosticsResponseWriter.logger(logging.settings(), logging.file(), out));
   }
 
   private CompletionStage<RestResponse> updateLogger(RestCall call) {
     diagnostics
         .logging()
-        .update(RequestBodyParser.read(call, (json, _) -> DiagnosticsReader.loggerChange(json)));
+        .update(
+            RequestBodyParser.read(call, (json, _) -> DiagnosticsRequestReader.loggerChange(json)));
     return RestResponseFactory.now(out -> out.writeBoolean(true));
   }
 
   private CompletionStage<RestResponse> slowRequests(RestCall call) {
     long limit = RequestParamParser.number(call, "limit", DEFAULT_SLOW_REQUESTS);
     var entries = slowRequests.slowest(call.query().getOrDefault("request", ""), limit);
-    return RestResponseFactory.now(out -> DiagnosticsWriter.slowRequests(entries, out));
+    return RestResponseFactory.now(out -> DiagnosticsResponseWriter.slowRequests(entries, out));
   }
 
   private static CompletionStage<RestResponse> stackTraces() {
     var threads = Thread.getAllStackTraces();
-    return RestResponseFactory.now(out -> DiagnosticsWriter.stackTraces(threads, out));
+    return RestResponseFactory.now(out -> DiagnosticsResponseWriter.stackTraces(threads, out));
   }
 
   private CompletionStage<RestResponse> auditEntries(RestCall call) {
     var timeout =
         Objects.requireNonNullElse(RequestParamParser.timeout(call), DEFAULT_AUDIT_TIMEOUT);
-    var query = RequestBodyParser.read(call, DiagnosticsReader::auditQuery);
+    var query = RequestBodyParser.read(call, DiagnosticsRequestReader::auditQuery);
     return diagnostics
         .auditEntries(query, timeout)
         .thenApply(
             found ->
                 new RestResponse.Pages(
-                    JsonPageWriter.of(out -> DiagnosticsWriter.auditEntries(found, out)),
+                    JsonFragmentWriter.of(
+                        out -> DiagnosticsResponseWriter.auditEntries(found, out)),
                     call.memory()));
   }
 

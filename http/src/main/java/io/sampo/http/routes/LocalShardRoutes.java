@@ -2,7 +2,7 @@ package io.sampo.http.routes;
 
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.collection.api.PointsApi;
-import io.sampo.http.json.JsonPageWriter;
+import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.request.PointReadRequestReader;
 import io.sampo.http.json.response.CollectionInfoWriter;
 import io.sampo.http.json.response.PagedResultWriter;
@@ -34,7 +34,7 @@ public final class LocalShardRoutes {
             "/count",
             PointReadRequestReader::count,
             points::count,
-            count -> JsonPageWriter.of(out -> CollectionInfoWriter.count(count, out))));
+            count -> JsonFragmentWriter.of(out -> CollectionInfoWriter.count(count, out))));
   }
 
   private record Body<Q>(Q request, @Nullable ShardId owner) {}
@@ -43,7 +43,7 @@ public final class LocalShardRoutes {
       String path,
       RequestBodyParser.Parser<Q> parser,
       PointRoutes.Finder<Q, A> finder,
-      Function<A, JsonPageWriter> writer) {
+      Function<A, JsonFragmentWriter> writer) {
     return Route.withBody(
         RequiredAccess.READ,
         "POST",

@@ -3,12 +3,12 @@ package io.sampo.http.routes;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.api.QueryBatchRequest;
-import io.sampo.http.json.JsonPageWriter;
-import io.sampo.http.json.request.AggregationReader;
+import io.sampo.http.json.JsonFragmentWriter;
+import io.sampo.http.json.request.AggregationRequestReader;
 import io.sampo.http.json.request.LegacySearchReader;
 import io.sampo.http.json.request.PointReadRequestReader;
+import io.sampo.http.json.request.PointUpdateRequestReader;
 import io.sampo.http.json.request.QueryReader;
-import io.sampo.http.json.request.UpdateReader;
 import io.sampo.http.json.response.CollectionInfoWriter;
 import io.sampo.http.json.response.PagedResultWriter;
 import io.sampo.http.json.response.PointWriter;
@@ -40,14 +40,14 @@ public final class PointRoutes {
   public static List<Route> of(PointsApi points) {
     var routes = new PointRoutes(points);
     return List.of(
-        routes.update("PUT", "", UpdateReader::upsert),
-        routes.update("POST", "/delete", UpdateReader::delete),
-        routes.update("PUT", "/vectors", UpdateReader::updateVectors),
-        routes.update("POST", "/vectors/delete", UpdateReader::deleteVectors),
-        routes.update("POST", "/payload", UpdateReader::setPayload),
-        routes.update("PUT", "/payload", UpdateReader::overwritePayload),
-        routes.update("POST", "/payload/delete", UpdateReader::deletePayload),
-        routes.update("POST", "/payload/clear", UpdateReader::clearPayload),
+        routes.update("PUT", "", PointUpdateRequestReader::upsert),
+        routes.update("POST", "/delete", PointUpdateRequestReader::delete),
+        routes.update("PUT", "/vectors", PointUpdateRequestReader::updateVectors),
+        routes.update("POST", "/vectors/delete", PointUpdateRequestReader::deleteVectors),
+        routes.update("POST", "/payload", PointUpdateRequestReader::setPayload),
+        routes.update("PUT", "/payload", PointUpdateRequestReader::overwritePayload),
+        routes.update("POST", "/payload/delete", PointUpdateRequestReader::deletePayload),
+        routes.update("POST", "/payload/clear", PointUpdateRequestReader::clearPayload),
         Route.withBody(
             RequiredAccess.CHANGE_POINTS, "POST", POINTS + "/batch", routes::updateBatch),
         Route.withoutBody(RequiredAccess.READ, "GET", POINTS + "/{id}", routes::get),
@@ -61,27 +61,31 @@ public final class PointRoutes {
             "/count",
             PointReadRequestReader::count,
             points::count,
-            count -> JsonPageWriter.of(out -> CollectionInfoWriter.count(count, out))),
+            count -> JsonFragmentWriter.of(out -> CollectionInfoWriter.count(count, out))),
         read("/query", QueryReader::query, points::queryPages, PagedResultWriter::query),
         read(
             "/query/batch",
             QueryReader::batch,
             points::queryBatchPages,
             PagedResultWriter::queries),
-        routes.groups("/query/groups", AggregationReader::queryGroups),
-        routes.groups("/search/groups", AggregationReader::searchGroups),
-        routes.groups("/recommend/groups", AggregationReader::recommendGroups),
+        routes.groups("/query/groups", AggregationRequestReader::queryGroups),
+        routes.groups("/search/groups", AggregationRequestReader::searchGroups),
+        routes.groups("/recommend/groups", AggregationRequestReader::recommendGroups),
         read(
             "/search/matrix/pairs",
-            AggregationReader::matrix,
+            AggregationRequestReader::matrix,
             points::matrixPages,
             PagedResultWriter::pairs),
         read(
             "/search/matrix/offsets",
-            AggregationReader::matrix,
+            AggregationRequestReader::matrix,
             points::matrixPages,
             PagedResultWriter::offsets),
-        found(ONE + "/facet", AggregationReader::facet, points::facet, PagedResultWriter::facet),
+        found(
+            ONE + "/facet",
+            AggregationRequestReader::facet,
+            points::facet,
+            PagedResultWriter::facet),
         routes.search("/search", LegacySearchReader::search),
         routes.searchBatch("/search/batch", LegacySearchReader::searchBatch),
         routes.search("/recommend", LegacySearchReader::recommend),
@@ -90,7 +94,7 @@ public final class PointRoutes {
         routes.searchBatch("/discover/batch", LegacySearchReader::discoverBatch));
   }
 
-  private Route update(String method, String path, UpdateReader.Parser form) {
+  private Route update(String method, String path, PointUpdateRequestReader.Parser form) {
     return Route.withBody(
         RequiredAccess.CHANGE_POINTS,
         method,
@@ -107,7 +111,7 @@ public final class PointRoutes {
   private CompletionStage<RestResponse> updateBatch(RestCall call) {
     var collection = RequestParamParser.collection(call);
     var options = RequestParamParser.writeOptions(call);
-    var requests = RequestBodyParser.stream(call, UpdateReader::batch);
+    var requests = RequestBodyParser.stream(call, PointUpdateRequestReader::batch);
     return RestResponseFactory.later(
         points.updateBatch(collection, requests, options), PointWriter::results);
   }
@@ -122,7 +126,7 @@ public final class PointRoutes {
       String path,
       RequestBodyParser.Parser<Q> form,
       Finder<Q, A> finder,
-      Function<A, JsonPageWriter> writer) {
+      Function<A, JsonFragmentWriter> writer) {
     return found(POINTS + path, form, finder, writer);
   }
 
@@ -130,7 +134,7 @@ public final class PointRoutes {
       String path,
       RequestBodyParser.Parser<Q> form,
       Finder<Q, A> finder,
-      Function<A, JsonPageWriter> writer) {
+      Function<A, JsonFragmentWriter> writer) {
     return Route.withBody(
         RequiredAccess.READ, "POST", path, call -> respond(call, form, finder, writer));
   }
@@ -139,7 +143,7 @@ public final class PointRoutes {
       RestCall call,
       RequestBodyParser.Parser<Q> form,
       Finder<Q, A> finder,
-      Function<A, JsonPageWriter> writer) {
+      Function<A, JsonFragmentWriter> writer) {
     var collection = RequestParamParser.collection(call);
     var options =
         RequestParamParser.readOptions(call).partial(RequestParamParser.missingShards(call));
@@ -174,7 +178,7 @@ public final class PointRoutes {
   }
 
   static CompletionStage<RestResponse> pages(
-      CompletionStage<JsonPageWriter> result, ReadOptions options) {
+      CompletionStage<JsonFragmentWriter> result, ReadOptions options) {
     var memory = options.memory();
     return result.thenApply(first -> new RestResponse.Pages(first, memory, options.missing()));
   }
@@ -187,7 +191,7 @@ public final class PointRoutes {
         new ReadRequest.Retrieve(List.of(id), PayloadSelector.ALL, VectorSelector.ALL, null);
     var found = points.retrieve(collection, request, options).thenApply(list -> only(list, id));
     return pages(
-        found.thenApply(point -> JsonPageWriter.of(out -> PointWriter.record(point, out))),
+        found.thenApply(point -> JsonFragmentWriter.of(out -> PointWriter.record(point, out))),
         options);
   }
 

@@ -3,8 +3,8 @@ package io.sampo.http.routes;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.access.Rights;
 import io.sampo.cluster.operations.upkeep.Issue;
-import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
-import io.sampo.http.json.response.QuotaAndIssueJson;
+import io.sampo.cluster.operations.upkeep.QuotaAndIssueServices;
+import io.sampo.http.json.response.QuotaAndIssueJsonCodec;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 public final class QuotaAndIssueRoutes {
   private QuotaAndIssueRoutes() {}
 
-  public static List<Route> of(QuotasAndIssues upkeep) {
+  public static List<Route> of(QuotaAndIssueServices upkeep) {
     return List.of(
         Route.withoutBody(
             RequiredAccess.ANY,
@@ -23,7 +23,7 @@ public final class QuotaAndIssueRoutes {
                   upkeep.issues().list().stream()
                       .filter(issue -> isVisible(issue, call.rights()))
                       .toList();
-              return RestResponseFactory.now(out -> QuotaAndIssueJson.issues(issues, out));
+              return RestResponseFactory.now(out -> QuotaAndIssueJsonCodec.issues(issues, out));
             }),
         Route.withoutBody(
             RequiredAccess.MANAGE,
@@ -41,7 +41,7 @@ public final class QuotaAndIssueRoutes {
               var status = upkeep.quotas().status();
               return RestResponseFactory.later(
                   upkeep.peers().all(),
-                  (peers, out) -> QuotaAndIssueJson.quotas(status, peers, out));
+                  (peers, out) -> QuotaAndIssueJsonCodec.quotas(status, peers, out));
             }),
         Route.withBody(RequiredAccess.MANAGE, "PUT", "/quotas", call -> change(upkeep, call)));
   }
@@ -52,9 +52,9 @@ public final class QuotaAndIssueRoutes {
   }
 
   /** Updates the quotas and waits until this peer applies them, regardless of {@code wait}. */
-  private static CompletionStage<RestResponse> change(QuotasAndIssues upkeep, RestCall call) {
+  private static CompletionStage<RestResponse> change(QuotaAndIssueServices upkeep, RestCall call) {
     RequestParamParser.bool(call, "wait");
-    var config = RequestBodyParser.read(call, QuotaAndIssueJson::quotas);
+    var config = RequestBodyParser.read(call, QuotaAndIssueJsonCodec::quotas);
     return RestResponseFactory.bool(upkeep.quotas().change(config));
   }
 }

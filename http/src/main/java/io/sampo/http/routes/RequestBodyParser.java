@@ -3,10 +3,10 @@ package io.sampo.http.routes;
 import io.sampo.http.error.RequestError;
 import io.sampo.http.error.RequestError.Part;
 import io.sampo.http.error.RequestErrorException;
+import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonReader;
-import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.RejectedException;
 
 /**
@@ -19,13 +19,13 @@ final class RequestBodyParser {
   /** Converts a body that was parsed into a JSON tree. */
   @FunctionalInterface
   interface Parser<T> {
-    T read(Json json, ValidationPath at);
+    T read(Json json, FieldValidationContext at);
   }
 
   /** Converts a body directly from the parser, without a tree. */
   @FunctionalInterface
   interface StreamParser<T> {
-    T read(JsonReader in, ValidationPath at);
+    T read(JsonReader in, FieldValidationContext at);
   }
 
   static <T> T read(RestCall call, Parser<T> form) {
@@ -39,7 +39,7 @@ final class RequestBodyParser {
   }
 
   static <T> T stream(RestCall call, StreamParser<T> form) {
-    var at = ValidationPath.root();
+    var at = FieldValidationContext.root();
     T request;
     try {
       var in = call.reader();

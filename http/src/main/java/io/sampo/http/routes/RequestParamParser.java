@@ -5,9 +5,9 @@ import io.sampo.cluster.operations.snapshot.RestoreOptions;
 import io.sampo.http.error.RequestError;
 import io.sampo.http.error.RequestError.Part;
 import io.sampo.http.error.RequestErrorException;
+import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.JsonFormatException;
-import io.sampo.http.json.ValidationPath;
-import io.sampo.http.json.request.SnapshotRecoveryReader;
+import io.sampo.http.json.request.SnapshotRecoveryRequestReader;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.MissingShards;
 import io.sampo.storage.model.PeerId;
@@ -57,7 +57,6 @@ final class RequestParamParser {
     return name;
   }
 
-  /** Returns the shard id from the path. */
   static int shard(RestCall call) {
     var text = call.variable("shard_id");
     try {
@@ -149,15 +148,15 @@ final class RequestParamParser {
 
   /** Returns the recovery options of a snapshot upload. */
   static RestoreOptions recovery(RestCall call) {
-    var at = ValidationPath.root();
+    var at = FieldValidationContext.root();
     var checksum = call.query().get("checksum");
     if (checksum != null) {
-      SnapshotRecoveryReader.checksum(checksum, at.member("checksum"));
+      SnapshotRecoveryRequestReader.checksum(checksum, at.member("checksum"));
     }
     reject(Part.QUERY, at.violations());
     try {
       var priority =
-          SnapshotRecoveryReader.priority(call.query().getOrDefault("priority", "snapshot"));
+          SnapshotRecoveryRequestReader.priority(call.query().getOrDefault("priority", "snapshot"));
       return new RestoreOptions(priority, checksum, null);
     } catch (JsonFormatException e) {
       throw malformed(Part.QUERY, e.text());

@@ -2,8 +2,8 @@ package io.sampo.http.routes;
 
 import io.sampo.cluster.data.access.Rights;
 import io.sampo.http.json.JsonReader;
+import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.model.Reservation;
-import io.sampo.storage.model.UsageAccount;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +30,8 @@ public record RestCall(
     @Nullable String allowPartial,
     byte[] body,
     MultipartUpload upload,
-    @Nullable UsageAccount usage,
+    @Nullable HardwareUsageCounter usage,
     Reservation memory) {
-  /** Creates a call with all permissions and no multipart form. */
   public RestCall(
       Map<String, String> path,
       Map<String, String> query,
@@ -57,7 +56,6 @@ public record RestCall(
     return JsonReader.of(body, memory);
   }
 
-  /** Returns the value of a path variable. */
   String variable(String name) {
     return Objects.requireNonNull(path.get(name), name);
   }

@@ -1,7 +1,7 @@
 package io.sampo.http.routes;
 
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
-import io.sampo.http.json.JsonPageWriter;
+import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.JsonValueWriter;
 import io.sampo.storage.model.MissingShards;
 import io.sampo.storage.model.Reservation;
@@ -18,10 +18,10 @@ public sealed interface RestResponse {
    * @param memory the request's reservation, charged for the JSON of one page
    * @param missing the shards that the result lacks, known after its last page; may be null
    */
-  record Pages(JsonPageWriter first, Reservation memory, @Nullable MissingShards missing)
+  record Pages(JsonFragmentWriter first, Reservation memory, @Nullable MissingShards missing)
       implements RestResponse {
     /** Creates a result that cannot be partial. */
-    public Pages(JsonPageWriter first, Reservation memory) {
+    public Pages(JsonFragmentWriter first, Reservation memory) {
       this(first, memory, null);
     }
   }

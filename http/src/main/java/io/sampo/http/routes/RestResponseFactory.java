@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Factory methods for endpoint responses. */
 final class RestResponseFactory {
   private RestResponseFactory() {}
 

@@ -25,7 +25,6 @@ public record Route(
     segments = List.copyOf(segments);
   }
 
-  /** How the body of a request is read. */
   public enum Body {
     IGNORED,
     WHOLE,
@@ -52,7 +51,12 @@ public record Route(
   private static Route of(
       RequiredAccess access, String method, String template, Body body, Endpoint endpoint) {
     return new Route(
-        access, method, RequestTarget.segments(template), method + ' ' + template, body, endpoint);
+        access,
+        method,
+        ParsedRequestUri.segments(template),
+        method + ' ' + template,
+        body,
+        endpoint);
   }
 
   /** A matched route and the values of its path variables. */

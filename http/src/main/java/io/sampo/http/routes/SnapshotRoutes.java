@@ -1,12 +1,12 @@
 package io.sampo.http.routes;
 
 import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.operations.snapshot.SnapshotScope;
+import io.sampo.cluster.operations.snapshot.ShardCollectionOrNodeRef;
 import io.sampo.cluster.operations.snapshot.SnapshotSource;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.http.error.ErrorResponse;
-import io.sampo.http.json.request.PartialSnapshotReader;
-import io.sampo.http.json.request.SnapshotRecoveryReader;
+import io.sampo.http.json.request.PartialSnapshotRequestReader;
+import io.sampo.http.json.request.SnapshotRecoveryRequestReader;
 import io.sampo.http.json.response.SnapshotInfoWriter;
 import io.sampo.storage.model.ShardId;
 import java.util.ArrayList;
@@ -35,7 +35,10 @@ public final class SnapshotRoutes {
     var all = new ArrayList<Route>();
     all.addAll(
         routes.below(
-            "", _ -> new SnapshotScope.OfNode(), RequiredAccess.READ_ALL, RequiredAccess.MANAGE));
+            "",
+            _ -> new ShardCollectionOrNodeRef.OfNode(),
+            RequiredAccess.READ_ALL,
+            RequiredAccess.MANAGE));
     all.addAll(routes.below(COLLECTION, SnapshotRoutes::collection));
     all.addAll(routes.recoveries(COLLECTION, SnapshotRoutes::collection));
     all.addAll(routes.below(SHARD, SnapshotRoutes::shard));
@@ -57,13 +60,13 @@ public final class SnapshotRoutes {
         Route.withBody(RequiredAccess.MANAGE, "POST", path + "/recover_from", this::follow));
   }
 
-  private List<Route> below(String path, Function<RestCall, SnapshotScope> scope) {
+  private List<Route> below(String path, Function<RestCall, ShardCollectionOrNodeRef> scope) {
     return below(path, scope, RequiredAccess.INSPECT, RequiredAccess.CHANGE_COLLECTION);
   }
 
   private List<Route> below(
       String path,
-      Function<RestCall, SnapshotScope> scope,
+      Function<RestCall, ShardCollectionOrNodeRef> scope,
       RequiredAccess read,
       RequiredAccess change) {
     var many = path + "/snapshots";
@@ -75,7 +78,7 @@ public final class SnapshotRoutes {
         Route.withoutBody(change, "DELETE", one, call -> delete(scope.apply(call), call)));
   }
 
-  private List<Route> recoveries(String path, Function<RestCall, SnapshotScope> scope) {
+  private List<Route> recoveries(String path, Function<RestCall, ShardCollectionOrNodeRef> scope) {
     return List.of(
         Route.withBody(
             RequiredAccess.MANAGE,
@@ -89,28 +92,28 @@ public final class SnapshotRoutes {
             call -> upload(scope.apply(call), call)));
   }
 
-  private static SnapshotScope collection(RestCall call) {
-    return new SnapshotScope.OfCollection(RequestParamParser.collection(call));
+  private static ShardCollectionOrNodeRef collection(RestCall call) {
+    return new ShardCollectionOrNodeRef.OfCollection(RequestParamParser.collection(call));
   }
 
-  private static SnapshotScope.OfShard shard(RestCall call) {
-    return new SnapshotScope.OfShard(
+  private static ShardCollectionOrNodeRef.OfShard shard(RestCall call) {
+    return new ShardCollectionOrNodeRef.OfShard(
         RequestParamParser.collection(call), new ShardId(RequestParamParser.shard(call)));
   }
 
-  private CompletionStage<RestResponse> list(SnapshotScope scope) {
+  private CompletionStage<RestResponse> list(ShardCollectionOrNodeRef scope) {
     return RestResponseFactory.later(snapshots.list(scope), SnapshotInfoWriter::list);
   }
 
-  private CompletionStage<RestResponse> create(SnapshotScope scope, RestCall call) {
+  private CompletionStage<RestResponse> create(ShardCollectionOrNodeRef scope, RestCall call) {
     return awaited(
         call,
         () -> RestResponseFactory.later(snapshots.create(scope), SnapshotInfoWriter::description));
   }
 
-  private CompletionStage<RestResponse> recover(SnapshotScope scope, RestCall call) {
+  private CompletionStage<RestResponse> recover(ShardCollectionOrNodeRef scope, RestCall call) {
     RequestParamParser.bool(call, "wait", true);
-    var request = RequestBodyParser.read(call, SnapshotRecoveryReader::recover);
+    var request = RequestBodyParser.read(call, SnapshotRecoveryRequestReader::recover);
     return awaited(
         call,
         () ->
@@ -119,7 +122,7 @@ public final class SnapshotRoutes {
   }
 
   /** Recovers from an uploaded snapshot. Reads the whole form even with {@code wait=false}. */
-  private CompletionStage<RestResponse> upload(SnapshotScope scope, RestCall call) {
+  private CompletionStage<RestResponse> upload(ShardCollectionOrNodeRef scope, RestCall call) {
     if (!call.contentType().startsWith("multipart/")) {
       return CompletableFuture.completedFuture(
           new RestResponse.Text(400, "Could not find Content-Type header of a form"));
@@ -130,12 +133,12 @@ public final class SnapshotRoutes {
         call, () -> RestResponseFactory.bool(snapshots.recover(scope, source, recovery)));
   }
 
-  private CompletionStage<RestResponse> delete(SnapshotScope scope, RestCall call) {
+  private CompletionStage<RestResponse> delete(ShardCollectionOrNodeRef scope, RestCall call) {
     return awaited(call, () -> RestResponseFactory.bool(snapshots.delete(scope, name(call))));
   }
 
   /** Downloads a snapshot. Errors are returned as plain text. */
-  private CompletionStage<RestResponse> file(SnapshotScope scope, RestCall call) {
+  private CompletionStage<RestResponse> file(ShardCollectionOrNodeRef scope, RestCall call) {
     return snapshots
         .file(scope, name(call))
         .<RestResponse>thenApply(RestResponse.File::new)
@@ -158,7 +161,7 @@ public final class SnapshotRoutes {
     return snapshots
         .createTemporary(
             shard(call),
-            RequestBodyParser.read(call, (json, _) -> PartialSnapshotReader.manifest(json)))
+            RequestBodyParser.read(call, (json, _) -> PartialSnapshotRequestReader.manifest(json)))
         .thenApply(
             made ->
                 made.<RestResponse>map(RestResponse.File::new)
@@ -166,7 +169,8 @@ public final class SnapshotRoutes {
   }
 
   private CompletionStage<RestResponse> follow(RestCall call) {
-    var source = RequestBodyParser.read(call, (json, _) -> PartialSnapshotReader.source(json));
+    var source =
+        RequestBodyParser.read(call, (json, _) -> PartialSnapshotRequestReader.source(json));
     return awaited(
         call,
         () ->
@@ -188,7 +192,8 @@ public final class SnapshotRoutes {
         .whenComplete(
             (_, failure) -> {
               if (failure != null) {
-                LOG.warn("what nobody waits for has failed: {}", ErrorResponse.of(failure).text());
+                LOG.warn(
+                    "A background snapshot operation failed: {}", ErrorResponse.of(failure).text());
               }
             });
     return RestResponseFactory.accepted();

@@ -1,8 +1,8 @@
 package io.sampo.http.routes;
 
 import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.operations.telemetry.Anonymization;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
+import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
 import io.sampo.http.json.response.TelemetryWriter;
 import io.sampo.http.metrics.NodeMetricsRenderer;
 import java.util.List;
@@ -18,7 +18,7 @@ public final class TelemetryRoutes {
     this.prefix = prefix;
   }
 
-  /** Returns both routes. All metric names start with {@code prefix}. */
+  /** Returns the telemetry and metrics routes. All metric names start with {@code prefix}. */
   public static List<Route> of(NodeTelemetry telemetry, String prefix) {
     var routes = new TelemetryRoutes(telemetry, prefix);
     return List.of(
@@ -37,7 +37,7 @@ public final class TelemetryRoutes {
 
   private CompletionStage<RestResponse> telemetry(RestCall call) {
     int level = RequestParamParser.detailsLevel(call);
-    var anonymity = Anonymization.of(RequestParamParser.bool(call, "anonymize"));
+    var anonymity = TelemetryAnonymizationMode.of(RequestParamParser.bool(call, "anonymize"));
     boolean perCollection = RequestParamParser.bool(call, "per_collection");
     if (!call.rights().isGlobal()) {
       return RestResponseFactory.later(
@@ -53,7 +53,7 @@ public final class TelemetryRoutes {
   }
 
   private CompletionStage<RestResponse> metrics(RestCall call) {
-    var anonymity = Anonymization.of(RequestParamParser.bool(call, "anonymize"));
+    var anonymity = TelemetryAnonymizationMode.of(RequestParamParser.bool(call, "anonymize"));
     boolean perCollection = RequestParamParser.bool(call, "per_collection");
     return telemetry
         .view(true, RequestParamParser.timeout(call))

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sampo.http.json.request.CollectionReader;
+import io.sampo.http.json.request.CollectionRequestReader;
 import io.sampo.http.json.request.FieldSchemaReader;
 import io.sampo.http.json.response.CollectionInfoWriter;
 import io.sampo.storage.model.CollectionInfo;
@@ -113,7 +113,7 @@ class CollectionRoundTripTest {
             + "\"snowball\",\"language\":\"english\"}},\"points\":3}"
       })
   void indexesAreEchoedWithWhatTheirTypeKnows(String given, String echoed) throws IOException {
-    var at = ValidationPath.root();
+    var at = FieldValidationContext.root();
     var index =
         FieldSchemaReader.read(json("{\"field_name\":\"a.b\",\"field_schema\":" + given + "}"), at);
     var schema = Objects.requireNonNull(index.schema());
@@ -148,8 +148,8 @@ class CollectionRoundTripTest {
             + " or larger"
       })
   void brokenRulesSayWhere(String body, String violation) {
-    var at = ValidationPath.root();
-    CollectionReader.create(json(body), at);
+    var at = FieldValidationContext.root();
+    CollectionRequestReader.create(json(body), at);
     assertThat(at.violations()).hasToString("[" + violation + "]");
   }
 
@@ -170,7 +170,8 @@ class CollectionRoundTripTest {
         "{\"optimizers_config\":{\"max_optimization_threads\":\"all\"}}"
       })
   void wrongShapesAreFormatErrors(String body) {
-    assertThatThrownBy(() -> CollectionReader.create(json(body), ValidationPath.root()))
+    assertThatThrownBy(
+            () -> CollectionRequestReader.create(json(body), FieldValidationContext.root()))
         .isInstanceOf(JsonFormatException.class);
   }
 
@@ -179,8 +180,8 @@ class CollectionRoundTripTest {
   }
 
   private static NewCollection created(String body) {
-    var at = ValidationPath.root();
-    var created = CollectionReader.create(json(body), at);
+    var at = FieldValidationContext.root();
+    var created = CollectionRequestReader.create(json(body), at);
     assertThat(at.violations().isEmpty()).isTrue();
     return created;
   }

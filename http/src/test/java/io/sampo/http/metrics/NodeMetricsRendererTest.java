@@ -2,7 +2,7 @@ package io.sampo.http.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.operations.telemetry.Anonymization;
+import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
 import io.sampo.http.TelemetryFixture;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,7 @@ class NodeMetricsRendererTest {
 
   @Test
   void tellsOfCollectionsAndReplicas() {
-    assertThat(lines(Anonymization.NONE, false))
+    assertThat(lines(TelemetryAnonymizationMode.NONE, false))
         .contains(
             "app_info{name=\"qdrant\",version=\"1.19.0\"} 1",
             "collections_total 1",
@@ -37,7 +37,7 @@ class NodeMetricsRendererTest {
 
   @Test
   void tellsOfTheClusterAndTheProcess() {
-    assertThat(lines(Anonymization.NONE, false))
+    assertThat(lines(TelemetryAnonymizationMode.NONE, false))
         .contains(
             "cluster_enabled 1",
             "cluster_peers_total 3",
@@ -55,7 +55,7 @@ class NodeMetricsRendererTest {
 
   @Test
   void tellsOfResponsesAboutPointsAlone() {
-    assertThat(lines(Anonymization.NONE, false))
+    assertThat(lines(TelemetryAnonymizationMode.NONE, false))
         .contains(
             "rest_responses_total" + UPSERT + "} 1",
             "rest_responses_avg_duration_seconds" + UPSERT + "} 0.5",
@@ -72,14 +72,14 @@ class NodeMetricsRendererTest {
 
   @Test
   void tellsCollectionsApartOnlyIfAsked() {
-    assertThat(lines(Anonymization.NONE, true))
+    assertThat(lines(TelemetryAnonymizationMode.NONE, true))
         .contains("rest_responses_total" + UPSERT + ",collection=\"things\"} 1")
         .doesNotContain("rest_responses_total" + UPSERT + "} 1");
   }
 
   @Test
   void givesNoNameAwayIfAsked() {
-    assertThat(lines(Anonymization.FULL, true))
+    assertThat(lines(TelemetryAnonymizationMode.FULL, true))
         .noneMatch(line -> line.contains("things") || line.contains("body"))
         .anyMatch(line -> line.matches("collection_points\\{id=\"[0-9]+\"} 40"));
   }
@@ -87,11 +87,12 @@ class NodeMetricsRendererTest {
   @Test
   void announcesEveryFamilyOnceAndBeforeItsSamples() {
     var announced =
-        lines(Anonymization.NONE, false).stream().filter(line -> line.startsWith("# TYPE"));
+        lines(TelemetryAnonymizationMode.NONE, false).stream()
+            .filter(line -> line.startsWith("# TYPE"));
     assertThat(announced).doesNotHaveDuplicates().hasSizeGreaterThan(40);
   }
 
-  private static List<String> lines(Anonymization anonymity, boolean perCollection) {
+  private static List<String> lines(TelemetryAnonymizationMode anonymity, boolean perCollection) {
     return NodeMetricsRenderer.of(TelemetryFixture.view(), anonymity, perCollection, "")
         .lines()
         .toList();

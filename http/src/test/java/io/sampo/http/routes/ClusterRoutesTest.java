@@ -12,7 +12,7 @@ import io.sampo.cluster.control.membership.ClusterStatus.Role;
 import io.sampo.cluster.control.membership.ClusterTelemetry;
 import io.sampo.cluster.control.membership.CollectionClusterInfo;
 import io.sampo.cluster.control.membership.TransferProgress;
-import io.sampo.cluster.control.metadata.RaftSendFailures;
+import io.sampo.cluster.control.metadata.RaftSendFailureStats;
 import io.sampo.cluster.data.access.Rights;
 import io.sampo.cluster.operations.balance.BalanceMode;
 import io.sampo.cluster.operations.balance.BalanceReport;
@@ -61,7 +61,8 @@ class ClusterRoutesTest {
                 new RaftInfo(1, 2, 0, Optional.of(ONE), Optional.of(Role.Leader), true),
                 new ConsensusThread.Working(NOW),
                 Map.of(
-                    "http://127.0.0.1:23003/", new RaftSendFailures(5, "tcp connect error", NOW))));
+                    "http://127.0.0.1:23003/",
+                    new RaftSendFailureStats(5, "tcp connect error", NOW))));
 
     assertThat(get("/cluster"))
         .isEqualTo(
@@ -296,7 +297,7 @@ class ClusterRoutesTest {
   }
 
   private static ClusterStatus status(
-      RaftInfo raft, ConsensusThread thread, Map<String, RaftSendFailures> failures) {
+      RaftInfo raft, ConsensusThread thread, Map<String, RaftSendFailureStats> failures) {
     SortedMap<PeerId, ClusterStatus.Peer> peers = byId();
     peers.put(ONE, new ClusterStatus.Peer("http://127.0.0.1:21100/", "1.19.0", true));
     return new ClusterStatus(ONE, peers, raft, thread, failures);
@@ -318,7 +319,7 @@ class ClusterRoutesTest {
    * Calls a route and returns its {@code result}, or the status and text of a plain-text response.
    */
   private String call(String method, String target, String contentType, String body) {
-    var parsed = RequestTarget.parse(target);
+    var parsed = ParsedRequestUri.parse(target);
     var match = router.find(method, parsed.segments()).orElseThrow();
     var call =
         new RestCall(

@@ -11,7 +11,7 @@ import io.sampo.cluster.control.membership.ClusterStatus.Role;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
-import io.sampo.cluster.data.collection.api.ReshardingChange;
+import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
 import io.sampo.http.FakeCluster;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Condition;
@@ -241,10 +241,11 @@ class ShardRoutesTest {
     assertThat(asked)
         .containsExactly(
             "c",
-            new ReshardingChange.Start(true, null, null, null, null),
+            new ReshardingControlRequest.Start(true, null, null, null, null),
             Duration.ofSeconds(5),
             "c",
-            new ReshardingChange.Start(false, null, UUID.fromString(name), new PeerId(7), A),
+            new ReshardingControlRequest.Start(
+                false, null, UUID.fromString(name), new PeerId(7), A),
             null);
   }
 
@@ -255,9 +256,9 @@ class ShardRoutesTest {
     "commit_write_hash_ring, WRITE_RING_COMMITTED",
     "finish_resharding, FINISHED"
   })
-  void toolsWaitForEachStage(String name, ReshardingChange.Step step) {
+  void toolsWaitForEachStage(String name, ReshardingControlRequest.Step step) {
     call("POST /cluster", "{\"" + name + "\": {}}");
-    assertThat(asked).containsExactly("c", new ReshardingChange.Await(step, null), null);
+    assertThat(asked).containsExactly("c", new ReshardingControlRequest.Await(step, null), null);
   }
 
   @Test
@@ -272,10 +273,10 @@ class ShardRoutesTest {
     assertThat(asked)
         .containsExactly(
             "c",
-            new ReshardingChange.Abort(),
+            new ReshardingControlRequest.Abort(),
             null,
             "c",
-            new ReshardingChange.MigratePoints(new ShardId(0), new ShardId(2)),
+            new ReshardingControlRequest.MigratePoints(new ShardId(0), new ShardId(2)),
             null);
   }
 
@@ -302,7 +303,7 @@ class ShardRoutesTest {
   /** Calls a route and returns its {@code result}. */
   private String call(String request, String body) {
     var words = request.split(" ", 2);
-    var parsed = RequestTarget.parse("/collections/c" + words[1]);
+    var parsed = ParsedRequestUri.parse("/collections/c" + words[1]);
     var match = router.find(words[0], parsed.segments()).orElseThrow();
     var call =
         new RestCall(
@@ -316,7 +317,7 @@ class ShardRoutesTest {
   @Test
   void aReshardingTakesATargetInsteadOfADirection() {
     call("POST /cluster", "{\"start_resharding\": {\"shard_number\": 8}}");
-    assertThat(asked).containsExactly("c", ReshardingChange.Start.to(8, null), null);
+    assertThat(asked).containsExactly("c", ReshardingControlRequest.Start.to(8, null), null);
   }
 
   @ParameterizedTest

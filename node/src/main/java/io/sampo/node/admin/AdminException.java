@@ -1,6 +1,9 @@
 package io.sampo.node.admin;
 
-/** A request or an administrative operation that failed. The message is meant for operators. */
+/**
+ * Thrown when a REST request or an administrative operation fails. The message is shown to the
+ * operator.
+ */
 public final class AdminException extends Exception {
   private static final long serialVersionUID = 1;
 
@@ -14,7 +17,7 @@ public final class AdminException extends Exception {
     DISCONNECTED,
     /** The response did not arrive in time. The request may have had an effect. */
     REQUEST_TIMEOUT,
-    /** The response is not one of the REST API. */
+    /** The response does not have the format of the REST API. */
     BAD_RESPONSE,
     /** The API key is missing, wrong or lacks the permission. */
     DENIED,
@@ -24,7 +27,7 @@ public final class AdminException extends Exception {
     REJECTED,
     /** The server failed or is overloaded. */
     UNAVAILABLE,
-    /** A rate limit or a lack of memory makes the server defer the request. */
+    /** The server rejected the request for now, because of a rate limit or a lack of memory. */
     THROTTLED,
     /** The request or its response exceeds a size limit. */
     TOO_LARGE,

@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backup endpoints. Nothing is retried: a repeated restore would undo the writes that followed
- * the first one.
+ * A client for the backup endpoints. It never retries, because a repeated restore would undo the
+ * writes made since the first attempt.
  */
 public record BackupClient(RestClient client) {
   private static final int MAX_RESPONSE_BYTES = 1 << 20;
@@ -35,7 +35,7 @@ public record BackupClient(RestClient client) {
   /** What a successful verification has read. */
   public record Verification(String backup, int shards, int files, long sizeBytes) {}
 
-  /** Lists the backups that the connected node can reach, oldest first. */
+  /** Lists the backups in the connected node's snapshot store, oldest first. */
   public List<Backup> list() throws AdminException, InterruptedException {
     return client.get("/backups").valueStream().map(BackupClient::backup).toList();
   }
@@ -50,7 +50,10 @@ public record BackupClient(RestClient client) {
     return backup(client.post("/backups", Map.of("collections", collections), timeout));
   }
 
-  /** Restores the collections, or all of the backup if the list is empty. */
+  /**
+   * Restores the given collections from a backup. An empty list restores every collection in the
+   * backup.
+   */
   public void restore(String name, List<String> collections, Duration timeout)
       throws AdminException, InterruptedException {
     client.post(path(name) + "/restore", Map.of("collections", collections), timeout);
@@ -86,7 +89,10 @@ public record BackupClient(RestClient client) {
     return "/backups/schedules/" + RestClient.segment(name);
   }
 
-  /** Maps each existing collection name and alias to the collection that a restore overwrites. */
+  /**
+   * Maps every collection name and alias on the server to its collection. Used to find out which
+   * collections a restore would overwrite.
+   */
   public Map<String, String> restoreTargets() throws AdminException, InterruptedException {
     var targets = new HashMap<String, String>();
     ClusterInspector.collectionNames(client).forEach(name -> targets.put(name, name));

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.node.admin.AdminException.Kind;
 import io.sampo.node.admin.ClusterReport.CollectionReport;
 import io.sampo.node.admin.ClusterReport.Problem;
-import io.sampo.node.admin.CollectionLayout.Replica;
+import io.sampo.node.admin.CollectionReplicaPlacement.Replica;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -95,13 +95,13 @@ public final class ClusterInspector {
         }
       }
     }
-    var draining = cluster.enabled() ? PeerDrain.running(client).keySet() : Set.<Long>of();
+    var draining = cluster.enabled() ? PeerDrainClient.running(client).keySet() : Set.<Long>of();
     var peers = new ArrayList<ClusterReport.Peer>();
     cluster
         .peers()
         .forEach((id, uri) -> peers.add(peer(id, uri, draining.contains(id), collections)));
     peers.sort(Comparator.comparing(ClusterReport.Peer::uri));
-    problems.addAll(0, HealthRules.ofCluster(cluster, peers));
+    problems.addAll(0, ClusterHealthRules.ofCluster(cluster, peers));
     issues.forEach(issue -> problems.add(recommendation(issue)));
     return new ClusterReport(Health.worst(problems), peers, collections, problems);
   }
@@ -139,10 +139,10 @@ public final class ClusterInspector {
   }
 
   private CollectionReport collection(String name) throws AdminException, InterruptedException {
-    var layout = CollectionLayout.read(client, name);
+    var layout = CollectionReplicaPlacement.read(client, name);
     Predicate<Replica> reachable = replica -> isReachable(name, replica);
     var found = new ArrayList<Problem>();
-    HealthRules.unavailableShards(name, layout, reachable).ifPresent(found::add);
+    ClusterHealthRules.unavailableShards(name, layout, reachable).ifPresent(found::add);
     Long points = null;
     // Collection info is available only if every shard responds.
     if (found.isEmpty()) {
@@ -150,7 +150,7 @@ public final class ClusterInspector {
       points = info.has("points_count") ? info.path("points_count").asLong() : null;
       int wanted =
           Math.min(info.at("/config/params/replication_factor").asInt(), cluster.peers().size());
-      HealthRules.missingReplicas(name, layout, reachable, wanted).ifPresent(found::add);
+      ClusterHealthRules.missingReplicas(name, layout, reachable, wanted).ifPresent(found::add);
     }
     problems.addAll(found);
     long active = layout.replicas().stream().filter(reachable).filter(Replica::servesReads).count();
@@ -158,8 +158,8 @@ public final class ClusterInspector {
   }
 
   /**
-   * Fetches the collection info, or a JSON {@code MissingNode}. Adds server errors to {@code
-   * found}.
+   * Fetches a collection's info. Returns a JSON {@code MissingNode} if it is unavailable, and adds
+   * any server error to the problem list {@code found}.
    */
   private JsonNode info(String name, List<Problem> found)
       throws AdminException, InterruptedException {

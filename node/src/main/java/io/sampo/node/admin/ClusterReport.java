@@ -39,12 +39,13 @@ public record ClusterReport(
       Health health,
       @Nullable Long points,
       long activeReplicas,
-      CollectionLayout layout) {}
+      CollectionReplicaPlacement layout) {}
 
   /**
    * Something that needs an operator's attention.
    *
-   * @param health its effect; {@code HEALTHY} for a recommendation
+   * @param health the health level that the problem causes; {@code HEALTHY} if it is only a
+   *     recommendation
    */
   public record Problem(Health health, String description, String advice) {}
 }

@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * One node's view of its cluster.
+ * The cluster's membership, as reported by one node.
  *
  * @param enabled false for a standalone node, which has no peers
  * @param self the id of the peer that responded

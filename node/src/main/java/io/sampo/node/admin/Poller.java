@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Paces the requests of one long operation: polling, retries, the deadline and progress.
- * Thread-safe.
+ * Handles polling, retries, the timeout and progress reporting for one long-running admin
+ * operation. Thread-safe.
  */
 public final class Poller {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -20,7 +20,7 @@ public final class Poller {
    */
   private static final Duration MAX_THROTTLING = Duration.ofMinutes(10);
 
-  /** One or more requests that are safe to repeat. */
+  /** An idempotent action that sends one or more requests, and so can be retried. */
   @FunctionalInterface
   public interface Request<T> {
     T send() throws AdminException, InterruptedException;
@@ -33,9 +33,9 @@ public final class Poller {
   private volatile Progress last = Progress.indeterminate("");
 
   /**
-   * Starts the operation's clock.
+   * Creates a poller; the timeout starts now.
    *
-   * @param timeout checked between requests, so one that is in flight may exceed it
+   * @param timeout checked only between requests, so a request in flight may overrun it
    * @param listener called whenever the progress changes
    */
   public Poller(Ticker ticker, Duration timeout, Consumer<Progress> listener) {

@@ -5,7 +5,8 @@ package io.sampo.node.admin;
  *
  * @param done the number of finished steps
  * @param total the number of all steps, or 0 if it is unknown
- * @param summary a complete description, which changes rarely enough to be logged
+ * @param summary a self-contained description of the progress; it should change rarely, because
+ *     each change may print a line
  */
 public record Progress(int done, int total, String summary) {
   /** Returns the progress of an operation whose steps cannot be counted. */

@@ -51,7 +51,7 @@ public final class Resharder {
 
   /** Aborts the running resharding, and waits until it is rolled back. */
   public void abort() throws AdminException, InterruptedException {
-    client.post(CollectionLayout.path(collection), Map.of("abort_resharding", Map.of()));
+    client.post(CollectionReplicaPlacement.path(collection), Map.of("abort_resharding", Map.of()));
     awaitIdle(Progress.indeterminate("Rolling back the resharding"));
   }
 
@@ -62,7 +62,7 @@ public final class Resharder {
    */
   private boolean startUnlessStarted(JsonNode key, int from, int to)
       throws AdminException, InterruptedException {
-    var layout = CollectionLayout.read(client, collection);
+    var layout = CollectionReplicaPlacement.read(client, collection);
     if (layout.resharding() != null || layout.shardsOf(key) != from) {
       return false;
     }
@@ -72,14 +72,14 @@ public final class Resharder {
     if (!key.isMissingNode()) {
       start.put("shard_key", key);
     }
-    client.post(CollectionLayout.path(collection), Map.of("start_resharding", start));
+    client.post(CollectionReplicaPlacement.path(collection), Map.of("start_resharding", start));
     return true;
   }
 
-  private CollectionLayout awaitIdle(Progress progress)
+  private CollectionReplicaPlacement awaitIdle(Progress progress)
       throws AdminException, InterruptedException {
     while (true) {
-      var layout = poller.retry(() -> CollectionLayout.read(client, collection));
+      var layout = poller.retry(() -> CollectionReplicaPlacement.read(client, collection));
       if (layout.resharding() == null) {
         return layout;
       }

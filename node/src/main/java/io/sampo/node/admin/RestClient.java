@@ -37,10 +37,15 @@ public final class RestClient implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Response size limit: enough for the telemetry of about 80,000 replicas, yet safe to parse. */
+  /**
+   * The maximum response size. It fits the telemetry of about 80,000 replicas, and bounds the
+   * memory needed for parsing.
+   */
   private static final int MAX_RESPONSE_BYTES = 16 << 20;
 
-  /** How much of a plain-text error is quoted. */
+  /**
+   * The maximum number of characters of a plain-text error response to include in an error message.
+   */
   private static final int MAX_QUOTED_CHARS = 200;
 
   private final String base;
@@ -67,7 +72,10 @@ public final class RestClient implements AutoCloseable {
     this.http = builder.build();
   }
 
-  /** Encodes a name as one path segment. Dots are encoded, so that {@code ..} stays a name. */
+  /**
+   * Percent-encodes a name as one URL path segment. Dots are encoded too, so that {@code ..} is not
+   * interpreted as the parent path.
+   */
   public static String segment(String name) {
     return URLEncoder.encode(name, UTF_8).replace("+", "%20").replace(".", "%2E");
   }
@@ -172,7 +180,7 @@ public final class RestClient implements AutoCloseable {
         case ProtocolException _ -> {
           return new AdminException(Kind.BAD_RESPONSE, base + " does not speak HTTP/1.1");
         }
-        // The JDK has no exception type for the limit of a body handler.
+        // Match on the message, because the JDK throws a plain IOException for an oversized body.
         case IOException e when String.valueOf(e.getMessage()).contains("exceeds capacity") -> {
           return new AdminException(Kind.TOO_LARGE, "A response of " + base + " is too large");
         }

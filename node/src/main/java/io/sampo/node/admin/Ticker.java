@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /** A monotonic clock with a sleep method. */
 public interface Ticker {
-  /** The clock of the process. */
+  /** The implementation that uses the real system clock. */
   Ticker SYSTEM =
       new Ticker() {
         @Override

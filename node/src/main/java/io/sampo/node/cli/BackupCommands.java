@@ -36,14 +36,15 @@ final class BackupCommands {
   static final class Create extends ClientCommand {
     @Parameters(
         paramLabel = "COLLECTION",
-        converter = NameConverter.class,
+        converter = NonEmptyNameConverter.class,
         description = "Collections to back up. Default: all")
     private List<String> collections = new ArrayList<>();
 
-    @Mixin private LongOperation operation = new LongOperation();
+    @Mixin private LongOperationRunner operation = new LongOperationRunner();
 
     @Override
-    CommandExit run(Session session) throws CommandFailure, AdminException, InterruptedException {
+    CommandExitCode run(Session session)
+        throws CommandFailure, AdminException, InterruptedException {
       // Send a quick request first, so that a hung server is detected within the request timeout.
       Membership.read(session.client());
       var backup =
@@ -57,32 +58,32 @@ final class BackupCommands {
           "Created backup %s: %s, %s (%s new)."
               .formatted(
                   backup.name(),
-                  TerminalText.count(backup.collections().size(), "collection"),
-                  TerminalText.bytes(backup.sizeBytes()),
-                  TerminalText.bytes(backup.addedBytes())));
+                  TerminalTextFormatter.count(backup.collections().size(), "collection"),
+                  TerminalTextFormatter.bytes(backup.sizeBytes()),
+                  TerminalTextFormatter.bytes(backup.addedBytes())));
     }
   }
 
   @Command(name = "list", description = "List backups, oldest first.")
   static final class ListAll extends ClientCommand {
     @Override
-    CommandExit run(Session session) throws AdminException, InterruptedException {
+    CommandExitCode run(Session session) throws AdminException, InterruptedException {
       var backups = new BackupClient(session.client()).list();
       var table =
           new Table("NAME", "SIZE", "NEW", "SCHEDULE", "COLLECTIONS").alignRight("SIZE", "NEW");
       for (var backup : backups) {
         table.add(
             backup.name(),
-            TerminalText.bytes(backup.sizeBytes()),
-            TerminalText.bytes(backup.addedBytes()),
+            TerminalTextFormatter.bytes(backup.sizeBytes()),
+            TerminalTextFormatter.bytes(backup.addedBytes()),
             Objects.requireNonNullElse(backup.schedule(), "-"),
-            TerminalText.list(backup.collections()));
+            TerminalTextFormatter.list(backup.collections()));
       }
       if (backups.isEmpty()) {
         session.terminal().note("No backups. " + WHERE_STORED);
       }
       session.result(backups, table.lines());
-      return CommandExit.OK;
+      return CommandExitCode.OK;
     }
   }
 
@@ -92,14 +93,15 @@ final class BackupCommands {
   static final class Verify extends ClientCommand {
     @Parameters(
         paramLabel = "BACKUP",
-        converter = NameConverter.class,
+        converter = NonEmptyNameConverter.class,
         description = "A name from 'sampo backup list'.")
     private String name = "";
 
-    @Mixin private LongOperation operation = new LongOperation();
+    @Mixin private LongOperationRunner operation = new LongOperationRunner();
 
     @Override
-    CommandExit run(Session session) throws CommandFailure, AdminException, InterruptedException {
+    CommandExitCode run(Session session)
+        throws CommandFailure, AdminException, InterruptedException {
       Membership.read(session.client());
       var verified =
           operation.await(
@@ -112,8 +114,8 @@ final class BackupCommands {
           "Backup %s can be restored: %s, %s."
               .formatted(
                   name,
-                  TerminalText.count(verified.shards(), "shard"),
-                  TerminalText.bytes(verified.sizeBytes())));
+                  TerminalTextFormatter.count(verified.shards(), "shard"),
+                  TerminalTextFormatter.bytes(verified.sizeBytes())));
     }
   }
 
@@ -121,21 +123,22 @@ final class BackupCommands {
   static final class Delete extends ClientCommand {
     @Parameters(
         paramLabel = "BACKUP",
-        converter = NameConverter.class,
+        converter = NonEmptyNameConverter.class,
         description = "A name from 'sampo backup list'.")
     private String name = "";
 
     @Mixin private Confirmation confirmation = new Confirmation();
-    @Mixin private LongOperation operation = new LongOperation();
+    @Mixin private LongOperationRunner operation = new LongOperationRunner();
 
     @Override
-    CommandExit run(Session session) throws CommandFailure, AdminException, InterruptedException {
+    CommandExitCode run(Session session)
+        throws CommandFailure, AdminException, InterruptedException {
       var backups = new BackupClient(session.client());
       // A damaged backup is not listed, but can be deleted.
       var content =
           backups
               .find(name)
-              .map(backup -> TerminalText.count(backup.collections().size(), "collection"))
+              .map(backup -> TerminalTextFormatter.count(backup.collections().size(), "collection"))
               .orElse("missing or damaged");
       confirmation.require(
           session, List.of("Backup %s (%s) will be deleted permanently.".formatted(name, content)));

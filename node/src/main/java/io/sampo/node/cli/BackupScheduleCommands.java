@@ -30,14 +30,14 @@ final class BackupScheduleCommands {
     @Parameters(
         index = "0",
         paramLabel = "SCHEDULE",
-        converter = NameConverter.class,
+        converter = NonEmptyNameConverter.class,
         description = "A name, such as nightly.")
     private String name = "";
 
     @Parameters(
         index = "1..*",
         paramLabel = "COLLECTION",
-        converter = NameConverter.class,
+        converter = NonEmptyNameConverter.class,
         description = "Collections to back up. Default: all")
     private List<String> collections = new ArrayList<>();
 
@@ -64,7 +64,7 @@ final class BackupScheduleCommands {
     private boolean verify;
 
     @Override
-    CommandExit run(Session session) throws AdminException, InterruptedException {
+    CommandExitCode run(Session session) throws AdminException, InterruptedException {
       new BackupClient(session.client())
           .putSchedule(
               name,
@@ -83,14 +83,16 @@ final class BackupScheduleCommands {
           Map.of("schedule", name),
           "Schedule %s runs every %s and retains %s."
               .formatted(
-                  name, DurationConverter.format(interval), TerminalText.count(keep, "backup")));
+                  name,
+                  DurationConverter.format(interval),
+                  TerminalTextFormatter.count(keep, "backup")));
     }
   }
 
   @Command(name = "list", description = "List schedules and their last backups.")
   static final class ListAll extends ClientCommand {
     @Override
-    CommandExit run(Session session) throws AdminException, InterruptedException {
+    CommandExitCode run(Session session) throws AdminException, InterruptedException {
       var schedules = new BackupClient(session.client()).schedules();
       var table =
           new Table("NAME", "EVERY", "KEEP", "STATE", "LAST BACKUP", "NEXT RUN", "COLLECTIONS")
@@ -105,7 +107,7 @@ final class BackupScheduleCommands {
             state(schedule),
             schedule.path("last_backup").asText("-"),
             schedule.path("next_run_at").asText(),
-            collections.isEmpty() ? "(all)" : TerminalText.list(collections));
+            collections.isEmpty() ? "(all)" : TerminalTextFormatter.list(collections));
         if (schedule.has("last_error")) {
           session.terminal().note(name + ": " + schedule.path("last_error").asText());
         }
@@ -114,7 +116,7 @@ final class BackupScheduleCommands {
         session.terminal().note("No schedules. Create one with 'sampo backup schedule set'.");
       }
       session.result(schedules, table.lines());
-      return CommandExit.OK;
+      return CommandExitCode.OK;
     }
 
     private static String state(JsonNode schedule) {
@@ -129,12 +131,12 @@ final class BackupScheduleCommands {
   static final class Delete extends ClientCommand {
     @Parameters(
         paramLabel = "SCHEDULE",
-        converter = NameConverter.class,
+        converter = NonEmptyNameConverter.class,
         description = "A name from 'sampo backup schedule list'.")
     private String name = "";
 
     @Override
-    CommandExit run(Session session) throws AdminException, InterruptedException {
+    CommandExitCode run(Session session) throws AdminException, InterruptedException {
       new BackupClient(session.client()).deleteSchedule(name);
       return session.succeed(
           Map.of("deleted", name), "Deleted schedule " + name + ". Its backups remain.");

@@ -5,7 +5,7 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** A command that talks to a server. */
+/** The base class of CLI commands that connect to a server. */
 @Command(sortOptions = false, abbreviateSynopsis = true)
 abstract class ClientCommand {
   @Option(names = "--json", order = 1, description = "Print the result as JSON.")
@@ -14,10 +14,11 @@ abstract class ClientCommand {
   @ArgGroup(validate = false, heading = "%nConnection:%n")
   private ConnectionOptions connection = new ConnectionOptions();
 
-  abstract CommandExit run(Session session)
+  abstract CommandExitCode run(Session session)
       throws CommandFailure, AdminException, InterruptedException;
 
-  final CommandExit execute(CommandContext context) throws CommandFailure, InterruptedException {
+  final CommandExitCode execute(CommandContext context)
+      throws CommandFailure, InterruptedException {
     var url = connection.url(context.environment());
     try (var client = connection.client(context.environment())) {
       return run(

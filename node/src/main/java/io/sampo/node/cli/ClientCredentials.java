@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * corresponding environment variable.
  */
 record ClientCredentials(
-    OptionNames names,
+    ConnectionOptionNames names,
     @Nullable String apiKey,
     @Nullable Path apiKeyFile,
     @Nullable Path caCert,
     @Nullable Path clientCert,
     @Nullable Path clientKey) {
-  /** The size limit of a key file, far above the size of an access token. */
+  /** The maximum size of an API key file. It is far larger than any key or access token. */
   private static final int MAX_KEY_BYTES = 64 << 10;
 
   /** Validates the options, reads their files and creates a client. */

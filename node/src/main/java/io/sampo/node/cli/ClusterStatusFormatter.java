@@ -24,7 +24,7 @@ record ClusterStatusFormatter(ClusterReport report) {
   }
 
   private String headline() {
-    var collections = TerminalText.count(report.collections().size(), "collection");
+    var collections = TerminalTextFormatter.count(report.collections().size(), "collection");
     if (report.peers().isEmpty()) {
       return "Standalone node is %s: %s".formatted(report.health().label(), collections);
     }
@@ -32,7 +32,7 @@ record ClusterStatusFormatter(ClusterReport report) {
         .formatted(
             report.health().label(),
             report.peers().stream().filter(ClusterReport.Peer::up).count(),
-            TerminalText.count(report.peers().size(), "peer"),
+            TerminalTextFormatter.count(report.peers().size(), "peer"),
             collections);
   }
 
@@ -58,7 +58,7 @@ record ClusterStatusFormatter(ClusterReport report) {
       table.add(
           collection.name(),
           collection.health().label(),
-          collection.points() == null ? NONE : TerminalText.number(collection.points()),
+          collection.points() == null ? NONE : TerminalTextFormatter.number(collection.points()),
           collection.layout().shardCount(),
           collection.activeReplicas() + "/" + collection.layout().replicas().size());
     }
@@ -107,7 +107,10 @@ record ClusterStatusFormatter(ClusterReport report) {
     return lines;
   }
 
-  /** Lists problems that have the same advice together, so that it is printed once. */
+  /**
+   * Formats the problems as lines of text. Problems with the same advice are grouped, so that the
+   * advice is printed only once.
+   */
   private List<String> problems() {
     var byAdvice =
         report.problems().stream()

@@ -7,21 +7,21 @@ import io.sampo.node.admin.AdminException.Kind;
 final class CommandFailure extends Exception {
   private static final long serialVersionUID = 1;
 
-  private final CommandExit exit;
+  private final CommandExitCode exit;
   private final String hint;
 
-  CommandFailure(CommandExit exit, String message, String hint) {
+  CommandFailure(CommandExitCode exit, String message, String hint) {
     super(message);
     this.exit = exit;
     this.hint = hint;
   }
 
   static CommandFailure usage(String message, String hint) {
-    return new CommandFailure(CommandExit.USAGE, message, hint);
+    return new CommandFailure(CommandExitCode.USAGE, message, hint);
   }
 
   static CommandFailure failed(String message, String hint) {
-    return new CommandFailure(CommandExit.FAILED, message, hint);
+    return new CommandFailure(CommandExitCode.FAILED, message, hint);
   }
 
   static CommandFailure of(AdminException cause) {
@@ -29,9 +29,9 @@ final class CommandFailure extends Exception {
   }
 
   /**
-   * Converts the error of an operation that may continue on the server after this command exits.
+   * Converts an admin error to a command failure.
    *
-   * @param ifUnfinished the hint if the operation may still be running
+   * @param ifUnfinished the hint to show if the operation may still be running on the server
    */
   static CommandFailure of(AdminException cause, String ifUnfinished) {
     return switch (cause.kind()) {
@@ -50,12 +50,13 @@ final class CommandFailure extends Exception {
     };
   }
 
-  static CommandExit exit(Kind kind) {
+  static CommandExitCode exit(Kind kind) {
     return switch (kind) {
-      case UNREACHABLE, TLS, DISCONNECTED, BAD_RESPONSE -> CommandExit.UNREACHABLE;
-      case DENIED -> CommandExit.DENIED;
-      case REQUEST_TIMEOUT, OPERATION_TIMEOUT -> CommandExit.TIMEOUT;
-      case NOT_FOUND, REJECTED, UNAVAILABLE, THROTTLED, TOO_LARGE, ABORTED -> CommandExit.FAILED;
+      case UNREACHABLE, TLS, DISCONNECTED, BAD_RESPONSE -> CommandExitCode.UNREACHABLE;
+      case DENIED -> CommandExitCode.DENIED;
+      case REQUEST_TIMEOUT, OPERATION_TIMEOUT -> CommandExitCode.TIMEOUT;
+      case NOT_FOUND, REJECTED, UNAVAILABLE, THROTTLED, TOO_LARGE, ABORTED ->
+          CommandExitCode.FAILED;
     };
   }
 
@@ -82,7 +83,7 @@ final class CommandFailure extends Exception {
   }
 
   /** Prints this failure to standard error, and returns its exit code. */
-  CommandExit report(Terminal terminal) {
+  CommandExitCode report(Terminal terminal) {
     terminal.note("error: " + getMessage());
     terminal.note("hint: " + hint);
     return exit;

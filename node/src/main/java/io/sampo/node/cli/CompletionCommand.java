@@ -19,11 +19,11 @@ final class CompletionCommand {
       description = "bash or zsh. One script serves both.")
   private String shell = "bash";
 
-  CommandExit execute(CommandLine root, Terminal terminal) throws CommandFailure {
+  CommandExitCode execute(CommandLine root, Terminal terminal) throws CommandFailure {
     if (!shell.equals("bash") && !shell.equals("zsh")) {
       throw CommandFailure.usage("There is no completion for '" + shell + "'", "Use bash or zsh.");
     }
     terminal.out().println(AutoComplete.bash(root.getCommandName(), root));
-    return CommandExit.OK;
+    return CommandExitCode.OK;
   }
 }

@@ -10,7 +10,10 @@ final class Confirmation {
       description = "Do not ask for confirmation.")
   private boolean yes;
 
-  /** Prints the consequences, and returns only if the operator accepts them. */
+  /**
+   * Prints the consequences of a destructive step and asks for confirmation. Throws if the operator
+   * does not confirm.
+   */
   void require(Session session, List<String> consequences) throws CommandFailure {
     var terminal = session.terminal();
     consequences.forEach(terminal::note);
@@ -19,13 +22,13 @@ final class Confirmation {
     }
     if (!terminal.interactive()) {
       throw new CommandFailure(
-          CommandExit.NOT_CONFIRMED,
+          CommandExitCode.NOT_CONFIRMED,
           "This needs a confirmation, but standard input is not a terminal",
           "Pass --yes to confirm.");
     }
     if (!terminal.ask("Continue on " + session.url() + "?")) {
       throw new CommandFailure(
-          CommandExit.NOT_CONFIRMED,
+          CommandExitCode.NOT_CONFIRMED,
           "Not confirmed, so nothing was changed",
           "Answer y, or pass --yes.");
     }

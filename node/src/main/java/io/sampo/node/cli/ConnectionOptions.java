@@ -61,13 +61,13 @@ final class ConnectionOptions {
 
   RestClient client(Map<String, String> environment) throws CommandFailure {
     return new ClientCredentials(
-            OptionNames.SERVER, apiKey, apiKeyFile, caCert, clientCert, clientKey)
+            ConnectionOptionNames.SERVER, apiKey, apiKeyFile, caCert, clientCert, clientKey)
         .client(url(environment), environment, requestTimeout);
   }
 
   /**
-   * Returns the server's URL. An empty {@code SAMPO_URL} is an error, so that a script's mistake
-   * does not select the default server.
+   * Returns the server's URL. An empty {@code SAMPO_URL} is rejected, so that a script with an
+   * unset variable does not accidentally use the default server.
    */
   URI url(Map<String, String> environment) throws CommandFailure {
     return url != null

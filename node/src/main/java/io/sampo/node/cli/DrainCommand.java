@@ -3,8 +3,8 @@ package io.sampo.node.cli;
 import io.sampo.node.admin.AdminException;
 import io.sampo.node.admin.ClusterInspector;
 import io.sampo.node.admin.ClusterReport;
-import io.sampo.node.admin.DrainCheck;
-import io.sampo.node.admin.PeerDrain;
+import io.sampo.node.admin.PeerDrainClient;
+import io.sampo.node.admin.PeerDrainPreflightCheck;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -23,7 +23,7 @@ final class DrainCommand extends ClientCommand {
 
   @Parameters(
       paramLabel = "PEER",
-      converter = NameConverter.class,
+      converter = NonEmptyNameConverter.class,
       description = "The peer's id, URI or host name.")
   private String name = "";
 
@@ -34,19 +34,19 @@ final class DrainCommand extends ClientCommand {
   private boolean noWait;
 
   @Mixin private Confirmation confirmation = new Confirmation();
-  @Mixin private LongOperation operation = new LongOperation();
+  @Mixin private LongOperationRunner operation = new LongOperationRunner();
 
   private record Result(long peerId, String state) {}
 
   @Override
-  CommandExit run(Session session) throws CommandFailure, AdminException, InterruptedException {
+  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
     var cluster = ClusterInspector.inspect(session.client(), List.of());
     var peer = find(cluster.peers());
     if (cancel) {
       return cancel(session, peer);
     }
     if (!peer.draining()) {
-      var check = new DrainCheck(cluster, peer);
+      var check = new PeerDrainPreflightCheck(cluster, peer);
       requireSafe(check);
       confirmation.require(session, consequences(check));
     }
@@ -56,7 +56,7 @@ final class DrainCommand extends ClientCommand {
             session,
             "Draining peer " + id,
             IF_UNFINISHED,
-            poller -> drain(new PeerDrain(session.client(), poller), id));
+            poller -> drain(new PeerDrainClient(session.client(), poller), id));
     return removed
         ? session.succeed(
             new Result(id, "removed"), "Peer " + id + " has left the cluster and can be shut down.")
@@ -65,7 +65,8 @@ final class DrainCommand extends ClientCommand {
             "Peer " + id + " is draining. 'sampo status' shows the progress.");
   }
 
-  private boolean drain(PeerDrain drain, long peer) throws AdminException, InterruptedException {
+  private boolean drain(PeerDrainClient drain, long peer)
+      throws AdminException, InterruptedException {
     if (noWait) {
       return drain.start(peer);
     }
@@ -73,7 +74,7 @@ final class DrainCommand extends ClientCommand {
     return true;
   }
 
-  private CommandExit cancel(Session session, ClusterReport.Peer peer)
+  private CommandExitCode cancel(Session session, ClusterReport.Peer peer)
       throws CommandFailure, InterruptedException {
     var result = new Result(peer.id(), "member");
     if (!peer.draining()) {
@@ -84,7 +85,7 @@ final class DrainCommand extends ClientCommand {
             session,
             "Cancelling the drain",
             "The drain may still be running. Run the command again.",
-            poller -> new PeerDrain(session.client(), poller).cancel(peer.id()));
+            poller -> new PeerDrainClient(session.client(), poller).cancel(peer.id()));
     if (!member) {
       throw CommandFailure.failed(
           "Peer " + peer.id() + " has already left the cluster",
@@ -121,7 +122,7 @@ final class DrainCommand extends ClientCommand {
     return peer.uri().matches("(https?://)?" + prefix + "(\\.[a-zA-Z][\\w.-]*)?(:\\d+)?");
   }
 
-  private static void requireSafe(DrainCheck check) throws CommandFailure {
+  private static void requireSafe(PeerDrainPreflightCheck check) throws CommandFailure {
     if (check.remaining().isEmpty()) {
       throw CommandFailure.failed("No other peer would remain in the cluster", "Add a peer first.");
     }
@@ -133,23 +134,24 @@ final class DrainCommand extends ClientCommand {
     if (!check.stranded().isEmpty()) {
       throw CommandFailure.failed(
           "The peer is down and has the only copy of shards of: "
-              + TerminalText.list(check.stranded()),
+              + TerminalTextFormatter.list(check.stranded()),
           "Restart the peer. If its data is lost, delete these collections, drain it, and restore them from a backup.");
     }
   }
 
-  private static List<String> consequences(DrainCheck check) {
+  private static List<String> consequences(PeerDrainPreflightCheck check) {
     var peer = check.peer();
     var lines = new ArrayList<String>();
     lines.add(
         "Peer %s (%s) will give up %s and leave the cluster."
-            .formatted(peer.id(), peer.uri(), TerminalText.count(peer.replicas(), "replica")));
+            .formatted(
+                peer.id(), peer.uri(), TerminalTextFormatter.count(peer.replicas(), "replica")));
     if (!check.losingReplicas().isEmpty()) {
       lines.add(
           "With %s left, these collections will have fewer replicas: %s"
               .formatted(
-                  TerminalText.count(check.remaining().size(), "peer"),
-                  TerminalText.list(check.losingReplicas())));
+                  TerminalTextFormatter.count(check.remaining().size(), "peer"),
+                  TerminalTextFormatter.list(check.losingReplicas())));
     }
     return lines;
   }

@@ -1,14 +1,14 @@
 package io.sampo.node.cli;
 
 import io.sampo.node.admin.Poller;
-import io.sampo.node.importer.FileSource;
+import io.sampo.node.importer.FileImportSource;
 import io.sampo.node.importer.ImportException;
 import io.sampo.node.importer.ImportException.Side;
 import io.sampo.node.importer.ImportPlan;
 import io.sampo.node.importer.ImportReport;
+import io.sampo.node.importer.ImportRestClient;
 import io.sampo.node.importer.ImportSource;
 import io.sampo.node.importer.Importer;
-import io.sampo.node.importer.RemoteServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ final class ImportCommand extends ClientCommand {
   @Parameters(
       index = "0",
       paramLabel = "SOURCE",
-      converter = NameConverter.class,
+      converter = NonEmptyNameConverter.class,
       description =
           "The REST address of Qdrant or Sampo, a snapshot, or the storage folder of a stopped Qdrant. It is only read; the target is --url.")
   private String source = "";
@@ -43,14 +43,14 @@ final class ImportCommand extends ClientCommand {
   @Parameters(
       index = "1..*",
       paramLabel = "COLLECTION",
-      converter = NameConverter.class,
+      converter = NonEmptyNameConverter.class,
       description = "Collections to copy. Default: all")
   private List<String> collections = new ArrayList<>();
 
   @Option(
       names = "--as",
       paramLabel = "NAME",
-      converter = NameConverter.class,
+      converter = NonEmptyNameConverter.class,
       description = "Another name for a single collection.")
   private @Nullable String newName;
 
@@ -67,13 +67,13 @@ final class ImportCommand extends ClientCommand {
   private int parallel = 4;
 
   @Mixin private Confirmation confirmation = new Confirmation();
-  @Mixin private LongOperation operation = new LongOperation();
+  @Mixin private LongOperationRunner operation = new LongOperationRunner();
 
   @ArgGroup(validate = false, heading = "%nConnection to the source:%n")
-  private SourceOptions sourceOptions = new SourceOptions();
+  private ImportSourceOptions sourceOptions = new ImportSourceOptions();
 
   @Override
-  CommandExit run(Session session) throws CommandFailure, InterruptedException {
+  CommandExitCode run(Session session) throws CommandFailure, InterruptedException {
     if (passes < 1) {
       throw CommandFailure.usage("--passes must be at least 1", "--verify only compares.");
     }
@@ -100,7 +100,7 @@ final class ImportCommand extends ClientCommand {
             });
     session.result(report, ImportReportFormatter.lines(report));
     if (report.equal()) {
-      return CommandExit.OK;
+      return CommandExitCode.OK;
     }
     session
         .terminal()
@@ -108,7 +108,7 @@ final class ImportCommand extends ClientCommand {
             verify
                 ? "hint: Run the command without --verify to copy the differences."
                 : "hint: Stop all writes, fix what the target rejected, and run the command again. It copies only the differences.");
-    return CommandExit.DIFFERENT;
+    return CommandExitCode.DIFFERENT;
   }
 
   private ImportReport openAndImport(Session session, Poller poller, ProgressDisplay display)
@@ -116,7 +116,7 @@ final class ImportCommand extends ClientCommand {
     if (source.contains("://")) {
       try (var client = sourceOptions.client(source, session)) {
         return importFrom(
-            RemoteServer.connect(Side.SOURCE, client, poller), session, poller, display);
+            ImportRestClient.connect(Side.SOURCE, client, poller), session, poller, display);
       }
     }
     var path = Path.of(source);
@@ -127,7 +127,7 @@ final class ImportCommand extends ClientCommand {
     }
     var temporary =
         session.environment().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir"));
-    try (var files = FileSource.open(path, Path.of(temporary))) {
+    try (var files = FileImportSource.open(path, Path.of(temporary))) {
       return importFrom(files, session, poller, display);
     }
   }
@@ -135,7 +135,7 @@ final class ImportCommand extends ClientCommand {
   private ImportReport importFrom(
       ImportSource from, Session session, Poller poller, ProgressDisplay display)
       throws CommandFailure, ImportException, InterruptedException {
-    var target = RemoteServer.connect(Side.TARGET, session.client(), poller);
+    var target = ImportRestClient.connect(Side.TARGET, session.client(), poller);
     var plan = ImportPlan.of(from, target, collections, Optional.ofNullable(newName));
     display.hide();
     plan.warnings().forEach(warning -> session.terminal().note("warning: " + warning));
@@ -153,7 +153,8 @@ final class ImportCommand extends ClientCommand {
   private static CommandFailure failure(ImportException cause) {
     boolean ofSource = cause.side() == Side.SOURCE;
     var usual =
-        (ofSource ? OptionNames.SOURCE : OptionNames.SERVER).in(CommandFailure.hint(cause.kind()));
+        (ofSource ? ConnectionOptionNames.SOURCE : ConnectionOptionNames.SERVER)
+            .in(CommandFailure.hint(cause.kind()));
     var hint =
         switch (cause.kind()) {
           case TLS, BAD_RESPONSE, DENIED -> usual;

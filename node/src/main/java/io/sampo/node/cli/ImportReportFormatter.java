@@ -1,7 +1,7 @@
 package io.sampo.node.cli;
 
-import static io.sampo.node.cli.TerminalText.count;
-import static io.sampo.node.cli.TerminalText.number;
+import static io.sampo.node.cli.TerminalTextFormatter.count;
+import static io.sampo.node.cli.TerminalTextFormatter.number;
 
 import io.sampo.node.importer.ImportReport;
 import java.util.ArrayList;

@@ -46,13 +46,14 @@ public final class OperatorCommands {
         .code();
   }
 
-  static CommandExit run(String[] arguments, CommandContext context) throws InterruptedException {
+  static CommandExitCode run(String[] arguments, CommandContext context)
+      throws InterruptedException {
     var terminal = context.terminal();
     var root = parser().setOut(terminal.out()).setErr(terminal.err());
     try {
       var parsed = root.parseArgs(expandHelp(arguments));
       if (CommandLine.printHelpIfRequested(parsed)) {
-        return CommandExit.OK;
+        return CommandExitCode.OK;
       }
       var selected = parsed.asCommandLineList().getLast();
       return switch (selected.<Object>getCommand()) {
@@ -76,7 +77,9 @@ public final class OperatorCommands {
     return Stream.concat(command, Stream.of("--help")).toArray(String[]::new);
   }
 
-  /** Returns the name and summary of each command, for the server's help. */
+  /**
+   * Returns the name and a short description of each CLI command, for the server's --help output.
+   */
   public static String summary() {
     return parser()
         .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
@@ -91,7 +94,7 @@ public final class OperatorCommands {
             .setExpandAtFiles(false) // a collection's name may start with @
             .setUsageHelpLongOptionsMaxWidth(OPTIONS_WIDTH);
     var exits = new LinkedHashMap<String, String>();
-    for (var exit : CommandExit.values()) {
+    for (var exit : CommandExitCode.values()) {
       exits.put(Integer.toString(exit.code()), exit.meaning());
     }
     root.getCommandSpec().usageMessage().exitCodeList(exits);

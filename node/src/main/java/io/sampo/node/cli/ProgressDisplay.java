@@ -56,9 +56,9 @@ final class ProgressDisplay implements AutoCloseable {
               bar(current, elapsed),
               elapsed.toMinutes(),
               elapsed.toSecondsPart(),
-              TerminalText.escape(current.summary()));
-      // A line that wraps cannot be redrawn.
-      replaceLine(TerminalText.truncate(line, terminal.columns() - 1));
+              TerminalTextFormatter.escape(current.summary()));
+      // Truncate to the terminal's width, because a line that wraps cannot be redrawn in place.
+      replaceLine(TerminalTextFormatter.truncate(line, terminal.columns() - 1));
     }
   }
 

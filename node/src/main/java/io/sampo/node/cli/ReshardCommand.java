@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.node.admin.AdminException;
 import io.sampo.node.admin.ClusterInspector;
-import io.sampo.node.admin.CollectionLayout;
+import io.sampo.node.admin.CollectionReplicaPlacement;
 import io.sampo.node.admin.Health;
 import io.sampo.node.admin.Resharder;
 import java.util.List;
@@ -29,7 +29,7 @@ final class ReshardCommand extends ClientCommand {
 
   @Parameters(
       paramLabel = "COLLECTION",
-      converter = NameConverter.class,
+      converter = NonEmptyNameConverter.class,
       description = "A collection or alias.")
   private String collection = "";
 
@@ -45,12 +45,12 @@ final class ReshardCommand extends ClientCommand {
   @Option(names = "--abort", description = "Roll back the running resharding instead.")
   private boolean abort;
 
-  @Mixin private LongOperation operation = new LongOperation();
+  @Mixin private LongOperationRunner operation = new LongOperationRunner();
 
   private record Result(String collection, JsonNode shardKey, int shards, int steps) {}
 
   @Override
-  CommandExit run(Session session) throws CommandFailure, AdminException, InterruptedException {
+  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
     if (abort ? shards != null || shardKey != null : shards == null) {
       throw CommandFailure.usage(
           "Pass either --shards or --abort",
@@ -59,7 +59,7 @@ final class ReshardCommand extends ClientCommand {
     return shards == null ? abort(session) : reshard(session, shards);
   }
 
-  private CommandExit reshard(Session session, int target)
+  private CommandExitCode reshard(Session session, int target)
       throws CommandFailure, AdminException, InterruptedException {
     if (target < 1 || target > MAX_SHARDS) {
       throw CommandFailure.usage(
@@ -91,13 +91,14 @@ final class ReshardCommand extends ClientCommand {
         "Collection '%s' has %s%s."
             .formatted(
                 collection,
-                TerminalText.count(target, "shard"),
+                TerminalTextFormatter.count(target, "shard"),
                 key.isMissingNode() ? "" : " for the key " + key));
   }
 
-  private CommandExit abort(Session session)
+  private CommandExitCode abort(Session session)
       throws CommandFailure, AdminException, InterruptedException {
-    boolean running = CollectionLayout.read(session.client(), collection).resharding() != null;
+    boolean running =
+        CollectionReplicaPlacement.read(session.client(), collection).resharding() != null;
     if (running) {
       operation.run(
           session,
@@ -113,8 +114,8 @@ final class ReshardCommand extends ClientCommand {
   }
 
   /**
-   * Finds the shard key named on the command line. Its JSON form is tried first, which tells the
-   * number {@code 7} from the string {@code "7"}.
+   * Finds the shard key named on the command line. The argument is first compared with each key's
+   * JSON text, which distinguishes the number {@code 7} from the string {@code "7"}.
    */
   private JsonNode findKey(List<JsonNode> keys) throws CommandFailure {
     if (shardKey == null && keys.isEmpty()) {
@@ -134,6 +135,6 @@ final class ReshardCommand extends ClientCommand {
             : "Collection '%s' has no shard key '%s'".formatted(collection, shardKey),
         keys.isEmpty()
             ? "Leave out --shard-key."
-            : "Pass --shard-key with one of: " + TerminalText.list(keys));
+            : "Pass --shard-key with one of: " + TerminalTextFormatter.list(keys));
   }
 }

@@ -21,22 +21,22 @@ final class RestoreCommand extends ClientCommand {
   @Parameters(
       index = "0",
       paramLabel = "BACKUP",
-      converter = NameConverter.class,
+      converter = NonEmptyNameConverter.class,
       description = "A name from 'sampo backup list'.")
   private String name = "";
 
   @Parameters(
       index = "1..*",
       paramLabel = "COLLECTION",
-      converter = NameConverter.class,
+      converter = NonEmptyNameConverter.class,
       description = "Collections to restore. Default: all")
   private List<String> collections = new ArrayList<>();
 
   @Mixin private Confirmation confirmation = new Confirmation();
-  @Mixin private LongOperation operation = new LongOperation();
+  @Mixin private LongOperationRunner operation = new LongOperationRunner();
 
   @Override
-  CommandExit run(Session session) throws CommandFailure, AdminException, InterruptedException {
+  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
     var backups = new BackupClient(session.client());
     var backup =
         backups
@@ -48,7 +48,7 @@ final class RestoreCommand extends ClientCommand {
                         "Run 'sampo backup list'. " + BackupCommands.WHERE_STORED));
     var selected = select(backup);
     confirmation.require(session, consequences(backup, selected, backups.restoreTargets()));
-    var count = TerminalText.count(selected.size(), "collection");
+    var count = TerminalTextFormatter.count(selected.size(), "collection");
     operation.run(session, "Restoring " + count, IF_UNFINISHED, _ -> restore(backups, selected));
     return session.succeed(
         Map.of("backup", name, "collections", selected),
@@ -79,7 +79,7 @@ final class RestoreCommand extends ClientCommand {
       if (!backup.collections().contains(collection)) {
         throw CommandFailure.failed(
             "Backup %s has no collection '%s'".formatted(name, collection),
-            "It contains: " + TerminalText.list(backup.collections()));
+            "It contains: " + TerminalTextFormatter.list(backup.collections()));
       }
     }
     return collections.isEmpty() ? backup.collections() : collections.stream().distinct().toList();

@@ -26,8 +26,8 @@ record Session(
   }
 
   /** Prints the result of a command that has succeeded. */
-  CommandExit succeed(Object value, String line) {
+  CommandExitCode succeed(Object value, String line) {
     result(value, List.of(line));
-    return CommandExit.OK;
+    return CommandExitCode.OK;
   }
 }

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 final class StatusCommand extends ClientCommand {
   @Parameters(
       paramLabel = "COLLECTION",
-      converter = NameConverter.class,
+      converter = NonEmptyNameConverter.class,
       description = "Collections to show. Default: all")
   private List<String> collections = new ArrayList<>();
 
@@ -26,13 +26,13 @@ final class StatusCommand extends ClientCommand {
   private boolean replicas;
 
   @Override
-  CommandExit run(Session session) throws AdminException, InterruptedException {
+  CommandExitCode run(Session session) throws AdminException, InterruptedException {
     var report = ClusterInspector.inspect(session.client(), collections);
     session.result(report, new ClusterStatusFormatter(report).lines(replicas));
     return switch (report.health()) {
-      case HEALTHY -> CommandExit.OK;
-      case DEGRADED -> CommandExit.DEGRADED;
-      case UNAVAILABLE -> CommandExit.UNAVAILABLE;
+      case HEALTHY -> CommandExitCode.OK;
+      case DEGRADED -> CommandExitCode.DEGRADED;
+      case UNAVAILABLE -> CommandExitCode.UNAVAILABLE;
     };
   }
 }

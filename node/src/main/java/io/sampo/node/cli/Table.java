@@ -27,8 +27,9 @@ final class Table {
   }
 
   void add(Object... cells) {
-    var row = Arrays.stream(cells).map(cell -> TerminalText.escape(cell.toString())).toList();
-    Arrays.setAll(widths, i -> Math.max(widths[i], TerminalText.width(row.get(i))));
+    var row =
+        Arrays.stream(cells).map(cell -> TerminalTextFormatter.escape(cell.toString())).toList();
+    Arrays.setAll(widths, i -> Math.max(widths[i], TerminalTextFormatter.width(row.get(i))));
     rows.add(row);
   }
 
@@ -43,7 +44,7 @@ final class Table {
     var line = new StringBuilder();
     for (int i = 0; i < widths.length; i++) {
       var cell = row.get(i);
-      var padding = " ".repeat(widths[i] - TerminalText.width(cell));
+      var padding = " ".repeat(widths[i] - TerminalTextFormatter.width(cell));
       line.append(rightAligned.contains(headers.get(i)) ? padding + cell : cell + padding)
           .append(GAP);
     }

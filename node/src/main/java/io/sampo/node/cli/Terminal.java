@@ -35,7 +35,7 @@ record Terminal(
   }
 
   void print(String line) {
-    out.println(TerminalText.escape(line));
+    out.println(TerminalTextFormatter.escape(line));
   }
 
   /** Prints records as JSON with snake-case keys, and maps with sorted keys. */
@@ -54,12 +54,12 @@ record Terminal(
   }
 
   void note(String line) {
-    err.println(TerminalText.escape(line));
+    err.println(TerminalTextFormatter.escape(line));
   }
 
   /** Asks a question, and returns true only for an explicit yes. */
   boolean ask(String question) {
-    err.print(TerminalText.escape(question) + " [y/N] ");
+    err.print(TerminalTextFormatter.escape(question) + " [y/N] ");
     err.flush();
     try {
       var answer = in.readLine();

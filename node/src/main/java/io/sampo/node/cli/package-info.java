@@ -1,6 +1,6 @@
 /**
- * The operator commands: their options, output and exit codes. Must not know the server's classes,
- * and is not loaded when a server starts.
+ * The operator commands: their options, output and exit codes. Must not depend on the server's
+ * classes, and is not loaded when a server starts.
  */
 @NullMarked
 package io.sampo.node.cli;

@@ -9,7 +9,10 @@ import java.util.stream.Stream;
 final class ApiKeyConfig {
   private ApiKeyConfig() {}
 
-  /** Returns errors for settings that are meant to restrict access but would not. */
+  /**
+   * Validates the API key settings. Returns an error for each setting that appears to restrict
+   * access but would have no effect.
+   */
   static List<ConfigError> faults(MergedConfig from) {
     if (from.flag("service.jwt_rbac") && full(from).isEmpty()) {
       return List.of(
@@ -25,7 +28,10 @@ final class ApiKeyConfig {
         full(from), from.optionalText("service.read_only_api_key"), from.flag("service.jwt_rbac"));
   }
 
-  /** Returns the keys for the peer ports, which do not accept the read-only key or tokens. */
+  /**
+   * Returns the API keys with which peers authenticate each other. The read-only key and JWTs are
+   * not accepted between peers.
+   */
   static PeerApiKeys ofPeers(MergedConfig from) {
     return new PeerApiKeys(full(from));
   }

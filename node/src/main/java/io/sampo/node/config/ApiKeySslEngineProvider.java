@@ -1,7 +1,7 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.wire.PeerAuth;
-import io.sampo.cluster.wire.PeerTlsEngines;
+import io.sampo.cluster.wire.PeerAuthenticationPolicy;
+import io.sampo.cluster.wire.PeerTlsEngineFactory;
 import io.sampo.node.tls.ApiKeyHandshakeSslEngine;
 import io.sampo.node.tls.PlaintextSslEngine;
 import java.util.Optional;
@@ -10,8 +10,11 @@ import javax.net.ssl.SSLSession;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import scala.Option;
 
-/** Supplies Pekko remoting with SSL engines that check the API key before TLS or plain TCP. */
-record ApiKeySslEngineProvider(PeerAuth auth, Optional<PeerTlsEngines> tls)
+/**
+ * Adds API key authentication to Pekko remoting. It supplies SSL engines that first run the API key
+ * handshake, and then continue with TLS or plain TCP.
+ */
+record ApiKeySslEngineProvider(PeerAuthenticationPolicy auth, Optional<PeerTlsEngineFactory> tls)
     implements SSLEngineProvider {
   @Override
   public SSLEngine createServerSSLEngine(String hostname, int port) {

@@ -11,7 +11,7 @@ record ConfigEntry(String path, RawValue value, ConfigOrigin origin) {
     /** A list. */
     record Sequence() implements RawValue {}
 
-    /** A mapping. Its keys have their own entries. */
+    /** A YAML mapping. Each nested key is stored as a separate configuration entry. */
     record Section() implements RawValue {}
 
     /** An empty value or {@code null}. */

@@ -39,7 +39,7 @@ record ConfigKey(
     /** The key is implemented. */
     record Effective() implements Support {}
 
-    /** The key is validated but has no effect yet, which is harmless. */
+    /** The key is accepted and validated, but this version ignores it. Ignoring it is safe. */
     record NoEffectYet() implements Support {}
   }
 }

@@ -370,8 +370,11 @@ final class ConfigKeyRegistry {
     return Optional.ofNullable(KEYS.get(OTHER_NAMES.getOrDefault(path, path)));
   }
 
-  /** Returns the enclosing config section that accepts arbitrary keys, if there is one. */
-  static Optional<ConfigKey> treeAbove(String path) {
+  /**
+   * Returns the free-form section that contains {@code path}, if any. A free-form section accepts
+   * arbitrary keys.
+   */
+  static Optional<ConfigKey> enclosingFreeFormSection(String path) {
     for (var end = path.lastIndexOf('.'); end > 0; end = path.lastIndexOf('.', end - 1)) {
       var key = KEYS.get(path.substring(0, end));
       if (key != null && key.kind() instanceof ConfigValueType.Tree) {
@@ -423,7 +426,7 @@ final class ConfigKeyRegistry {
     return row[other.length()];
   }
 
-  /** Copies the keys of one section to another, without their defaults. */
+  /** Registers the keys of one section again under another section, without default values. */
   private static void overwrite(String section, String other) {
     for (var key : List.copyOf(KEYS.values())) {
       if (key.path().startsWith(section)) {

@@ -1,9 +1,9 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.control.catalog.TransferPolicy;
+import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.operations.balance.BalanceMode;
 import io.sampo.cluster.operations.balance.BalanceSettings;
-import io.sampo.cluster.operations.diagnostics.LogControl.Format;
+import io.sampo.cluster.operations.diagnostics.RuntimeLoggingConfigurator.Format;
 import io.sampo.cluster.operations.upkeep.QuotaConfig;
 import io.sampo.node.config.StorageSettings.Fsync;
 import io.sampo.transfer.model.TransferMethod;
@@ -186,7 +186,7 @@ public final class ConfigLoader {
             from.intOrNull("storage.quotas.max_resident_memory_percent"),
             from.intOrNull("storage.quotas.max_disk_usage_percent"),
             from.intOrNull("storage.quotas.release_margin_percent")),
-        new TransferPolicy(
+        new ShardTransferSettings(
             from.intOrNull("storage.performance.incoming_shard_transfers_limit"),
             from.intOrNull("storage.performance.outgoing_shard_transfers_limit"),
             from.wordOrNull("storage.shard_transfer_method", TransferMethod.class)),

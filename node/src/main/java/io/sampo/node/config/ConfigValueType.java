@@ -34,8 +34,8 @@ sealed interface ConfigValueType {
   }
 
   /**
-   * A log level. Qdrant accepts per-module filters such as {@code info,raft=warn}; only the entry
-   * without a module is used here.
+   * A log level. Qdrant's per-module syntax, such as {@code info,raft=warn}, is accepted, but only
+   * the global level is used.
    */
   record LogLevel() implements ConfigValueType {
     private static final Set<String> WORDS =
@@ -87,7 +87,7 @@ sealed interface ConfigValueType {
     };
   }
 
-  /** Describes the valid values, as the end of an error message. */
+  /** Returns a description of the valid values, to append to an error message. */
   default String rule() {
     return switch (this) {
       case Flag() -> "must be true or false";

@@ -11,7 +11,10 @@ import java.util.Map;
  * QDRANT__SERVICE__HTTP_PORT} becomes {@code service.http_port}.
  */
 final class EnvVarConfigReader {
-  /** Order of variable names: of two that differ only in case, the upper-case one comes last. */
+  /**
+   * The order in which environment variables are applied. If two names differ only in case, the
+   * upper-case one comes last and therefore wins.
+   */
   private static final Comparator<String> ORDER =
       String.CASE_INSENSITIVE_ORDER.thenComparing(Comparator.reverseOrder());
 

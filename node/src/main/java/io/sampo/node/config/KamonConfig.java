@@ -4,7 +4,10 @@ import kamon.metric.MetricRegistry;
 import kamon.prometheus.PrometheusSettings;
 import kamon.util.Clock;
 
-/** Creates Kamon objects from its defaults, overridden by {@code application.conf}. */
+/**
+ * Creates the Kamon metric registry and Prometheus settings, using Kamon's defaults and the
+ * overrides in {@code application.conf}.
+ */
 public final class KamonConfig {
   private KamonConfig() {}
 

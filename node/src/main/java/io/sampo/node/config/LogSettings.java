@@ -1,6 +1,6 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.operations.diagnostics.LogControl.Format;
+import io.sampo.cluster.operations.diagnostics.RuntimeLoggingConfigurator.Format;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.slf4j.event.Level;
@@ -13,6 +13,9 @@ import org.slf4j.event.Level;
  */
 public record LogSettings(Optional<Level> level, Format format, Disk disk) {
 
-  /** A log file; lines are appended. A disabled one can be enabled at run time. */
+  /**
+   * The settings of the log file, which is opened in append mode. A disabled log file can be
+   * enabled at run time.
+   */
   public record Disk(boolean enabled, Path file, Optional<Level> level, Format format) {}
 }

@@ -25,7 +25,10 @@ final class MergedConfig {
 
   private MergedConfig() {}
 
-  /** Merges the layers, later over earlier. An invalid value is an error even if overridden. */
+  /**
+   * Merges the configuration layers; later layers override earlier ones. An invalid value is an
+   * error even if a later layer overrides it.
+   */
   static MergedConfig of(List<ConfigLayer> layers) {
     var merged = new MergedConfig();
     for (var key : ConfigKeyRegistry.all()) {
@@ -42,7 +45,8 @@ final class MergedConfig {
 
   private void applyEntry(ConfigEntry entry) {
     var path = entry.path();
-    var key = ConfigKeyRegistry.find(path).or(() -> ConfigKeyRegistry.treeAbove(path));
+    var key =
+        ConfigKeyRegistry.find(path).or(() -> ConfigKeyRegistry.enclosingFreeFormSection(path));
     if (key.isPresent()) {
       if (!(key.get().kind() instanceof ConfigValueType.Tree)
           || !(entry.value() instanceof RawValue.Section)) {

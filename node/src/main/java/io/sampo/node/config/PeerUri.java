@@ -37,7 +37,8 @@ public record PeerUri(Scheme scheme, String host, int port) {
   /**
    * Parses a peer URI.
    *
-   * @throws IllegalArgumentException with a message that completes a sentence about the value
+   * @throws IllegalArgumentException if the URI is invalid; the message is a sentence fragment for
+   *     the caller to append to the value
    */
   public static PeerUri parse(String text) {
     var parts = SHAPE.matcher(text.strip());

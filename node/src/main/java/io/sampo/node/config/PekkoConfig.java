@@ -2,7 +2,7 @@ package io.sampo.node.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.sampo.cluster.control.coordinator.SupervisorShardRegion;
+import io.sampo.cluster.control.coordinator.CollectionSupervisorShardRegion;
 import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.node.config.ClusterSettings.Tls;
 import java.time.Duration;
@@ -28,15 +28,15 @@ public final class PekkoConfig {
   private static final String MAX_FRAME = "1 MiB";
 
   /**
-   * Interval of Pekko Cluster's periodic tasks. A short one is cheap with few members and speeds up
-   * coordinator failover.
+   * The interval of Pekko Cluster's periodic tasks. A short interval speeds up coordinator
+   * failover, and costs little in a small cluster.
    */
   private static final String CLUSTER_TICK = "200ms";
 
   /**
-   * How often a cluster singleton retries the hand-over from its previous node. The retries must
-   * outlast a failed attempt to leave the cluster and the subsequent failure detection. With
-   * Pekko's default of 15, the singleton manager would crash before then.
+   * The maximum number of hand-over retries of a Pekko cluster singleton. If the previous host
+   * fails while leaving, the retries must last until that failure is detected. With Pekko's default
+   * of 15, the singleton manager would crash before then.
    */
   private static final int HAND_OVER_RETRIES = 40;
 
@@ -50,8 +50,8 @@ public final class PekkoConfig {
   private static final String HEARTBEAT = "2s";
 
   /**
-   * Pekko Cluster's timer tick. If it is shorter than the main scheduler's tick, Pekko starts a
-   * second scheduler.
+   * The tick duration of Pekko Cluster's timers. It should not be shorter than the main scheduler's
+   * tick, or Pekko starts a second scheduler.
    */
   private static final String CLUSTER_TIMERS = "50ms";
 
@@ -127,14 +127,14 @@ public final class PekkoConfig {
     // Connections and their HTTP streams share one pool, so a request rarely changes threads.
     var dispatcher = "pekko.actor.default-dispatcher";
     own.put("pekko.io.tcp.worker-dispatcher", dispatcher);
-    own.put(dispatcher + ".executor", LazyWakeupPool.Configurator.class.getName());
+    own.put(dispatcher + ".executor", LazyWakeupForkJoinPool.Configurator.class.getName());
     own.put(dispatcher + ".fork-join-executor.parallelism-min", MIN_DISPATCHER_THREADS);
     return compose(own, BASE);
   }
 
   /**
-   * Returns the configuration of the control plane's actor system, which lives as long as its
-   * cluster membership.
+   * Returns the configuration of the control plane's actor system. That actor system is recreated
+   * each time this peer rejoins the Pekko cluster.
    *
    * @param host the address at which other peers reach it
    * @param port 0 selects a free port
@@ -161,7 +161,8 @@ public final class PekkoConfig {
     own.put("pekko.cluster.gossip-interval", GOSSIP);
     own.put("pekko.cluster.failure-detector.heartbeat-interval", HEARTBEAT);
     own.put("pekko.cluster.scheduler.tick-duration", CLUSTER_TIMERS);
-    return compose(own, BASE.getConfig(SupervisorShardRegion.CONFIG_PATH).withFallback(BASE));
+    return compose(
+        own, BASE.getConfig(CollectionSupervisorShardRegion.CONFIG_PATH).withFallback(BASE));
   }
 
   private static Map<String, Object> local(NodeSettings settings) {
@@ -190,7 +191,7 @@ public final class PekkoConfig {
     own.put(artery + "untrusted-mode", "on");
     own.put(
         artery + "trusted-selection-paths",
-        Stream.concat(TRUSTED_PATHS.stream(), SupervisorShardRegion.REMOTE_PATHS.stream())
+        Stream.concat(TRUSTED_PATHS.stream(), CollectionSupervisorShardRegion.REMOTE_PATHS.stream())
             .toList());
     own.put(artery + "transport", cluster.tls().isPresent() ? "tls-tcp" : "tcp");
     own.put(artery + "canonical.hostname", host);

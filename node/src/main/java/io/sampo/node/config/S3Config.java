@@ -1,8 +1,8 @@
 package io.sampo.node.config;
 
+import io.sampo.cluster.operations.snapshot.LenientUrlParser;
 import io.sampo.cluster.operations.snapshot.S3BucketSettings;
 import io.sampo.cluster.operations.snapshot.S3Credentials;
-import io.sampo.cluster.operations.snapshot.SnapshotUrls;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ record S3Config(MergedConfig from, Map<String, String> environment) {
         faults.add(
             new ConfigError(
                 "%s is \"%s\", but must be an http or https URL"
-                    .formatted(source, SnapshotUrls.redacted(url.get()))));
+                    .formatted(source, LenientUrlParser.redacted(url.get()))));
       }
     }
     return faults;
@@ -116,11 +116,11 @@ record S3Config(MergedConfig from, Map<String, String> environment) {
   }
 
   private Optional<URI> url(String variable) {
-    return variable(variable).flatMap(SnapshotUrls::parse).filter(SnapshotUrls::isHttp);
+    return variable(variable).flatMap(LenientUrlParser::parse).filter(LenientUrlParser::isHttp);
   }
 
   private Optional<URI> endpoint() {
-    return value("endpoint_url").flatMap(SnapshotUrls::parse).filter(SnapshotUrls::isHttp);
+    return value("endpoint_url").flatMap(LenientUrlParser::parse).filter(LenientUrlParser::isHttp);
   }
 
   /**

@@ -42,7 +42,7 @@ public record ServiceSettings(
     Dashboard dashboard,
     Duration keepAlive) {
   /**
-   * What {@code /dashboard} serves.
+   * The settings of the {@code /dashboard} endpoint.
    *
    * @param folder files that replace the built-in dashboard
    * @param hidesTokens whether Qdrant's web UI is told to hide its page for making JWTs
@@ -64,7 +64,7 @@ public record ServiceSettings(
     FILE,
     STDOUT,
     STDERR,
-    /** Files and standard output. */
+    /** Audit lines are written both to files and to standard output. */
     BOTH;
 
     public boolean hasFiles() {

@@ -1,6 +1,6 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.control.catalog.TransferPolicy;
+import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
 import io.sampo.cluster.operations.snapshot.S3BucketSettings;
 import io.sampo.cluster.operations.upkeep.QuotaConfig;
@@ -25,7 +25,7 @@ import java.util.OptionalInt;
  *     leaves that many free
  * @param listener whether this is a listener node, whose replicas only follow others
  * @param recoveryMode if present, no shard is opened and requests fail with this message
- * @param updatesAtOnce limit on concurrent client updates; empty for none
+ * @param maxConcurrentUpdates limit on concurrent client updates; empty for none
  * @param quotas the quotas that apply until others are set over REST
  * @param optimizersOverwrite optimizer settings that override those of all collections on this node
  */
@@ -44,9 +44,9 @@ public record StorageSettings(
     int optimizerCpuBudget,
     boolean listener,
     Optional<String> recoveryMode,
-    OptionalInt updatesAtOnce,
+    OptionalInt maxConcurrentUpdates,
     QuotaConfig quotas,
-    TransferPolicy transfers,
+    ShardTransferSettings transfers,
     OptimizersConfig optimizersOverwrite,
     CollectionDefaults defaults) {
 

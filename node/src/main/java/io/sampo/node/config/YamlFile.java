@@ -33,7 +33,7 @@ final class YamlFile {
     this.name = name;
   }
 
-  /** Reads an existing file, which error messages call {@code name}. */
+  /** Reads an existing YAML file. {@code name} identifies the file in error messages. */
   static ConfigLayer read(Path file, String name) {
     var yaml = new YamlFile(name);
     try {

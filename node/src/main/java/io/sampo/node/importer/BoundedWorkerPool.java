@@ -45,7 +45,7 @@ final class BoundedWorkerPool implements AutoCloseable {
             });
   }
 
-  /** Runs a task that needs much memory on the calling worker, one such task at a time. */
+  /** Runs a memory-intensive task on the calling thread. Only one such task runs at a time. */
   void runExclusively(Task task) throws ImportException, InterruptedException {
     exclusive.acquire();
     try {

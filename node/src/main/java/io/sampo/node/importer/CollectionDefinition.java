@@ -36,7 +36,10 @@ record CollectionDefinition(
     return config.at("/params/sharding_method").asText().equals("custom");
   }
 
-  /** Returns the shard keys, or a single JSON null with automatic sharding. */
+  /**
+   * Returns the collection's shard keys. With automatic sharding, returns a list that contains one
+   * JSON null.
+   */
   List<JsonNode> partitions() {
     return hasCustomSharding(config)
         ? List.copyOf(shardKeys.keySet())
@@ -61,8 +64,8 @@ record CollectionDefinition(
   }
 
   /**
-   * Returns descriptions of the collection's vector definitions and sharding method. Points can be
-   * copied between two collections only if these are equal.
+   * Returns a description of the collection's vectors and sharding method, as a set of strings.
+   * Points can be copied between two collections only if their sets are equal.
    */
   Set<String> shape() {
     var shape = new TreeSet<String>();

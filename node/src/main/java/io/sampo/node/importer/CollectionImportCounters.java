@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Counts what an import wrote to a collection, and what its latest pass found. Thread-safe. */
+/**
+ * The statistics of one collection's import: the points written so far, and the differences found
+ * by the latest comparison. Thread-safe.
+ */
 final class CollectionImportCounters {
   private static final int MAX_EXAMPLES = 10;
 
@@ -51,7 +54,7 @@ final class CollectionImportCounters {
     }
   }
 
-  /** Records why the target rejected a point, and returns the number of such points. */
+  /** Records why the target rejected a point, and returns the number of points rejected so far. */
   synchronized int rejected(String point, String reason) {
     rejections.put(point, reason);
     return rejections.size();

@@ -4,11 +4,11 @@ import io.sampo.node.admin.AdminException.Kind;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** An import that cannot start or continue. The message is meant for operators. */
+/** Thrown when an import cannot start or continue. The message is shown to the operator. */
 public final class ImportException extends Exception {
   private static final long serialVersionUID = 1;
 
-  /** One of the two ends of an import. */
+  /** Identifies the source or the target of an import. */
   public enum Side {
     SOURCE,
     TARGET
@@ -44,7 +44,10 @@ public final class ImportException extends Exception {
     return kind;
   }
 
-  /** Returns advice for the operator, or empty if the advice follows from the error kind. */
+  /**
+   * Returns specific advice for the operator, or empty if the default advice for this kind of error
+   * applies.
+   */
   public Optional<String> hint() {
     return Optional.ofNullable(hint);
   }

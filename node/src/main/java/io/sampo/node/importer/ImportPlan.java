@@ -8,13 +8,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The collections of an import, checked against the target before anything changes.
+ * The collections to import. The plan is validated against the target before anything is changed.
  *
- * @param targetNames the name on the target of each collection of the source
- * @param all true if the operator named no collections
- * @param points an estimate of all points
- * @param overwrites what the import destroys on the target, for the operator to confirm
- * @param warnings what the operator should know in any case
+ * @param targetNames maps each source collection to its name on the target
+ * @param all true if all collections are imported, because the operator named none
+ * @param points the estimated total number of points
+ * @param overwrites descriptions of the target data that would be overwritten, for the operator to
+ *     confirm
+ * @param warnings messages for the operator that need no confirmation
  */
 public record ImportPlan(
     Map<String, String> targetNames,
@@ -23,34 +24,39 @@ public record ImportPlan(
     List<String> overwrites,
     List<String> warnings) {
   /**
-   * Reads both sides, and rejects an import that cannot succeed.
+   * Inspects the source and the target and builds the plan. Throws if the import cannot succeed.
    *
-   * @param requested collections or their aliases; empty for all
-   * @param newName another name for the only collection
+   * @param requested the names or aliases of the collections to import; empty for all
+   * @param newName the name to use on the target, if a single collection is imported
    */
   public static ImportPlan of(
-      ImportSource source, RemoteServer target, List<String> requested, Optional<String> newName)
+      ImportSource source,
+      ImportRestClient target,
+      List<String> requested,
+      Optional<String> newName)
       throws ImportException, InterruptedException {
     var aliases = source.aliases().orElse(Map.of());
     var names = select(source.collections(), aliases, requested, newName);
     boolean renames =
         names.entrySet().stream().anyMatch(pair -> !pair.getKey().equals(pair.getValue()));
-    if (!renames && source instanceof RemoteServer server && server.isSameAs(target)) {
+    if (!renames && source instanceof ImportRestClient server && server.isSameAs(target)) {
       throw ImportException.rejected(
           Side.TARGET,
           "This is the same server or cluster as the source",
           "Name the target with --url, or copy one collection under another name with --as.");
     }
-    var check = new TargetConflictCheck(target);
+    var check = new ImportConflictCheck(target);
     var warnings = new ArrayList<String>();
     long points = 0;
     for (var pair : names.entrySet()) {
       var collection = source.describe(pair.getKey());
-      if (source instanceof RemoteServer) {
+      if (source instanceof ImportRestClient) {
         requireScrollable(collection);
       }
       check.collection(
-          collection, pair.getValue(), ResumeMarker.of(source, pair.getKey(), pair.getValue()));
+          collection,
+          pair.getValue(),
+          ImportInProgressMarker.of(source, pair.getKey(), pair.getValue()));
       points += collection.points();
       if (collection.partial()) {
         warnings.add(

@@ -5,11 +5,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Collections that can be read: a server, a snapshot or a storage folder. */
+/** The source of an import: a running server, a snapshot or a storage folder. */
 public abstract class ImportSource {
   ImportSource() {}
 
-  /** Returns the URL or the absolute path. */
+  /**
+   * Returns the source's location: the URL of a server, or the absolute path of a file or folder.
+   */
   abstract String location();
 
   /** Returns the names of the collections in ascending order. */

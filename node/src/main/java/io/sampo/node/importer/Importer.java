@@ -7,14 +7,17 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Makes collections on the target equal to those of the source. Every pass compares both sides and
- * writes what differs, so copying, resuming and catching up are the same operation.
+ * Copies collections from a source to a target server. Each pass compares source and target and
+ * writes only the differences. The same logic therefore handles the first copy, resuming after an
+ * interruption, and catching up with new writes.
  *
  * @param parallelism the number of batches in flight
  */
-public record Importer(ImportSource source, RemoteServer target, Poller poller, int parallelism) {
+public record Importer(
+    ImportSource source, ImportRestClient target, Poller poller, int parallelism) {
   /**
-   * Repeats passes over each collection until one finds no difference.
+   * Runs the import. Each collection is compared and synchronized repeatedly, until a pass finds no
+   * difference.
    *
    * @param maxPasses the maximum number of passes that may write, not counting a final read-only
    *     comparison; 0 only compares
@@ -23,10 +26,10 @@ public record Importer(ImportSource source, RemoteServer target, Poller poller, 
       throws ImportException, InterruptedException {
     boolean writes = maxPasses > 0;
     var existing = target.collections();
-    var imports = new ArrayList<CollectionImport>();
+    var imports = new ArrayList<CollectionImporter>();
     for (var pair : plan.targetNames().entrySet()) {
       var collection =
-          new CollectionImport(
+          new CollectionImporter(
               source, pair.getKey(), target, pair.getValue(), new CollectionImportCounters());
       boolean exists = existing.contains(collection.name());
       if (writes) {
@@ -36,7 +39,7 @@ public record Importer(ImportSource source, RemoteServer target, Poller poller, 
         imports.add(collection);
       }
     }
-    int passes = runPasses(imports, maxPasses, new VerifiedChecksumCache(plan.points()));
+    int passes = runPasses(imports, maxPasses, new VerifiedPointChecksumCache(plan.points()));
     var results = new ArrayList<CollectionResult>();
     // The source may have gained collections since the plan was made.
     var omitted = new TreeSet<>(plan.all() ? source.collections() : plan.targetNames().keySet());
@@ -65,7 +68,7 @@ public record Importer(ImportSource source, RemoteServer target, Poller poller, 
   }
 
   private int runPasses(
-      List<CollectionImport> imports, int maxPasses, VerifiedChecksumCache verified)
+      List<CollectionImporter> imports, int maxPasses, VerifiedPointChecksumCache verified)
       throws ImportException, InterruptedException {
     var pending = new ArrayList<>(imports);
     int passes = 0;
@@ -76,7 +79,7 @@ public record Importer(ImportSource source, RemoteServer target, Poller poller, 
         for (var collection : pending) {
           points += collection.estimatedPoints();
         }
-        var pass = new ImportPassContext(passes, passes <= maxPasses, points, poller);
+        var pass = new ImportPassSharedState(passes, passes <= maxPasses, points, poller);
         pass.advance(0);
         for (var collection : pending) {
           collection.start(pass, workers, verified);

@@ -4,12 +4,15 @@ import io.sampo.storage.model.PointId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The points of a collection, or of one of its shard keys. Thread-safe. */
+/** Reads the points of a collection, or of one of its shard keys, for an import. Thread-safe. */
 interface PointReader {
   /** Ids in ascending order, and the first id of the next page if there is one. */
   record IdPage(List<PointId> ids, @Nullable PointId next) {}
 
-  /** Lists ids from {@code first} on, or from the start if that is null. */
+  /**
+   * Returns one page of point ids, starting at {@code first} (inclusive), or at the lowest id if
+   * {@code first} is null.
+   */
   IdPage ids(@Nullable PointId first) throws ImportException, InterruptedException;
 
   /**
@@ -18,6 +21,6 @@ interface PointReader {
    * @param ids in ascending order
    * @throws ImportException of kind {@code TOO_LARGE} if their JSON exceeds {@code maxBytes}
    */
-  List<JsonPoint> fetch(List<PointId> ids, int maxBytes)
+  List<RawJsonPoint> fetch(List<PointId> ids, int maxBytes)
       throws ImportException, InterruptedException;
 }

@@ -11,20 +11,24 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One pass over the points of a shard key. The calling thread merges the sorted ids of both sides
- * into batches, and workers compare each batch and write what differs.
+ * Synchronizes the points of one shard key from the source to the target, in a single pass. The
+ * calling thread merges the sorted ids of source and target into batches. Worker threads compare
+ * each batch and write the differences.
  */
 final class PointSynchronizer {
   /**
-   * Target size of a batch. It is below both the smallest request size limit of a server and
-   * nginx's default limit.
+   * The target size of an upsert batch. It stays below 1 MiB, which is both the lowest request size
+   * limit that a server can have and nginx's default limit.
    */
   private static final int BATCH_BYTES = 960 << 10;
 
   /** The response size above which a batch is split. */
   private static final int MAX_BATCH_RESPONSE_BYTES = 2 << 20;
 
-  /** Maximum size of one point. The heap must hold up to six copies of a point at once. */
+  /**
+   * The maximum size of one imported point. It depends on the heap size, because up to six copies
+   * of a point are in memory at once.
+   */
   private static final int MAX_POINT_BYTES =
       (int) Math.min(Runtime.getRuntime().maxMemory() / 7, 1 << 30);
 
@@ -39,20 +43,20 @@ final class PointSynchronizer {
 
   private final PointReader source;
   private final RemotePointsClient target;
-  private final ImportPassContext pass;
+  private final ImportPassSharedState pass;
   private final BoundedWorkerPool workers;
-  private final VerifiedChecksumCache verified;
+  private final VerifiedPointChecksumCache verified;
   private final CollectionImportCounters tally;
-  private final PointComparator comparator;
+  private final PointEquivalenceChecker comparator;
   private final String scope;
   private volatile int batchPoints = FIRST_BATCH_POINTS;
 
   PointSynchronizer(
       PointReader source,
       RemotePointsClient target,
-      ImportPassContext pass,
+      ImportPassSharedState pass,
       BoundedWorkerPool workers,
-      VerifiedChecksumCache verified,
+      VerifiedPointChecksumCache verified,
       CollectionImportCounters tally) {
     this.source = source;
     this.target = target;
@@ -60,7 +64,7 @@ final class PointSynchronizer {
     this.workers = workers;
     this.verified = verified;
     this.tally = tally;
-    this.comparator = new PointComparator(target.collection().denseVectors());
+    this.comparator = new PointEquivalenceChecker(target.collection().denseVectors());
     this.scope = target.shardKey() + " " + target.collection().name();
   }
 
@@ -70,8 +74,8 @@ final class PointSynchronizer {
    * @param keepExtra true to ignore the points that only the target has
    */
   void start(boolean keepExtra) throws ImportException, InterruptedException {
-    var sourceIds = new IdCursor(source);
-    var targetIds = new IdCursor(target);
+    var sourceIds = new PointIdCursor(source);
+    var targetIds = new PointIdCursor(target);
     var order = Comparator.<PointId>nullsLast(Comparator.naturalOrder());
     while (sourceIds.peek() != null || targetIds.peek() != null) {
       var ids = new ArrayList<PointId>();
@@ -126,8 +130,8 @@ final class PointSynchronizer {
    */
   private boolean trySync(List<PointId> ids, Set<PointId> onTarget, int maxBytes)
       throws ImportException, InterruptedException {
-    List<JsonPoint> points;
-    List<JsonPoint> outdated;
+    List<RawJsonPoint> points;
+    List<RawJsonPoint> outdated;
     try {
       points = source.fetch(ids, maxBytes);
       outdated = compare(points, onTarget, maxBytes);
@@ -152,7 +156,7 @@ final class PointSynchronizer {
   }
 
   /** Returns the points that are missing or different on the target. */
-  private List<JsonPoint> compare(List<JsonPoint> points, Set<PointId> onTarget, int maxBytes)
+  private List<RawJsonPoint> compare(List<RawJsonPoint> points, Set<PointId> onTarget, int maxBytes)
       throws ImportException, InterruptedException {
     var unverified =
         points.stream()
@@ -164,7 +168,7 @@ final class PointSynchronizer {
     var stored =
         target.fetchCopies(
             unverified.stream().filter(point -> onTarget.contains(point.id())).toList(), maxBytes);
-    var outdated = new ArrayList<JsonPoint>();
+    var outdated = new ArrayList<RawJsonPoint>();
     for (var point : unverified) {
       var copy = stored.get(point.id());
       var difference =
@@ -190,7 +194,7 @@ final class PointSynchronizer {
    * Writes the points to the target. A batch that is too large or is rejected is split in half and
    * retried, so that one bad point does not block the others.
    */
-  private void upsert(List<JsonPoint> points) throws ImportException, InterruptedException {
+  private void upsert(List<RawJsonPoint> points) throws ImportException, InterruptedException {
     if (points.size() == 1 || sizeBytes(points) <= BATCH_BYTES) {
       try {
         target.upsert(points);
@@ -216,13 +220,13 @@ final class PointSynchronizer {
    * oversized request counts too, because a server may close the connection instead of reading such
    * a request.
    */
-  private static boolean isRejection(ImportException failure, List<JsonPoint> points) {
+  private static boolean isRejection(ImportException failure, List<RawJsonPoint> points) {
     return failure.kind() == Kind.REJECTED
         || failure.kind() == Kind.TOO_LARGE
         || (failure.kind() == Kind.DISCONNECTED && sizeBytes(points) > BATCH_BYTES);
   }
 
-  private void skip(JsonPoint point, ImportException cause) throws ImportException {
+  private void skip(RawJsonPoint point, ImportException cause) throws ImportException {
     var advice =
         point.sizeBytes() > BATCH_BYTES
             ? " (it has %s KiB; check service.max_request_size_mb)"
@@ -245,8 +249,8 @@ final class PointSynchronizer {
     return "point " + id + (target.shardKey().isNull() ? "" : " of shard key " + target.shardKey());
   }
 
-  private static int sizeBytes(List<JsonPoint> points) {
-    return points.stream().mapToInt(JsonPoint::sizeBytes).sum();
+  private static int sizeBytes(List<RawJsonPoint> points) {
+    return points.stream().mapToInt(RawJsonPoint::sizeBytes).sum();
   }
 
   private static <T> List<List<T>> halves(List<T> items) {

@@ -12,12 +12,19 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes the points of one shard key on a server. Reads respect its strict mode. */
-record RemotePointsClient(RemoteServer server, CollectionDefinition collection, JsonNode shardKey)
+/**
+ * Reads and writes the points of one shard key through a server's REST API. Reads stay within the
+ * collection's strict mode limits.
+ */
+record RemotePointsClient(
+    ImportRestClient server, CollectionDefinition collection, JsonNode shardKey)
     implements PointReader {
   private static final int MAX_PAGE_POINTS = 4096;
 
-  /** The size limit of a page of ids. Each id comes with its shard key, which may be long. */
+  /**
+   * The maximum response size for a page of point ids. It is large because the response repeats the
+   * shard key for every id.
+   */
   private static final int MAX_ID_PAGE_BYTES = 16 << 20;
 
   @Override
@@ -26,11 +33,11 @@ record RemotePointsClient(RemoteServer server, CollectionDefinition collection, 
       return new IdPage(List.of(), null);
     }
     var page = scroll(read(false), first, pageLimit(), MAX_ID_PAGE_BYTES);
-    return new IdPage(page.points().stream().map(JsonPoint::id).toList(), page.next());
+    return new IdPage(page.points().stream().map(RawJsonPoint::id).toList(), page.next());
   }
 
   @Override
-  public List<JsonPoint> fetch(List<PointId> ids, int maxBytes)
+  public List<RawJsonPoint> fetch(List<PointId> ids, int maxBytes)
       throws ImportException, InterruptedException {
     return fetchPages(ids, "", maxBytes);
   }
@@ -40,10 +47,10 @@ record RemotePointsClient(RemoteServer server, CollectionDefinition collection, 
    * cost of a read, so it asks for their hashes, and then for the vectors that differ. Qdrant
    * ignores the parameter and sends the vectors at once.
    */
-  Map<PointId, JsonPoint> fetchCopies(List<JsonPoint> originals, int maxBytes)
+  Map<PointId, RawJsonPoint> fetchCopies(List<RawJsonPoint> originals, int maxBytes)
       throws ImportException, InterruptedException {
-    var copies = new HashMap<PointId, JsonPoint>();
-    fetchPages(originals.stream().map(JsonPoint::id).toList(), "?hash_vectors=true", maxBytes)
+    var copies = new HashMap<PointId, RawJsonPoint>();
+    fetchPages(originals.stream().map(RawJsonPoint::id).toList(), "?hash_vectors=true", maxBytes)
         .forEach(copy -> copies.put(copy.id(), copy));
     var unresolved = new ArrayList<PointId>();
     for (var original : originals) {
@@ -56,9 +63,9 @@ record RemotePointsClient(RemoteServer server, CollectionDefinition collection, 
     return copies;
   }
 
-  private List<JsonPoint> fetchPages(List<PointId> ids, String retrieveQuery, int maxBytes)
+  private List<RawJsonPoint> fetchPages(List<PointId> ids, String retrieveQuery, int maxBytes)
       throws ImportException, InterruptedException {
-    var points = new ArrayList<JsonPoint>();
+    var points = new ArrayList<RawJsonPoint>();
     var left = new TreeSet<>(ids);
     int bytesLeft = maxBytes;
     while (!left.isEmpty()) {
@@ -69,13 +76,13 @@ record RemotePointsClient(RemoteServer server, CollectionDefinition collection, 
               ? scrollSome(left, bytesLeft)
               : retrieveSome(left, retrieveQuery, bytesLeft);
       points.addAll(page);
-      bytesLeft = Math.max(0, bytesLeft - page.stream().mapToInt(JsonPoint::sizeBytes).sum());
+      bytesLeft = Math.max(0, bytesLeft - page.stream().mapToInt(RawJsonPoint::sizeBytes).sum());
     }
     return points;
   }
 
-  void upsert(List<JsonPoint> points) throws ImportException, InterruptedException {
-    server.write("PUT", path("?wait=true"), PointJson.upsert(points, shardKey));
+  void upsert(List<RawJsonPoint> points) throws ImportException, InterruptedException {
+    server.write("PUT", path("?wait=true"), PointJsonCodec.upsert(points, shardKey));
   }
 
   void delete(List<PointId> ids) throws ImportException, InterruptedException {
@@ -83,10 +90,10 @@ record RemotePointsClient(RemoteServer server, CollectionDefinition collection, 
   }
 
   /**
-   * Retrieves up to one page of the pending ids in {@code left}, and removes those ids from the
-   * set.
+   * Fetches the next batch of the points in {@code left} with a retrieve request, and removes their
+   * ids from {@code left}.
    */
-  private List<JsonPoint> retrieveSome(TreeSet<PointId> left, String query, int maxBytes)
+  private List<RawJsonPoint> retrieveSome(TreeSet<PointId> left, String query, int maxBytes)
       throws ImportException, InterruptedException {
     var ids = left.stream().limit(pageLimit()).toList();
     ids.forEach(left::remove);
@@ -94,10 +101,10 @@ record RemotePointsClient(RemoteServer server, CollectionDefinition collection, 
   }
 
   /**
-   * Scrolls one page, starting at the lowest pending id in {@code left}. Returns the pending points
-   * that it finds, and removes the page's id range from the set.
+   * Fetches the next batch of the points in {@code left} with a scroll request that starts at the
+   * lowest id. Removes all ids in the scrolled range from {@code left}.
    */
-  private List<JsonPoint> scrollSome(TreeSet<PointId> left, int maxBytes)
+  private List<RawJsonPoint> scrollSome(TreeSet<PointId> left, int maxBytes)
       throws ImportException, InterruptedException {
     var page = scroll(read(true), left.first(), Math.min(left.size(), pageLimit()), maxBytes);
     var wanted = page.points().stream().filter(point -> left.contains(point.id())).toList();
@@ -105,11 +112,11 @@ record RemotePointsClient(RemoteServer server, CollectionDefinition collection, 
     return wanted;
   }
 
-  private PointJson.Page scroll(
+  private PointJsonCodec.Page scroll(
       ObjectNode request, @Nullable PointId first, int limit, int maxBytes)
       throws ImportException, InterruptedException {
     if (first != null) {
-      request.set("offset", PointJson.id(first));
+      request.set("offset", PointJsonCodec.id(first));
     }
     var page = server.readPoints(path("/scroll"), request.put("limit", limit), maxBytes);
     if (first != null && page.next() != null && page.next().compareTo(first) <= 0) {
@@ -128,15 +135,17 @@ record RemotePointsClient(RemoteServer server, CollectionDefinition collection, 
   }
 
   private ObjectNode request() {
-    return shardKey.isNull() ? PointJson.object() : PointJson.object().set("shard_key", shardKey);
+    return shardKey.isNull()
+        ? PointJsonCodec.object()
+        : PointJsonCodec.object().set("shard_key", shardKey);
   }
 
   private static ObjectNode withIds(ObjectNode request, String field, List<PointId> ids) {
-    request.putArray(field).addAll(ids.stream().map(PointJson::id).toList());
+    request.putArray(field).addAll(ids.stream().map(PointJsonCodec::id).toList());
     return request;
   }
 
   private String path(String rest) {
-    return RemoteServer.path(collection.name()) + "/points" + rest;
+    return ImportRestClient.path(collection.name()) + "/points" + rest;
   }
 }

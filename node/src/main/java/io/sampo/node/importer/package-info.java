@@ -1,6 +1,6 @@
 /**
- * Copies collections from a server or from files to a server, and compares them. Must not know the
- * terminal, or use an endpoint that Qdrant lacks.
+ * Imports collections into a server from another server or from files, and verifies the result.
+ * Must not depend on the terminal, and may use only endpoints that Qdrant also has.
  */
 @NullMarked
 package io.sampo.node.importer;

@@ -60,7 +60,7 @@ public final class KubernetesStatefulSet implements StatefulSet {
   public Set<Integer> claimedOrdinals() throws IOException, InterruptedException {
     var volume = environment.get("VOLUME_NAME");
     if (volume == null) {
-      return Set.of(); // the manifests of 0.1.0 do not permit listing claims
+      return Set.of(); // the 0.1.0 Kubernetes manifests do not permit listing volume claims
     }
     // Kubernetes labels the claims with the set's selector.
     var selector =

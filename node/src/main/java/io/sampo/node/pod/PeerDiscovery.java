@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Selects the bootstrap peer of a starting pod. Only pod 0 creates a cluster, and only when every
- * other pod has reported an empty volume. A pod that does not respond may be a member of an
- * existing cluster.
+ * other pod has reported an empty volume. It must wait for every pod, because one that does not
+ * respond may belong to an existing cluster.
  */
 public record PeerDiscovery(Pod self, StatefulSet set, PodProber network, Ticker ticker) {
   private static final Logger LOG = LoggerFactory.getLogger(PeerDiscovery.class);

@@ -66,7 +66,7 @@ public record TcpPodProber(Pod self, String bindHost, int restPort, int p2pPort)
     try {
       return Stream.of(InetAddress.getAllByName(self.service()));
     } catch (UnknownHostException _) {
-      return Stream.empty(); // DNS has not seen any pod yet
+      return Stream.empty(); // DNS has no pod addresses yet
     }
   }
 

@@ -1,6 +1,6 @@
 /**
- * A peer as a pod of a Kubernetes StatefulSet: finding the cluster at startup, and leaving it on a
- * scale-down. It only reads from Kubernetes, and knows nothing about shards.
+ * Runs a peer in a Kubernetes StatefulSet: finds the cluster at startup, and leaves it on a
+ * scale-down. This package only reads from the Kubernetes API, and is independent of shards.
  */
 @NullMarked
 package io.sampo.node.pod;

@@ -25,7 +25,7 @@ record LinuxSystemFileReader(Path root) {
     }
   }
 
-  /** Returns the value in the first line of the form {@code word separator value}. */
+  /** Reads a key-value file, and returns the value of the first line whose key is {@code word}. */
   Optional<String> value(String path, String word, String separator) {
     return lines(path).stream()
         .filter(line -> line.startsWith(word))
@@ -45,7 +45,7 @@ record LinuxSystemFileReader(Path root) {
     }
   }
 
-  /** Returns the number in a file's first line of the form {@code word separator number}. */
+  /** Reads a key-value file, and returns the number in the first line whose key is {@code word}. */
   OptionalLong number(String path, String word, String separator) {
     return value(path, word, separator)
         .map(LinuxSystemFileReader::number)

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class PeerResourceMeter implements Supplier<PeerResources> {
-  /** The shortest interval over which CPU load is measured, as CPU time advances in ticks. */
+  /**
+   * The minimum interval between CPU load measurements. Shorter intervals would be inaccurate,
+   * because the operating system counts CPU time in coarse ticks.
+   */
   private static final long MIN_INTERVAL_MILLIS = 1000;
 
   private final MemoryAndDiskUsageMeter usage;

@@ -2,7 +2,7 @@ package io.sampo.node.tls;
 
 import io.sampo.cluster.wire.PeerApiKeys;
 import io.sampo.cluster.wire.PeerApiKeys.Purpose;
-import io.sampo.cluster.wire.PeerAuth;
+import io.sampo.cluster.wire.PeerAuthenticationPolicy;
 import java.nio.ByteBuffer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
@@ -13,13 +13,13 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates a control port connection with the API key before the wrapped engine sees any
- * bytes.
+ * An SSLEngine wrapper that authenticates a Pekko remoting connection with the API key before it
+ * passes any bytes to the wrapped engine.
  *
  * <p>The client sends {@link #HELLO}, the server replies with a nonce, and the client sends proof
- * that it knows the key. A client that starts with anything else is an earlier build, and is
- * accepted until the key is enforced. The server is not authenticated: it sends no messages, and
- * its address comes from an authenticated heartbeat.
+ * that it knows the key. A client that starts with anything else is assumed to run an older
+ * release, and is accepted until the key is enforced. The server is not authenticated: it sends no
+ * messages, and its address comes from an authenticated heartbeat.
  */
 public final class ApiKeyHandshakeSslEngine extends PekkoSslEngineBase {
   /** First byte of the API key handshake. No Pekko frame or TLS record starts with it. */
@@ -36,14 +36,14 @@ public final class ApiKeyHandshakeSslEngine extends PekkoSslEngineBase {
     CLOSED
   }
 
-  private final PeerAuth auth;
+  private final PeerAuthenticationPolicy auth;
   private final SSLEngine inner;
   private final ByteBuffer nonce = ByteBuffer.allocate(PeerApiKeys.NONCE_BYTES);
   private final ByteBuffer proof = ByteBuffer.allocate(PeerApiKeys.PROOF_BYTES);
   private Stage stage;
   private boolean trusted;
 
-  private ApiKeyHandshakeSslEngine(PeerAuth auth, SSLEngine inner, Stage first) {
+  private ApiKeyHandshakeSslEngine(PeerAuthenticationPolicy auth, SSLEngine inner, Stage first) {
     this.auth = auth;
     this.inner = inner;
     this.stage = first;
@@ -51,14 +51,14 @@ public final class ApiKeyHandshakeSslEngine extends PekkoSslEngineBase {
   }
 
   /** Adds the API key handshake to an outgoing connection, once all peers support it. */
-  public static SSLEngine connecting(PeerAuth auth, SSLEngine inner) {
+  public static SSLEngine connecting(PeerAuthenticationPolicy auth, SSLEngine inner) {
     return auth.clusterAuthenticates()
         ? new ApiKeyHandshakeSslEngine(auth, inner, Stage.SEND_HELLO)
         : inner;
   }
 
   /** Adds the API key handshake to an incoming connection. */
-  public static SSLEngine accepting(PeerAuth auth, SSLEngine inner) {
+  public static SSLEngine accepting(PeerAuthenticationPolicy auth, SSLEngine inner) {
     return new ApiKeyHandshakeSslEngine(auth, inner, Stage.READ_HELLO);
   }
 

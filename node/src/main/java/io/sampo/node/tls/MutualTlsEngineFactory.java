@@ -1,6 +1,6 @@
 package io.sampo.node.tls;
 
-import io.sampo.cluster.wire.PeerTlsEngines;
+import io.sampo.cluster.wire.PeerTlsEngineFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -13,7 +13,7 @@ import javax.net.ssl.SSLEngine;
  * Creates TLS engines for mutual TLS between peers. Each side trusts any certificate issued by the
  * configured CA, without checking host names. Thread-safe.
  */
-public final class MutualTlsEngineFactory implements PeerTlsEngines {
+public final class MutualTlsEngineFactory implements PeerTlsEngineFactory {
   private final ReloadingSslContext context;
 
   /** A peer's PEM files: its certificate chain, its private key and the CA certificates. */

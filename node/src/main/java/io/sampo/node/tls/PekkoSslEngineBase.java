@@ -6,15 +6,16 @@ import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLException;
 
 /**
- * The part of {@link SSLEngine} that Pekko's transport uses: one buffer per call, and no settings.
- * An engine is the only hook that Pekko's remoting has into the bytes of a connection.
+ * A base class for custom {@link SSLEngine} implementations. It supports only what Pekko's
+ * transport uses: one buffer per call, and no TLS settings. A custom engine is the only way to
+ * intercept the bytes of a Pekko remoting connection.
  */
 abstract class PekkoSslEngineBase extends SSLEngine {
   abstract SSLEngineResult wrapOne(ByteBuffer from, ByteBuffer to) throws SSLException;
 
   abstract SSLEngineResult unwrapOne(ByteBuffer from, ByteBuffer to) throws SSLException;
 
-  /** Moves as many bytes as fit, and returns their number. */
+  /** Copies as many bytes as fit from {@code from} to {@code to}, and returns the number copied. */
   static int transfer(ByteBuffer from, ByteBuffer to) {
     int bytes = Math.min(from.remaining(), to.remaining());
     to.put(from.slice(from.position(), bytes));

@@ -25,7 +25,10 @@ import org.apache.pekko.pki.pem.PEMLoadingException;
  * other types and encrypted blocks are skipped.
  */
 public final class PemFileReader {
-  /** Matches one unencrypted PEM block; encrypted ones have a header with a colon. */
+  /**
+   * Matches one unencrypted PEM block. Encrypted blocks do not match, because their header lines
+   * contain colons.
+   */
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----[^-:]*-----END \\1-----");
 

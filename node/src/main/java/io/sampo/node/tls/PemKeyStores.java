@@ -23,7 +23,7 @@ final class PemKeyStores {
     var chain = PemFileReader.certificates(certificate);
     var key = PemFileReader.key(keyFile);
     if (!PemFileReader.arePair(key, chain.getFirst().getPublicKey())) {
-      // This can happen while the two files are being replaced.
+      // The key and the certificate can mismatch briefly while they are being rotated.
       throw new GeneralSecurityException(keyFile + " is not the key of " + certificate);
     }
     var store = empty();

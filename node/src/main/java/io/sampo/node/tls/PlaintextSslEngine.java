@@ -7,7 +7,7 @@ import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** Copies bytes unchanged, so that Pekko's TLS transport speaks plain TCP. */
+/** An SSLEngine that does not encrypt. It lets Pekko's TLS transport run over plain TCP. */
 public final class PlaintextSslEngine extends PekkoSslEngineBase {
   private boolean handshakeReported;
   private boolean closed;
@@ -24,7 +24,10 @@ public final class PlaintextSslEngine extends PekkoSslEngineBase {
         : copy(from, to);
   }
 
-  /** Copies the bytes. The first call reports a finished handshake, which Pekko waits for. */
+  /**
+   * Copies bytes without encryption. The first call reports that the handshake has finished,
+   * because Pekko waits for that status.
+   */
   private SSLEngineResult copy(ByteBuffer from, ByteBuffer to) {
     if (closed) {
       return new SSLEngineResult(Status.CLOSED, HandshakeStatus.NOT_HANDSHAKING, 0, 0);

@@ -26,8 +26,8 @@ import java.util.Objects;
  * Decodes private keys from DER. The JDK reads only PKCS#8 (RFC 5208), so the older formats are
  * wrapped in it first.
  *
- * <p>The ASN.1 library is the one that Pekko uses. Bouncy Castle's jars are signed, and Pekko reads
- * the manifest of every jar, so the JVM would verify their signatures at each start.
+ * <p>It uses Pekko's ASN.1 library, because Bouncy Castle would slow down startup. Pekko reads the
+ * manifest of every jar, which would make the JVM verify Bouncy Castle's signed jars.
  */
 final class PrivateKeyDecoder {
   private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
@@ -56,7 +56,8 @@ final class PrivateKeyDecoder {
   static PrivateKey sec1(byte[] der) throws GeneralSecurityException {
     var decoder =
         new DERDecoder() {
-          // Bound each length field: the library would allocate whatever a corrupt one specifies.
+          // Validate each ASN.1 length, because the library allocates that many bytes without
+          // checking.
           @Override
           public int readLength(InputStream in) {
             return Objects.checkIndex(super.readLength(in), der.length);

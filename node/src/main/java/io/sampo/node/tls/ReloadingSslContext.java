@@ -53,7 +53,10 @@ final class ReloadingSslContext {
         context = read(files);
         LOG.debug("Reloaded {}", files.certificate());
       } catch (IOException | GeneralSecurityException e) {
-        LOG.warn("{} and its key stay as they were: {}", files.certificate(), e.toString());
+        LOG.warn(
+            "Cannot reload {} and its key; keeping the previous ones: {}",
+            files.certificate(),
+            e.toString());
       }
     }
     return context;

@@ -1,4 +1,6 @@
-/** TLS for peers and clients: PEM files, keys and engines. Must not know settings or topology. */
+/**
+ * TLS for peers and clients: PEM files, keys and engines. Must not depend on settings or topology.
+ */
 @NullMarked
 package io.sampo.node.tls;
 

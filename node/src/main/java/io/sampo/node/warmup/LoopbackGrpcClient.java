@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Makes unary gRPC calls to this process and discards the responses. A full HTTP/2 client would
- * give the JIT compiler as much work as the server that it is meant to warm up.
+ * A minimal gRPC client for the JIT warm-up. It makes unary calls to this process and discards the
+ * responses. A full HTTP/2 client is not used, because compiling it would take as much JIT time as
+ * compiling the server.
  */
 public final class LoopbackGrpcClient implements Closeable {
   private static final int TIMEOUT_MILLIS = 30_000;
@@ -45,7 +46,10 @@ public final class LoopbackGrpcClient implements Closeable {
   private final DataOutputStream out;
   private final String apiKey;
 
-  /** The server's dynamic header table, newest first. It never fills up with these few headers. */
+  /**
+   * A copy of the server's HPACK dynamic table, newest entry first. Eviction is not implemented,
+   * because this client sends too few headers to fill the table.
+   */
   private final List<Map.Entry<String, String>> headerTable = new ArrayList<>();
 
   private int stream = -1;

@@ -1,8 +1,8 @@
 package io.sampo.node.warmup;
 
 import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.node.JitWarmupDataSource;
 import io.sampo.cluster.node.LocalNode;
-import io.sampo.cluster.node.WarmupReplicaAccess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the warm-up on its own thread, once per process. It waits until the node has an index, and
- * pauses while clients search, because their requests warm the same code.
+ * Warms up the JIT compiler by sending searches to this node. It runs once per process, on its own
+ * thread, as soon as the node has a vector index. It pauses while clients are searching, because
+ * their requests exercise the same code.
  */
 public final class Warmup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Warmup.class);
@@ -34,7 +35,10 @@ public final class Warmup implements AutoCloseable {
    */
   private static final Duration MAX_COLD_TIME = Duration.ofMinutes(1);
 
-  /** The length of a burst of searches, and of the pause when there is nothing to do. */
+  /**
+   * The duration of one burst of warm-up searches. It is also the polling interval while the
+   * warm-up is idle.
+   */
   private static final Duration ROUND = Duration.ofMillis(250);
 
   private static final int MAX_SAMPLES = 64;
@@ -57,7 +61,7 @@ public final class Warmup implements AutoCloseable {
 
   private final LocalNode node;
   private final Function<PointsApi, Servers> startServers;
-  private final ClientActivity clients;
+  private final ClientRequestCounts clients;
   private final CompletableFuture<Void> ready;
   private final CompletableFuture<Void> warm = new CompletableFuture<>();
   private final Thread thread =
@@ -76,7 +80,7 @@ public final class Warmup implements AutoCloseable {
   public Warmup(
       LocalNode node,
       Function<PointsApi, Servers> startServers,
-      ClientActivity clients,
+      ClientRequestCounts clients,
       CompletableFuture<Void> ready) {
     this.node = node;
     this.startServers = startServers;
@@ -86,11 +90,11 @@ public final class Warmup implements AutoCloseable {
 
   /** Starts the warm-up as soon as the node's shards are open. */
   public void start() {
-    node.warmup().announceCold(true);
+    node.warmup().announceWarmingUp(true);
     warm.thenRun(
         () -> {
           ready.complete(null);
-          node.warmup().announceCold(false);
+          node.warmup().announceWarmingUp(false);
         });
     node.loaded()
         .whenComplete(
@@ -102,7 +106,8 @@ public final class Warmup implements AutoCloseable {
   }
 
   /**
-   * Returns the number of searches run on indexed data, as of the latest burst of warm-up searches.
+   * Returns the number of searches that have run on indexed data. The count is updated after each
+   * burst of warm-up searches.
    */
   public long indexedSearches() {
     return indexedSearches;
@@ -149,10 +154,10 @@ public final class Warmup implements AutoCloseable {
   }
 
   /**
-   * Sends warm-up searches to the target until enough have run or their CPU budget is spent. An
-   * unindexed target is also abandoned as soon as it changes.
+   * Sends warm-up searches to the target vector field until enough have run or the CPU budget is
+   * spent. If the field is mostly unindexed, also stops when the choice of target changes.
    */
-  private void search(WarmupReplicaAccess.Target target) throws IOException, InterruptedException {
+  private void search(JitWarmupDataSource.Target target) throws IOException, InterruptedException {
     var access = node.warmup();
     int samples = Math.clamp(MAX_SAMPLE_VALUES / target.dimensions(), 1, MAX_SAMPLES);
     var vectors = access.sample(target, samples).toCompletableFuture().join();
@@ -176,7 +181,7 @@ public final class Warmup implements AutoCloseable {
 
   private void round(WarmupClient client, boolean indexed)
       throws IOException, InterruptedException {
-    var cpuBefore = ForegroundCpuClock.now();
+    var cpuBefore = WarmupCpuTimeMeter.now();
     long end = System.nanoTime() + ROUND.toNanos();
     double grpcShare = clients.grpcShare();
     int sent = 0;
@@ -192,11 +197,14 @@ public final class Warmup implements AutoCloseable {
         var _ = closed.await(System.nanoTime() - start, TimeUnit.NANOSECONDS);
       }
     }
-    progress = progress.plus(sent, indexed, ForegroundCpuClock.now().minus(cpuBefore));
+    progress = progress.plus(sent, indexed, WarmupCpuTimeMeter.now().minus(cpuBefore));
     indexedSearches = progress.indexedSearches();
   }
 
-  /** Adds the clients' searches since the last call to the progress, and returns their number. */
+  /**
+   * Counts the client searches since the previous call toward the warm-up's total, and returns that
+   * count.
+   */
   private long countClientSearches(boolean indexed) {
     long added = clients.searches() - countedClientSearches;
     countedClientSearches += added;

@@ -1,7 +1,7 @@
 package io.sampo.node.warmup;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import io.sampo.cluster.node.WarmupReplicaAccess;
+import io.sampo.cluster.node.JitWarmupDataSource;
 import io.sampo.grpc.WarmupRequestEncoder;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -27,13 +27,13 @@ final class WarmupClient implements Closeable {
   private static final int LIMIT = 10;
 
   /**
-   * The number of gRPC calls in a concurrent batch. Batches are cheaper, because their calls share
-   * thread handoffs. The value must be odd: the parity of the total call count selects between a
-   * batch and a single call.
+   * The number of gRPC calls sent concurrently in one batch, which saves thread handoffs. The value
+   * must be odd, because the client uses the parity of its call count to alternate between batches
+   * and single calls.
    */
   private static final int CONCURRENT_CALLS = 15;
 
-  private final WarmupReplicaAccess.Target target;
+  private final JitWarmupDataSource.Target target;
   private final String apiKey;
   private final URL url;
   private final List<byte[]> restBodies = new ArrayList<>();
@@ -42,7 +42,7 @@ final class WarmupClient implements Closeable {
   private int restSearches;
   private int grpcSearches;
 
-  WarmupClient(Warmup.Servers servers, WarmupReplicaAccess.Target target, List<float[]> vectors)
+  WarmupClient(Warmup.Servers servers, JitWarmupDataSource.Target target, List<float[]> vectors)
       throws IOException {
     this.target = target;
     apiKey = servers.apiKey();
@@ -93,7 +93,9 @@ final class WarmupClient implements Closeable {
     return bytes.toByteArray();
   }
 
-  /** Sends the next few searches, waits for their responses, and returns their number. */
+  /**
+   * Sends a few warm-up searches and waits for the responses. Returns the number of searches sent.
+   */
   int search(double grpcShare) throws IOException {
     if (grpcSearches > grpcShare * (grpcSearches + restSearches)) {
       post(restBodies.get(restSearches++ % restBodies.size()));

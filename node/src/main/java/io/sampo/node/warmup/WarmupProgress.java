@@ -3,7 +3,7 @@ package io.sampo.node.warmup;
 import java.time.Duration;
 
 /**
- * Counts the work of the warm-up, and decides whether more is due.
+ * Tracks the searches and CPU time of the JIT warm-up, and decides when it is complete.
  *
  * @param searches all searches so far, including those of clients
  * @param indexedSearches the searches that ran after most vectors were indexed
@@ -25,12 +25,12 @@ record WarmupProgress(long searches, long indexedSearches, Duration cpu) {
   static final long INDEXED_SEARCHES = 2_000;
 
   /**
-   * The CPU time after which the warm-up stops. It is below the documented 20 s, because JIT
-   * compilations that are still queued also use CPU.
+   * The CPU time after which the JIT warm-up stops. The documentation promises at most 20 s; the
+   * margin covers compilations that are still queued.
    */
   static final Duration MAX_CPU = Duration.ofSeconds(19);
 
-  /** The part of the CPU time that may be spent while most vectors are unindexed. */
+  /** The part of the warm-up's CPU budget that may be spent before most vectors are indexed. */
   static final Duration MAX_CPU_WITHOUT_INDEX = Duration.ofSeconds(17);
 
   WarmupProgress plus(long more, boolean indexed, Duration cost) {

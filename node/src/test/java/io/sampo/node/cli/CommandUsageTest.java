@@ -70,7 +70,7 @@ class CommandUsageTest {
   void theManualListsEveryExitCode() throws Exception {
     var manual = Files.readString(Path.of("../docs/commands.md"));
 
-    for (var exit : CommandExit.values()) {
+    for (var exit : CommandExitCode.values()) {
       assertThat(manual.replace("`", ""))
           .contains("| %s | %s |".formatted(exit.code(), exit.meaning()));
     }

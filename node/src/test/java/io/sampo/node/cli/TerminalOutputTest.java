@@ -15,8 +15,8 @@ class TerminalOutputTest {
   @Test
   void tablesAlignWideAndEscapedText() {
     var table = new Table("NAME", "SIZE").alignRight("SIZE");
-    table.add("東京", TerminalText.bytes(1023));
-    table.add("a\n", TerminalText.bytes(3 << 19));
+    table.add("東京", TerminalTextFormatter.bytes(1023));
+    table.add("a\n", TerminalTextFormatter.bytes(3 << 19));
 
     assertThat(table.lines())
         .containsExactly("NAME          SIZE", "東京        1023 B", "a<U+000A>  1.5 MiB");

@@ -2,7 +2,7 @@ package io.sampo.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.control.catalog.TransferPolicy;
+import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.data.access.ApiKeyAuthenticator;
 import io.sampo.cluster.data.access.AuthResult;
 import io.sampo.cluster.data.access.ClientSecuritySettings;
@@ -216,7 +216,8 @@ class ConfigLoaderTest {
 
   @Test
   void transfersHaveLimitsAndAMethod() {
-    assertThat(usable(Map.of()).settings().storage().transfers()).isEqualTo(TransferPolicy.DEFAULT);
+    assertThat(usable(Map.of()).settings().storage().transfers())
+        .isEqualTo(ShardTransferSettings.DEFAULT);
     write(
         "config/config.yaml",
         """
@@ -225,7 +226,7 @@ class ConfigLoaderTest {
           performance: {incoming_shard_transfers_limit: 3, outgoing_shard_transfers_limit: null}
         """);
     assertThat(usable(Map.of()).settings().storage().transfers())
-        .isEqualTo(new TransferPolicy(3, null, TransferMethod.STREAM_RECORDS));
+        .isEqualTo(new ShardTransferSettings(3, null, TransferMethod.STREAM_RECORDS));
   }
 
   @Test

@@ -6,8 +6,8 @@ import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
-import io.sampo.cluster.wire.PeerTlsEngines;
-import io.sampo.storage.io.WriteOnceFiles;
+import io.sampo.cluster.wire.PeerTlsEngineFactory;
+import io.sampo.storage.io.ImmutableFileOperations;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ class EncryptedNetworkTest {
 
   @TempDir Path folder = Path.of(".");
 
-  private static PeerNetwork peer(Optional<PeerTlsEngines> tls) {
+  private static PeerNetwork peer(Optional<PeerTlsEngineFactory> tls) {
     return PeerNetwork.start(
         new NetworkSettings(new PeerAddress(HOST, 0), HOST, 0, PATIENCE, tls), System::nanoTime);
   }
@@ -64,7 +64,7 @@ class EncryptedNetworkTest {
     }
   }
 
-  private Optional<PeerTlsEngines> tls() throws Exception {
+  private Optional<PeerTlsEngineFactory> tls() throws Exception {
     var files = TestCertificates.authority("ca").issue("peer", "EC").write(folder);
     return Optional.of(new MutualTlsEngineFactory(files, Optional.empty(), System::nanoTime));
   }
@@ -74,8 +74,9 @@ class EncryptedNetworkTest {
   void chunksOfAMappedFileComeIntoTheBuffersThatWereGiven(boolean encrypted) throws Exception {
     var content = new byte[1 << 20];
     new Random(1).nextBytes(content);
-    var file = WriteOnceFiles.map(Files.write(folder.resolve("file"), content), content.length);
-    var tls = encrypted ? tls() : Optional.<PeerTlsEngines>empty();
+    var file =
+        ImmutableFileOperations.map(Files.write(folder.resolve("file"), content), content.length);
+    var tls = encrypted ? tls() : Optional.<PeerTlsEngineFactory>empty();
     int[] lengths = {1 << 20, 0, 1, 1 << 20, 17_000, 1 << 20, 1 << 20, 300_000};
     try (var one = peer(tls);
         var other = peer(tls)) {

@@ -17,9 +17,11 @@ import org.slf4j.LoggerFactory;
 final class FlushScheduler {
   private static final Logger LOG = LoggerFactory.getLogger(FlushScheduler.class);
 
-  /** The result of a flush. */
   sealed interface Outcome {
-    /** All operations up to {@code operation} are durable, together with the FSM state. */
+    /**
+     * The flush succeeded. The replica's state and all operations up to sequence number {@code
+     * operation} are on disk.
+     */
     record Flushed(ReplicaFsmState state, long operation) implements Outcome {}
 
     /** The flush failed, so the WAL cannot be truncated. */
@@ -28,7 +30,7 @@ final class FlushScheduler {
 
   private final LocalReplica replica;
   private final ReplicaSettings settings;
-  private final ApplyWorker worker;
+  private final WalApplyWorker worker;
   private final Consumer<Outcome> onOutcome;
   private final HlcPhysicalClock shardTime = new HlcPhysicalClock();
   private boolean flushing;
@@ -37,7 +39,8 @@ final class FlushScheduler {
   private ReplicaFsmState flushed;
 
   /**
-   * Starts from the FSM state that the engine has stored.
+   * Creates a scheduler, starting from the replica state that was saved with the engine's last
+   * flush.
    *
    * @param onOutcome called on the thread on which the engine completes a flush
    */
@@ -62,7 +65,10 @@ final class FlushScheduler {
     return state.lastOperation() < flushed.lastOperation() ? flushed : state;
   }
 
-  /** Counts logged bytes, and returns true if a flush is due now. */
+  /**
+   * Adds to the count of unflushed WAL bytes, and returns true if the count is large enough to
+   * trigger a flush.
+   */
   boolean logged(long bytes) {
     bytesSinceFlush += bytes;
     return bytesSinceFlush > settings.flushAfterBytes();
@@ -83,7 +89,7 @@ final class FlushScheduler {
     replica
         .engine()
         .purgeTombstones(settings.deletions().purgeBefore(replica.id(), tombstoneMillis(state)));
-    flushBehind(
+    flushAfterPending(
         state,
         flush ->
             flush.whenComplete(
@@ -119,8 +125,8 @@ final class FlushScheduler {
   }
 
   /** Runs the final flush before shutdown. {@code done} runs even if it fails. */
-  void flushLast(ReplicaFsmState state, Runnable done) {
-    flushBehind(state, flush -> flush.whenComplete((_, _) -> done.run()));
+  void flushBeforeShutdown(ReplicaFsmState state, Runnable done) {
+    flushAfterPending(state, flush -> flush.whenComplete((_, _) -> done.run()));
   }
 
   /**
@@ -135,7 +141,7 @@ final class FlushScheduler {
   }
 
   /** Flushes after the worker has applied all previously queued operations. */
-  private void flushBehind(ReplicaFsmState state, Consumer<CompletionStage<Long>> then) {
+  private void flushAfterPending(ReplicaFsmState state, Consumer<CompletionStage<Long>> then) {
     var bytes = ReplicaStateCodec.write(state);
     worker.runAfterPending(() -> then.accept(replica.engine().flush(bytes)));
   }

@@ -6,23 +6,26 @@ import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.port.Replicator;
 import io.sampo.storage.model.Rejection;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Updates that are logged with one WAL write (group commit), plus duplicates that the replica
- * already has. Updates that the FSM rejected have failed and are not included. The replica's actor
- * sends the group to other replicas, persists its events, and then marks it as logged or failed.
+ * A batch of updates that share one WAL write (group commit). The replica's actor sends the batch
+ * to the other replicas, writes its events to the WAL, and then marks it as logged or failed. The
+ * batch also tracks duplicates of updates that the replica already has. It excludes updates that
+ * the state machine rejected.
  */
 final class GroupCommitBatch {
   private final List<OperationLogged> events = new ArrayList<>();
 
   private final List<PendingUpdate> updates = new ArrayList<>();
 
-  /** Duplicates: updates that the replica already has. */
+  /**
+   * Updates in this batch that the replica already has, and that are therefore not logged again.
+   */
   private final List<PendingUpdate> known = new ArrayList<>();
 
   private final long bytes;
@@ -33,7 +36,10 @@ final class GroupCommitBatch {
     this.bytes = bytes;
   }
 
-  /** Runs each update through the FSM in order, starting from the given state. */
+  /**
+   * Builds a batch by passing each waiting update to the replica state machine, which accepts it,
+   * rejects it or detects a duplicate.
+   */
   static GroupCommitBatch decide(
       ReplicaFsmState state, List<PendingUpdate> waiting, WriteTimestampAssigner clock) {
     var group = new GroupCommitBatch(state, PendingUpdate.bytes(waiting));
@@ -67,7 +73,7 @@ final class GroupCommitBatch {
     return bytes;
   }
 
-  /** Returns the last sequence number of the WAL once the events are persisted. */
+  /** Returns the sequence number at which the WAL will end after this batch is written. */
   long lastOperation() {
     return last.lastOperation();
   }
@@ -84,7 +90,7 @@ final class GroupCommitBatch {
     boolean await = false;
     for (int i = 0; i < events.size(); i++) {
       var update = updates.get(i);
-      if (update.draft() instanceof UnloggedUpdate.Resolved) {
+      if (update.draft() instanceof ReplicaWriteRequest.Resolved) {
         fresh.add(events.get(i));
         askers.add(update);
         await |= update.await();
@@ -100,8 +106,10 @@ final class GroupCommitBatch {
     }
   }
 
-  /** Marks the updates as logged and passes them to the worker. */
-  void logged(ApplyWorker worker) {
+  /**
+   * Reports that the updates are in the WAL, and queues them to be applied to the storage engine.
+   */
+  void logged(WalApplyWorker worker) {
     for (int i = 0; i < events.size(); i++) {
       worker.apply(events.get(i), updates.get(i));
       updates.get(i).logged().complete(events.get(i).operation());

@@ -8,10 +8,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.JournalProtocol;
 
 /**
- * Passes only the first failure message of a failed journal write to a persistent actor. The
- * journal reports a failure per event, and the first failure restarts the actor. Pekko would stash
- * the other failures in the restarted actor and unstash one per command, which delays and reorders
- * the commands behind them.
+ * Drops the duplicate failure messages that a persistent actor receives when a journal write fails.
+ * The journal reports a failure per event, and the first failure restarts the actor. Pekko would
+ * stash the other failures in the restarted actor and unstash one per command, which delays and
+ * reorders the commands behind them.
  */
 final class JournalFailureDeduplicator extends BehaviorInterceptor<Object, Object> {
   private OptionalInt failedIncarnation = OptionalInt.empty();

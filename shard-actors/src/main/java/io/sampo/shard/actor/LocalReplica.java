@@ -3,21 +3,21 @@ package io.sampo.shard.actor;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
 import io.sampo.shard.port.Scheduler;
-import io.sampo.shard.port.WriteProgress;
+import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.CollectionConfig;
-import io.sampo.storage.shard.LocalShardView;
+import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.ShardStats;
-import io.sampo.storage.shard.ShardSummary;
+import io.sampo.storage.shard.ShardStatusAndSize;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -62,7 +62,7 @@ final class LocalReplica implements ReplicaHandle {
   private volatile ShardEngine readEngine;
 
   private volatile boolean actorEnded;
-  private volatile ApplyWorker worker;
+  private volatile WalApplyWorker worker;
   private volatile ReplicaState state = ReplicaState.INITIALIZING;
   private volatile @Nullable Consumer<ShardReplica.Command> actor;
   private volatile boolean closed;
@@ -73,24 +73,25 @@ final class LocalReplica implements ReplicaHandle {
   private int lastClock;
 
   /**
-   * Callbacks and services of the node.
+   * Callbacks and services that the node provides to a replica.
    *
-   * @param onLacking called when a replica failed to log a write that others may have
-   * @param readable checked on every read; false makes the replica decline it
+   * @param onLacking called when the replica fails to append a write to its WAL, and so may be
+   *     behind other replicas
+   * @param readable checked on every read; the replica rejects the read if this returns false
    */
   record Dependencies(
       Consumer<ReplicaId> onOpened,
       Consumer<ReplicaId> onLacking,
       Predicate<ReplicaId> readable,
       Scheduler scheduler,
-      WriteBacklog backlog) {}
+      WriteBackpressure backlog) {}
 
   LocalReplica(
       ReplicaId id,
       ShardEngine engine,
       WalDeltaReader history,
       Executor reads,
-      ApplyWorker.Setup applying,
+      WalApplyWorker.Setup applying,
       Dependencies dependencies) {
     this.dependencies = dependencies;
     this.id = id;
@@ -98,7 +99,7 @@ final class LocalReplica implements ReplicaHandle {
     this.reads = reads;
     this.engine = engine;
     this.readEngine = engine;
-    this.worker = new ApplyWorker(engine, applying);
+    this.worker = new WalApplyWorker(engine, applying);
   }
 
   ReplicaId id() {
@@ -109,7 +110,7 @@ final class LocalReplica implements ReplicaHandle {
     return engine;
   }
 
-  ApplyWorker worker() {
+  WalApplyWorker worker() {
     return worker;
   }
 
@@ -117,7 +118,7 @@ final class LocalReplica implements ReplicaHandle {
     return queue;
   }
 
-  WriteBacklog backlog() {
+  WriteBackpressure backlog() {
     return dependencies.backlog();
   }
 
@@ -144,12 +145,12 @@ final class LocalReplica implements ReplicaHandle {
     dependencies.onOpened().accept(id);
   }
 
-  /** Records the state after the last event in the WAL. */
+  /** Publishes the replica's state after events were appended to the WAL. */
   void logged(ReplicaFsmState state) {
     logged = state;
   }
 
-  /** Makes updates wait while the actor is restarted on new files. */
+  /** Holds back updates while the replica's files are replaced and its actor restarts. */
   void pause() {
     paused = true;
   }
@@ -160,7 +161,10 @@ final class LocalReplica implements ReplicaHandle {
     rejections.forEach(Runnable::run);
   }
 
-  /** Reports that this replica failed to log a write that other replicas may have. */
+  /**
+   * Reports that a write could not be appended to this replica's WAL. Other replicas may have
+   * accepted the write, so this replica may be behind.
+   */
   void reportMissedWrite() {
     dependencies.onLacking().accept(id);
   }
@@ -171,7 +175,7 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   void become(ReplicaState now) {
-    if (!now.isUpdateTruth()) {
+    if (!now.mayLeadWrites()) {
       epoch.incrementAndGet();
     }
     state = now;
@@ -209,9 +213,9 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   /** Installs the engine that was reopened after a failure. */
-  void reopened(ShardEngine fresh, ApplyWorker.Setup applying) {
+  void reopened(ShardEngine fresh, WalApplyWorker.Setup applying) {
     engine = fresh;
-    worker = new ApplyWorker(fresh, applying);
+    worker = new WalApplyWorker(fresh, applying);
   }
 
   /** Rejects further updates and fails the queued ones. */
@@ -228,14 +232,14 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   @Override
-  public Optional<LocalShardView> view() {
+  public Optional<LocalShardReader> view() {
     return !closed && confirmed && state.servesReads() && dependencies.readable().test(id)
         ? Optional.of(readEngine.view())
         : Optional.empty();
   }
 
   @Override
-  public LocalShardView data() {
+  public LocalShardReader data() {
     return readEngine.view();
   }
 
@@ -251,7 +255,7 @@ final class LocalReplica implements ReplicaHandle {
 
   @Override
   public boolean leads() {
-    return !closed && confirmed && actor != null && state.isUpdateTruth();
+    return !closed && confirmed && actor != null && state.mayLeadWrites();
   }
 
   @Override
@@ -260,9 +264,10 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   @Override
-  public SubmittedUpdate submit(UnloggedUpdate draft, boolean await, BooleanSupplier mayBegin) {
+  public ReplicatedWriteFutures submit(
+      ReplicaWriteRequest draft, boolean await, BooleanSupplier mayBegin) {
     var update = PendingUpdate.of(draft, await, mayBegin);
-    boolean isCopy = draft instanceof UnloggedUpdate.Copied;
+    boolean isCopy = draft instanceof ReplicaWriteRequest.Copied;
     if (isCopy && backlog().isExhausted()) {
       update.fail(new Rejection.Overloaded("unapplied writes take the whole memory budget"));
     } else {
@@ -274,8 +279,9 @@ final class LocalReplica implements ReplicaHandle {
       return submission;
     }
     var here = submission.here();
-    return new SubmittedUpdate(
-        new WriteProgress(backlog().acknowledge(id.collection(), here.logged()), here.applied()),
+    return new ReplicatedWriteFutures(
+        new WriteCompletionFutures(
+            backlog().acknowledge(id.collection(), here.logged()), here.applied()),
         submission.copies());
   }
 
@@ -304,7 +310,7 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   @Override
-  public ShardSummary summary() {
+  public ShardStatusAndSize summary() {
     return engine.summary();
   }
 

@@ -1,37 +1,37 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.model.UnloggedUpdate;
-import io.sampo.shard.port.RemoteWriteProgress;
-import io.sampo.shard.port.WriteProgress;
+import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.port.RemoteWriteCompletionFutures;
+import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateOperation;
-import io.sampo.storage.operation.OperationSize;
+import io.sampo.storage.operation.OperationSizeEstimator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 
 /**
- * An update from its submission until it is applied or fails. Each future is completed exactly
+ * Tracks an update from submission until it is applied or fails. Each future is completed exactly
  * once.
  *
- * @param await whether the client waits until it is applied
- * @param mayBegin checked when the update is assigned its position in the WAL
+ * @param await whether the client waits until the update is applied
+ * @param mayBegin a precondition, checked just before the update is written to the WAL
  */
 record PendingUpdate(
-    UnloggedUpdate draft,
+    ReplicaWriteRequest draft,
     boolean await,
     BooleanSupplier mayBegin,
     long bytes,
     CompletableFuture<Long> logged,
     CompletableFuture<Long> applied,
-    CompletableFuture<List<RemoteWriteProgress>> copies) {
+    CompletableFuture<List<RemoteWriteCompletionFutures>> copies) {
 
   /** Heap overhead of an update: its futures, callbacks, event and task. */
   private static final long OWN_HEAP_BYTES = 1 << 10;
 
-  static PendingUpdate of(UnloggedUpdate draft, boolean await, BooleanSupplier mayBegin) {
+  static PendingUpdate of(ReplicaWriteRequest draft, boolean await, BooleanSupplier mayBegin) {
     return of(
         draft,
         await,
@@ -42,33 +42,32 @@ record PendingUpdate(
   }
 
   private static PendingUpdate of(
-      UnloggedUpdate draft,
+      ReplicaWriteRequest draft,
       boolean await,
       BooleanSupplier mayBegin,
       CompletableFuture<Long> logged,
       CompletableFuture<Long> applied,
-      CompletableFuture<List<RemoteWriteProgress>> copies) {
-    long bytes = size(draft, OperationSize::estimateBytes);
+      CompletableFuture<List<RemoteWriteCompletionFutures>> copies) {
+    long bytes = size(draft, OperationSizeEstimator::estimateBytes);
     return new PendingUpdate(draft, await, mayBegin, bytes, logged, applied, copies);
   }
 
-  private static long size(UnloggedUpdate draft, ToLongFunction<UpdateOperation> measure) {
+  private static long size(ReplicaWriteRequest draft, ToLongFunction<UpdateOperation> measure) {
     return switch (draft) {
-      case UnloggedUpdate.Resolved(var update) -> measure.applyAsLong(update);
-      case UnloggedUpdate.Copied(_, var update) -> measure.applyAsLong(update);
-      case UnloggedUpdate.Local(var update) -> measure.applyAsLong(update);
-      case UnloggedUpdate.Conditional _ -> OperationSize.FIXED_BYTES;
+      case ReplicaWriteRequest.Resolved(var update) -> measure.applyAsLong(update);
+      case ReplicaWriteRequest.Copied(_, var update) -> measure.applyAsLong(update);
+      case ReplicaWriteRequest.Local(var update) -> measure.applyAsLong(update);
+      case ReplicaWriteRequest.Conditional _ -> OperationSizeEstimator.FIXED_BYTES;
     };
   }
 
-  /** Estimates the heap that the update occupies. */
   long heapBytes() {
-    return OWN_HEAP_BYTES + bytes + size(draft, OperationSize::objectBytes);
+    return OWN_HEAP_BYTES + bytes + size(draft, OperationSizeEstimator::objectBytes);
   }
 
-  /** Estimates, on the low side, the disk space that applying the update needs. */
+  /** Returns a low estimate of the disk space that the update will occupy once it is applied. */
   long appliedBytes() {
-    return bytes + size(draft, OperationSize::repeatedBytes);
+    return bytes + size(draft, OperationSizeEstimator::repeatedBytes);
   }
 
   /** Estimates the total WAL size of the updates. */
@@ -76,13 +75,14 @@ record PendingUpdate(
     return updates.stream().mapToLong(PendingUpdate::bytes).sum();
   }
 
-  PendingUpdate resolvedTo(UnloggedUpdate.Resolved resolved) {
+  PendingUpdate resolvedTo(ReplicaWriteRequest.Resolved resolved) {
     return of(resolved, await, mayBegin, logged, applied, copies);
   }
 
-  SubmittedUpdate submission() {
-    return new SubmittedUpdate(
-        new WriteProgress(logged.minimalCompletionStage(), applied.minimalCompletionStage()),
+  ReplicatedWriteFutures submission() {
+    return new ReplicatedWriteFutures(
+        new WriteCompletionFutures(
+            logged.minimalCompletionStage(), applied.minimalCompletionStage()),
         copies.minimalCompletionStage());
   }
 

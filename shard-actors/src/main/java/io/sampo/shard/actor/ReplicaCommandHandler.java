@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Updates arrive through {@link UpdateQueue} and {@link UpdateBatcher}, not through the mailbox:
  * while one {@link GroupCommitBatch} is persisted as a single write, new updates accumulate for the
- * next. Persisted operations go to the {@link ApplyWorker}. The engine stores the replica state
+ * next. Persisted operations go to the {@link WalApplyWorker}. The engine stores the replica state
  * with each flush ({@link FlushScheduler}) and the WAL is replayed from there, so no snapshot store
  * is needed.
  */
@@ -59,7 +59,7 @@ final class ReplicaCommandHandler {
   }
 
   private final LocalReplica replica;
-  private final ApplyWorker worker;
+  private final WalApplyWorker worker;
   private final ReplicaSettings settings;
   private final Shell shell;
   private final UpdateBatcher updates;
@@ -72,7 +72,10 @@ final class ReplicaCommandHandler {
    */
   private @Nullable GroupCommitBatch persisting;
 
-  /** The latest Raft-committed replica state change. Retried at each flush until it is logged. */
+  /**
+   * The latest replica state change that Raft has committed. If writing the change to the WAL
+   * fails, it is retried at each flush.
+   */
   private Command.@Nullable Become pendingStateChange;
 
   private boolean live;
@@ -113,12 +116,12 @@ final class ReplicaCommandHandler {
   }
 
   /**
-   * Re-applies an operation from the WAL. An operation that triggers a bug is skipped, just as when
-   * it was first applied.
+   * Applies an operation during WAL replay. If the operation throws an unexpected exception, it is
+   * skipped, as it was before the restart.
    */
   private void replay(OperationLogged taken) {
     try {
-      worker.applyHere(taken);
+      worker.applyOnCallingThread(taken);
     } catch (StorageException e) {
       throw e;
     } catch (RuntimeException bug) {
@@ -151,7 +154,7 @@ final class ReplicaCommandHandler {
       case Command.Adopt adopt -> adopt(state, adopt);
       case Command.FlushDue _ -> flush(state);
       case Command.RestartEmpty(var operation) -> {
-        LOG.info("{}: restarts empty at operation {}", worker.folder(), operation);
+        LOG.info("{}: starting empty at operation {}", worker.folder(), operation);
         yield new Step.Persist(List.of(new RestartedEmpty(operation)), this::begin);
       }
       case Command.FlushEnded(var outcome) -> run(() -> flushEnded(outcome));
@@ -254,7 +257,7 @@ final class ReplicaCommandHandler {
   }
 
   private void flushAndStop(ReplicaFsmState state, CompletableFuture<Void> done) {
-    flushes.flushLast(
+    flushes.flushBeforeShutdown(
         state,
         () -> {
           shell.tell(new Command.Abandon());

@@ -17,8 +17,9 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
  * Pekko serializer for replica events in the WAL. Operations are written directly into the
- * journal's buffer. Manifests: {@code o} operation, {@code s} state change, {@code a} adopted
- * version vector, {@code n} restart as an empty replica.
+ * journal's buffer. The serializer manifest identifies the event type: {@code o} is an operation,
+ * {@code s} a state change, {@code a} a version vector merged from another replica, and {@code n} a
+ * restart without data.
  */
 public final class ReplicaEventSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer, ReplayedEvent.Deferring {

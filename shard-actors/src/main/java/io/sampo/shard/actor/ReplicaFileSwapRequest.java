@@ -31,7 +31,7 @@ record ReplicaFileSwapRequest(Path frozen, BooleanSupplier wanted, CompletableFu
     }
   }
 
-  /** Completes the file swap request with the outcome of reopening the replica. */
+  /** Completes this request when the replica has reopened, or fails it if reopening fails. */
   void end(CompletionStage<Void> settled) {
     settled.whenComplete(
         (_, failure) -> {

@@ -2,15 +2,15 @@ package io.sampo.shard.actor;
 
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
 import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.shard.LocalShardView;
+import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.ShardStats;
-import io.sampo.storage.shard.ShardSummary;
+import io.sampo.storage.shard.ShardStatusAndSize;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -25,8 +25,11 @@ import java.util.function.BooleanSupplier;
 public interface ReplicaHandle {
   ReplicaState state();
 
-  /** Returns a view for client reads; empty if the state forbids reads or the replica may lag. */
-  Optional<LocalShardView> view();
+  /**
+   * Returns the read interface for client requests. Returns empty if the replica's state does not
+   * allow reads, or if the replica may be stale.
+   */
+  Optional<LocalShardReader> view();
 
   /**
    * Completes when a new replica can serve reads, or when it is certain that it never will. Reads
@@ -37,10 +40,15 @@ public interface ReplicaHandle {
     return CompletableFuture.completedStage(null);
   }
 
-  /** Returns a view regardless of the replica's state, for replication and diagnostics. */
-  LocalShardView data();
+  /**
+   * Returns a read interface that works in any replica state. Used by replication and diagnostics.
+   */
+  LocalShardReader data();
 
-  /** Returns why the replica could not be opened and so rejects all requests, or empty. */
+  /**
+   * Returns the error message if the replica could not be opened, and empty otherwise. Such a
+   * replica rejects all requests.
+   */
   default Optional<String> damage() {
     return Optional.empty();
   }
@@ -63,8 +71,9 @@ public interface ReplicaHandle {
   boolean leads();
 
   /**
-   * Returns a counter that increases whenever the replica loses the right to lead writes. If the
-   * counter changes during a write, replicas that became in sync meanwhile may lack that write.
+   * Returns a counter that increases whenever the replica becomes ineligible to be the leader for
+   * writes. If the counter changes during a write, a newly recovered replica may have missed that
+   * write.
    */
   int leadershipEpoch();
 
@@ -73,7 +82,7 @@ public interface ReplicaHandle {
    *
    * @param await whether the caller will wait until all replicas have applied it
    */
-  default SubmittedUpdate submit(UnloggedUpdate draft, boolean await) {
+  default ReplicatedWriteFutures submit(ReplicaWriteRequest draft, boolean await) {
     return submit(draft, await, () -> true);
   }
 
@@ -83,16 +92,15 @@ public interface ReplicaHandle {
    * @param mayBegin checked when the update gets its timestamp; if false, the update fails with
    *     {@code ShardUnavailable} and no replica has it
    */
-  SubmittedUpdate submit(UnloggedUpdate draft, boolean await, BooleanSupplier mayBegin);
+  ReplicatedWriteFutures submit(ReplicaWriteRequest draft, boolean await, BooleanSupplier mayBegin);
 
   /** Returns the number of updates that are not visible to reads yet. */
   int pendingUpdates();
 
-  /** Returns the engine's point counts and status. */
   ShardInfo info();
 
   /** Returns the part of {@link #info} that is cheap enough to poll. */
-  default ShardSummary summary() {
+  default ShardStatusAndSize summary() {
     return info().summary();
   }
 
@@ -105,7 +113,10 @@ public interface ReplicaHandle {
   /** Returns the last WAL event's sequence number; 0 if there is none or before the replay. */
   long lastOperation();
 
-  /** Returns the replicated operations logged so far; none before the replay. */
+  /**
+   * Returns the version vector of the replicated operations that this replica has logged. It is
+   * empty until the WAL has been replayed.
+   */
   VersionVector versionVector();
 
   /** Returns the FSM state after all events logged so far. Fails if the replica closes. */
@@ -140,9 +151,10 @@ public interface ReplicaHandle {
   void markCaughtUp();
 
   /**
-   * Marks the replica as caught up, based on a check that began in the given leadership epoch.
+   * Marks the replica as caught up, unless it was marked stale again after the caller read {@code
+   * leadershipEpoch}.
    *
-   * @return false, without effect, if the replica was marked stale since
+   * @return false if the replica remains stale
    */
   boolean markCaughtUp(int leadershipEpoch);
 

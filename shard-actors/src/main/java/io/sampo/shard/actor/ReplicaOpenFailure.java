@@ -16,7 +16,7 @@ record ReplicaOpenFailure(Throwable cause) {
    * Returns true if the failure may be transient, such as a full disk, too many open files or an
    * unavailable volume.
    */
-  boolean mayPass() {
+  boolean mayBeTransient() {
     return cause instanceof StorageException e && !(e.failure() instanceof StorageFailure.Corrupt);
   }
 

@@ -18,21 +18,22 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Thread-safe lookup of this peer's replicas by id. Only {@link ReplicaHost} modifies it. */
+/**
+ * Thread-safe lookup of this peer's replicas by id. Only {@link LocalReplicaManager} modifies it.
+ */
 public final class ReplicaRegistry {
   private final Map<ReplicaId, LocalReplica> replicas = new ConcurrentHashMap<>();
-  private final Map<ReplicaId, DamagedReplica> leftOut = new ConcurrentHashMap<>();
+  private final Map<ReplicaId, DamagedReplicaPlaceholder> leftOut = new ConcurrentHashMap<>();
   private final List<Consumer<ReplicaId>> listeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<ReplicaId>> missedWriteListeners = new CopyOnWriteArrayList<>();
   private final Scheduler scheduler;
-  private final WriteBacklog backlog;
+  private final WriteBackpressure backlog;
   private volatile Predicate<ReplicaId> readable = _ -> true;
 
   public ReplicaRegistry() {
-    this(SystemScheduler.INSTANCE);
+    this(SystemClockScheduler.INSTANCE);
   }
 
-  /** Creates a registry that uses the given scheduler, such as a simulation's. */
   public ReplicaRegistry(Scheduler scheduler) {
     this(scheduler, MemoryBudget.unlimited());
   }
@@ -40,10 +41,10 @@ public final class ReplicaRegistry {
   /** Creates a registry whose unapplied writes count against the memory budget. */
   public ReplicaRegistry(Scheduler scheduler, MemoryBudget memory) {
     this.scheduler = scheduler;
-    this.backlog = new WriteBacklog(memory, scheduler);
+    this.backlog = new WriteBackpressure(memory, scheduler);
   }
 
-  public WriteBacklog backlog() {
+  public WriteBackpressure backlog() {
     return backlog;
   }
 
@@ -64,8 +65,9 @@ public final class ReplicaRegistry {
   }
 
   /**
-   * Adds a listener for replicas that failed to log a write that others may have. It is called on
-   * the replica's thread, before the sender sees the failure.
+   * Adds a listener that is called when a replica fails to append a write to its WAL, and so may be
+   * behind other replicas. The listener runs on the replica's thread, before the write's sender
+   * sees the failure.
    */
   public void onMissedWrite(Consumer<ReplicaId> listener) {
     missedWriteListeners.add(listener);
@@ -84,7 +86,7 @@ public final class ReplicaRegistry {
     missedWriteListeners.forEach(listener -> listener.accept(id));
   }
 
-  void setAside(ReplicaId id, DamagedReplica damaged) {
+  void setAside(ReplicaId id, DamagedReplicaPlaceholder damaged) {
     leftOut.put(id, damaged);
     var open = replicas.remove(id);
     if (open != null) {
@@ -113,7 +115,7 @@ public final class ReplicaRegistry {
       ShardEngine engine,
       WalDeltaReader history,
       Executor reads,
-      ApplyWorker.Setup applying) {
+      WalApplyWorker.Setup applying) {
     return replicas.compute(
         id,
         (_, known) -> {

@@ -1,10 +1,10 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.port.DiskSpace;
-import io.sampo.shard.port.LogTruncation;
+import io.sampo.shard.port.FreeDiskSpaceProvider;
 import io.sampo.shard.port.Replicator;
 import io.sampo.shard.port.RetainedWalReader;
 import io.sampo.shard.port.TombstonePolicy;
+import io.sampo.shard.port.WalTruncator;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -20,8 +20,8 @@ import java.time.InstantSource;
 public record ReplicaSettings(
     Duration flushInterval,
     long flushAfterBytes,
-    DiskSpace space,
-    LogTruncation truncation,
+    FreeDiskSpaceProvider space,
+    WalTruncator truncation,
     RetainedWalReader history,
     Replicator copying,
     TombstonePolicy deletions,

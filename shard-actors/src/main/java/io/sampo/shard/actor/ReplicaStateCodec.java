@@ -63,7 +63,10 @@ public final class ReplicaStateCodec {
     }
   }
 
-  /** Returns the encoded replica state after its data is replaced by a copy of {@code other}. */
+  /**
+   * Computes the encoded state of a replica whose data is replaced by a copy of another replica.
+   * {@code own} and {@code other} are the encoded states of the two replicas.
+   */
   static byte[] adopted(byte[] own, byte[] other) {
     return write(read(own).adopting(read(other)));
   }

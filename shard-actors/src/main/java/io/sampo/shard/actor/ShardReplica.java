@@ -4,7 +4,7 @@ import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,18 +40,23 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 final class ShardReplica
     extends EventSourcedBehavior<ShardReplica.Command, ReplicaEvent, ReplicaFsmState> {
 
-  /** The messages of a replica. */
   sealed interface Command {
     /** Signals that updates are waiting in the queue. */
     record Drain() implements Command {}
 
-    /** Changes to the state committed by Raft; {@code done} completes once that is in the WAL. */
+    /**
+     * Switches the replica to a state that Raft has committed. {@code done} completes when the
+     * change is in the WAL.
+     */
     record Become(ReplicaState state, CompletableFuture<ReplicaState> done) implements Command {}
 
     /** Requests the replica's FSM state after all earlier commands. */
     record GetState(CompletableFuture<ReplicaFsmState> response) implements Command {}
 
-    /** Logs that points of another replica were merged; {@code done} completes afterwards. */
+    /**
+     * Records in the WAL that another replica's points were merged into this one. {@code done}
+     * completes when the record is written.
+     */
     record Adopt(VersionVector versionVector, long latestHlt, CompletableFuture<Void> done)
         implements Command {}
 
@@ -95,8 +100,8 @@ final class ShardReplica
   /**
    * Creates the behavior of a replica.
    *
-   * @param mayRestartEmpty whether it may be empty although it has a WAL, because a transfer will
-   *     refill it before it serves
+   * @param mayRestartEmpty whether the replica may start even if its segments are missing; true if
+   *     a transfer will restore its data before it serves reads
    * @param onReplayFailed called if the WAL cannot be replayed; the actor must then be stopped
    */
   static Behavior<Command> create(
@@ -181,10 +186,13 @@ final class ShardReplica
         .build();
   }
 
-  /** Reports a failed first WAL replay to the host. Timeouts are left to the supervisor's retry. */
+  /**
+   * Reports to the parent actor that the initial WAL replay failed. A timeout is not reported,
+   * because the actor's supervisor retries the replay.
+   */
   private void onRecoveryFailed(Throwable why) {
     if (!logic.isLive() && !(why instanceof RecoveryTimedOut || why instanceof TimeoutException)) {
-      onReplayFailed.accept(Failures.cause(why));
+      onReplayFailed.accept(FutureExceptionUnwrapper.cause(why));
     }
   }
 

@@ -1,30 +1,33 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.model.UnloggedUpdate;
-import io.sampo.shard.port.DiskSpace;
+import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.port.FreeDiskSpaceProvider;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UpdateOperation;
-import io.sampo.storage.shard.LocalShardView;
+import io.sampo.storage.shard.LocalShardReader;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the next updates to log from the queue. A conditional update is first resolved against
- * all earlier operations, and blocks the queue meanwhile. A large update is logged in chunks, as
- * fast as the worker applies them. Updates that do not fit on the disk are rejected. Confined to
- * the replica's actor.
+ * Takes updates from the queue and forms the next batch for the WAL. A conditional update blocks
+ * the queue until all earlier operations are applied and its condition is evaluated. A large update
+ * is split into chunks, which are written only as fast as the engine applies them. Updates that do
+ * not fit on the disk are rejected. Only the replica's actor may use this class.
  */
 final class UpdateBatcher {
 
-  /** The concrete operation ({@code to}) for an update by filter, or the error ({@code why}). */
+  /**
+   * The result of evaluating an update's filter. On success, {@code to} is the equivalent operation
+   * on explicit point ids. On failure, {@code why} is the error.
+   */
   record Resolution(PendingUpdate update, @Nullable UpdateOperation to, @Nullable Throwable why) {}
 
   private final LocalReplica replica;
-  private final ApplyWorker worker;
-  private final DiskSpace space;
+  private final WalApplyWorker worker;
+  private final FreeDiskSpaceProvider space;
   private final Runnable wake;
   private final Consumer<Resolution> onResolution;
   private final UpdateChunkQueue chunks = new UpdateChunkQueue();
@@ -38,7 +41,10 @@ final class UpdateBatcher {
    *     thread
    */
   UpdateBatcher(
-      LocalReplica replica, DiskSpace space, Runnable wake, Consumer<Resolution> onResolution) {
+      LocalReplica replica,
+      FreeDiskSpaceProvider space,
+      Runnable wake,
+      Consumer<Resolution> onResolution) {
     this.replica = replica;
     this.worker = replica.worker();
     this.space = space;
@@ -50,7 +56,7 @@ final class UpdateBatcher {
     resolving = null;
   }
 
-  /** Returns the updates to log now, which may be none. */
+  /** Returns the next batch of updates to write to the WAL. The batch may be empty. */
   List<PendingUpdate> next() {
     if (resolving != null || (!chunks.isEmpty() && !worker.hasRoom(wake))) {
       return List.of();
@@ -61,7 +67,7 @@ final class UpdateBatcher {
     }
     var group = replica.queue().takeGroup();
     if (!group.isEmpty()
-        && group.getFirst().draft() instanceof UnloggedUpdate.Conditional(var resolve)) {
+        && group.getFirst().draft() instanceof ReplicaWriteRequest.Conditional(var resolve)) {
       resolve(group.getFirst(), resolve);
       return List.of();
     }
@@ -74,13 +80,13 @@ final class UpdateBatcher {
   }
 
   private void resolve(
-      PendingUpdate update, BiFunction<LocalShardView, Reservation, UpdateOperation> resolve) {
+      PendingUpdate update, BiFunction<LocalShardReader, Reservation, UpdateOperation> resolve) {
     resolving = update;
     worker.runAfterPending(
         () -> {
           try (var scratch = replica.backlog().openScratch()) {
-            var operation = worker.resolveHere(view -> resolve.apply(view, scratch));
-            long bytes = update.resolvedTo(new UnloggedUpdate.Resolved(operation)).heapBytes();
+            var operation = worker.readOnCallingThread(view -> resolve.apply(view, scratch));
+            long bytes = update.resolvedTo(new ReplicaWriteRequest.Resolved(operation)).heapBytes();
             replica.backlog().hold(replica.id().collection(), bytes, update.applied());
             onResolution.accept(new Resolution(update, operation, null));
           } catch (RuntimeException e) {
@@ -104,17 +110,20 @@ final class UpdateBatcher {
       resolution.update().fail(why == null ? new IllegalStateException("not resolved") : why);
       return next();
     }
-    var update = resolution.update().resolvedTo(new UnloggedUpdate.Resolved(resolution.to()));
+    var update = resolution.update().resolvedTo(new ReplicaWriteRequest.Resolved(resolution.to()));
     return withSpace(List.of(firstChunk(update)));
   }
 
-  /** Returns the group if it fits on the disk. Otherwise fails all its updates and returns none. */
+  /**
+   * Checks that there is disk space for a batch of updates. Returns the batch if so; otherwise
+   * fails every update and returns an empty list.
+   */
   private List<PendingUpdate> withSpace(List<PendingUpdate> group) {
     if (group.isEmpty()
         || space.availableBytes() >= group.stream().mapToLong(PendingUpdate::appliedBytes).sum()) {
       return group;
     }
-    if (group.stream().anyMatch(update -> update.draft() instanceof UnloggedUpdate.Copied)) {
+    if (group.stream().anyMatch(update -> update.draft() instanceof ReplicaWriteRequest.Copied)) {
       replica.reportMissedWrite();
     }
     var full = new Rejection.InsufficientStorage("no disk space is left to log the update");
@@ -134,7 +143,7 @@ final class UpdateBatcher {
     }
   }
 
-  /** Wakes the actor after a group is finished, if more updates are waiting. */
+  /** Notifies the replica's actor if more updates are queued. Called after each WAL batch. */
   void wakeIfPending() {
     if (replica.queue().hasMore() || !chunks.isEmpty()) {
       wake.run();

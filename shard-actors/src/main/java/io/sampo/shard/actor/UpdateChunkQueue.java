@@ -1,8 +1,8 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.model.UnloggedUpdate;
-import io.sampo.shard.port.RemoteWriteProgress;
-import io.sampo.shard.port.WriteProgress;
+import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.port.RemoteWriteCompletionFutures;
+import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.operation.OperationSplitter;
@@ -27,7 +27,7 @@ final class UpdateChunkQueue {
   /** Splits an oversized update and returns its first chunk. {@link #next} returns the rest. */
   PendingUpdate begin(PendingUpdate update, long maxBytes) {
     if (update.bytes() <= maxBytes
-        || !(update.draft() instanceof UnloggedUpdate.Resolved(var operation))) {
+        || !(update.draft() instanceof ReplicaWriteRequest.Resolved(var operation))) {
       return update;
     }
     var operations = OperationSplitter.of(operation, maxBytes);
@@ -39,7 +39,7 @@ final class UpdateChunkQueue {
       var before = chunks.isEmpty() ? null : chunks.getLast();
       chunks.add(
           PendingUpdate.of(
-              new UnloggedUpdate.Resolved(chunk),
+              new ReplicaWriteRequest.Resolved(chunk),
               update.await(),
               before == null
                   ? update.mayBegin()
@@ -92,13 +92,13 @@ final class UpdateChunkQueue {
    * Merges the per-chunk replication progress into one entry per remote replica. Replicas that were
    * not sent every chunk are omitted.
    */
-  private static List<RemoteWriteProgress> copies(List<PendingUpdate> chunks) {
+  private static List<RemoteWriteCompletionFutures> copies(List<PendingUpdate> chunks) {
     var sent =
         chunks.stream()
             .map(chunk -> chunk.copies().getNow(List.of()))
             .filter(copies -> !copies.isEmpty())
             .toList();
-    Map<PeerId, List<WriteProgress>> progress = new HashMap<>();
+    Map<PeerId, List<WriteCompletionFutures>> progress = new HashMap<>();
     for (var copies : sent) {
       for (var copy : copies) {
         progress.computeIfAbsent(copy.peer(), _ -> new ArrayList<>()).add(copy.progress());
@@ -108,16 +108,17 @@ final class UpdateChunkQueue {
     return progress.entrySet().stream()
         .map(
             entry ->
-                new RemoteWriteProgress(
+                new RemoteWriteCompletionFutures(
                     entry.getKey(),
-                    new WriteProgress(
-                        all(entry.getValue(), WriteProgress::logged),
-                        all(entry.getValue(), WriteProgress::applied))))
+                    new WriteCompletionFutures(
+                        all(entry.getValue(), WriteCompletionFutures::logged),
+                        all(entry.getValue(), WriteCompletionFutures::applied))))
         .toList();
   }
 
   private static CompletionStage<Long> all(
-      List<WriteProgress> chunks, Function<WriteProgress, CompletionStage<Long>> stage) {
+      List<WriteCompletionFutures> chunks,
+      Function<WriteCompletionFutures, CompletionStage<Long>> stage) {
     return all(chunks.stream().map(chunk -> stage.apply(chunk).toCompletableFuture()).toList());
   }
 

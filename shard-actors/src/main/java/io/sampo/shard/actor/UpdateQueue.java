@@ -1,15 +1,15 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.storage.model.Rejection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Bounded FIFO queue of updates waiting to be logged. Any thread adds; the replica's actor takes
- * groups, so that updates arriving during one WAL write form the next. An update that exceeds the
- * bounds fails immediately.
+ * A bounded FIFO queue of updates waiting to be written to the WAL. Any thread may add updates. The
+ * replica's actor removes them in batches, so all updates that arrive during one WAL write share
+ * the next write. If the queue is full, a new update fails immediately.
  */
 final class UpdateQueue {
   /**
@@ -53,14 +53,17 @@ final class UpdateQueue {
     return first;
   }
 
-  /** Takes the next group commit: one update by filter, or as many other updates as fit. */
+  /**
+   * Removes the next batch of updates for one WAL write. An update by filter forms its own batch;
+   * other updates are combined up to the size limit.
+   */
   synchronized List<PendingUpdate> takeGroup() {
     var group = new ArrayList<PendingUpdate>();
     long groupBytes = 0;
     while (!waiting.isEmpty()
         && group.size() < MAX_GROUP_UPDATES
         && (group.isEmpty() || groupBytes + waiting.getFirst().bytes() <= MAX_GROUP_BYTES)) {
-      boolean alone = waiting.getFirst().draft() instanceof UnloggedUpdate.Conditional;
+      boolean alone = waiting.getFirst().draft() instanceof ReplicaWriteRequest.Conditional;
       if (alone && !group.isEmpty()) {
         break;
       }
@@ -76,7 +79,10 @@ final class UpdateQueue {
     return group;
   }
 
-  /** Returns true if updates are waiting. The actor must then poll again without being woken. */
+  /**
+   * Returns true if updates are still queued. In that case the actor must poll again, because it
+   * will get no further notification.
+   */
   synchronized boolean hasMore() {
     signalled = !waiting.isEmpty();
     return signalled;

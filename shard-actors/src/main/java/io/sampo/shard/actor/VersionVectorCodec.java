@@ -14,14 +14,12 @@ import java.util.List;
 public final class VersionVectorCodec {
   private VersionVectorCodec() {}
 
-  /** Encodes the version vector into a new array. */
   public static byte[] write(VersionVector versionVector) {
     var buffer = ByteBuffer.allocate(size(versionVector)).order(ByteOrder.LITTLE_ENDIAN);
     put(buffer, versionVector);
     return buffer.array();
   }
 
-  /** Decodes the output of {@link #write}. */
   public static VersionVector read(byte[] bytes) {
     return read(ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN));
   }

@@ -5,13 +5,16 @@ import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
 import io.sampo.shard.port.RetainedWalReader;
-import io.sampo.storage.operation.OperationSize;
+import io.sampo.storage.operation.OperationSizeEstimator;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Reads from a replica's WAL the operations that another replica is missing. Blocks. */
 record WalDeltaReader(RetainedWalReader history) {
-  /** Reads the WAL operations missing from {@code known}: up to {@code maxBytes}, at least one. */
+  /**
+   * Reads the WAL operations that are not in the version vector {@code known}. Stops at {@code
+   * maxBytes}, but the first operation is returned even if it is larger.
+   */
   WalDelta missing(
       String persistenceId, ReplicaFsmState replica, VersionVector known, long maxBytes) {
     if (known.covers(replica.versionVector())) {
@@ -67,7 +70,7 @@ record WalDeltaReader(RetainedWalReader history) {
     }
 
     boolean take(OperationLogged taken) {
-      long size = OperationSize.estimateBytes(taken.update());
+      long size = OperationSizeEstimator.estimateBytes(taken.update());
       if (!operations.isEmpty() && bytes + size > maxBytes) {
         full = true;
         return false;

@@ -4,7 +4,7 @@ import io.sampo.shard.core.HlcPhysicalClock;
 import io.sampo.shard.core.ReplicaStateMachine;
 import io.sampo.shard.model.ReplicaCommand;
 import io.sampo.shard.model.ReplicaFsmState;
-import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.VersionVector.Clock;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.UpdateOperation;
@@ -12,19 +12,20 @@ import java.time.InstantSource;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Assigns stamps (origin, counter and hybrid logical timestamp) to the operations that originate at
- * one replica. Each run of the replica has its own clock number. Confined to the replica's actor.
+ * Assigns a version stamp to each write that originates at this replica. A stamp consists of a
+ * writer id, a sequence number and a hybrid logical timestamp. The writer id (clock id) changes
+ * whenever the replica restarts. Only the replica's actor may use this class.
  */
 final class WriteTimestampAssigner {
   /**
    * The time from which clock ids are counted: 2026-01-01. At each start, a replica derives a new
    * clock id from the current time to identify its writes.
    */
-  private static final long CLOCKS_BEGIN_MILLIS = 1_767_225_600_000L;
+  private static final long CLOCK_ID_EPOCH_MILLIS = 1_767_225_600_000L;
 
   /**
-   * The interval at which time-based clock ids increase by one. It is shorter than any restart, yet
-   * long enough for the ids to last 17 years.
+   * The resolution of the time-based writer ids (clock ids) that a replica picks at startup. Any
+   * restart takes longer than this, so ids do not repeat. The id range lasts 17 years.
    */
   private static final long CLOCK_STEP_MILLIS = 256;
 
@@ -34,7 +35,10 @@ final class WriteTimestampAssigner {
   private final HlcPhysicalClock shardTime = new HlcPhysicalClock();
   private Clock clock;
 
-  /** Creates a clock; {@code next} returns an unused clock id that is at least its argument. */
+  /**
+   * Creates the assigner. Given a minimum, {@code next} returns an unused writer id (clock id) that
+   * is at least that large.
+   */
   WriteTimestampAssigner(PeerId self, InstantSource time, IntUnaryOperator next) {
     this.self = self;
     this.time = time;
@@ -43,32 +47,36 @@ final class WriteTimestampAssigner {
   }
 
   /**
-   * Picks a clock id that no earlier run of the replica has used. The id is derived from the time,
-   * because a run that crashed may have left no trace in the WAL.
+   * Picks a new writer id (clock id) when the replica starts. The id is derived from the current
+   * time, because the WAL may not record the id that was in use before a crash.
    */
   void begin(ReplicaFsmState state) {
-    long now = time.millis() - CLOCKS_BEGIN_MILLIS;
+    long now = time.millis() - CLOCK_ID_EPOCH_MILLIS;
     int byTime = Math.clamp(now / CLOCK_STEP_MILLIS, 1, Integer.MAX_VALUE / 2);
     int used = state.versionVector().lastClock(self);
     clock = new Clock(self, next.applyAsInt(Math.max(used + 1, byTime)));
   }
 
-  /** Turns an update into a WAL append command, and timestamps it unless its leader already has. */
-  ReplicaCommand.Append take(ReplicaFsmState state, UnloggedUpdate draft) {
+  /**
+   * Converts an update to a WAL append command. A new update gets a timestamp here; a replicated
+   * update keeps the timestamp that its leader assigned.
+   */
+  ReplicaCommand.Append take(ReplicaFsmState state, ReplicaWriteRequest draft) {
     long now = shardTime.forWrites(state.latestHlt(), time.millis());
     return switch (draft) {
-      case UnloggedUpdate.Resolved(var update) ->
+      case ReplicaWriteRequest.Resolved(var update) ->
           new ReplicaCommand.Append(
               ReplicaStateMachine.stamp(state, clock, now),
               update,
               // Point merges come from transfers, so they are accepted in every replica state.
               update instanceof UpdateOperation.MergePoints);
-      case UnloggedUpdate.Copied(var stamp, var update) ->
+      case ReplicaWriteRequest.Copied(var stamp, var update) ->
           new ReplicaCommand.Append(stamp, update, true);
-      case UnloggedUpdate.Local(var update) ->
+      case ReplicaWriteRequest.Local(var update) ->
           new ReplicaCommand.Append(
               ReplicaStateMachine.localStamp(state, clock, now), update, true);
-      case UnloggedUpdate.Conditional _ -> throw new IllegalStateException("it was not resolved");
+      case ReplicaWriteRequest.Conditional _ ->
+          throw new IllegalStateException("it was not resolved");
     };
   }
 }

@@ -14,8 +14,9 @@ import java.time.Duration;
  */
 public final class HlcPhysicalClock {
   /**
-   * The step size of the offset that moves the clock past timestamps from the future. It is about
-   * 8.7 years, which is longer than any shard stays idle. The timestamp range holds 500 such steps.
+   * When a shard holds a timestamp from the far future, its clock is moved ahead by a multiple of
+   * this step. The step is about 8.7 years, longer than any shard stays idle, and the timestamp
+   * range has room for 500 steps.
    */
   static final long ERA_MILLIS = 1L << 38;
 
@@ -28,7 +29,10 @@ public final class HlcPhysicalClock {
    */
   static final Duration MIN_ERA_AGE = Duration.ofMinutes(1);
 
-  /** How long writes stamped before the clock offset increased may still be in flight. */
+  /**
+   * The grace period after the hybrid logical clock jumps forward. Writes with timestamps from
+   * before the jump may still arrive during this period.
+   */
   static final Duration SETTLING = Duration.ofMinutes(10);
 
   private static final int COUNTER_BITS = 16;
@@ -38,7 +42,10 @@ public final class HlcPhysicalClock {
   private long settledShiftMillis;
   private long raisedAtMillis;
 
-  /** Returns the offset that lifts the clock above a timestamp from the future; normally 0. */
+  /**
+   * Returns the offset to add to the wall clock so that new timestamps exceed {@code latestHlt}.
+   * The offset is 0 unless that timestamp is far in the future.
+   */
   public static long shiftMillis(long latestHlt, long nowMillis) {
     long aheadMillis = (latestHlt >> COUNTER_BITS) - nowMillis - TOLERANCE.toMillis();
     if (aheadMillis <= 0) {
@@ -49,7 +56,8 @@ public final class HlcPhysicalClock {
   }
 
   /**
-   * Returns the wall time for a new timestamp, moved past {@code latestHlt} if that is far ahead.
+   * Returns the physical time for a new write's timestamp. This is the wall clock time, plus an
+   * offset if {@code latestHlt} is far in the future.
    */
   public long forWrites(long latestHlt, long nowMillis) {
     follow(latestHlt, nowMillis);
@@ -57,8 +65,8 @@ public final class HlcPhysicalClock {
   }
 
   /**
-   * Returns the current time for tombstone expiry. An increase of the clock offset affects this
-   * time only after a delay, so that in-flight writes can still arrive.
+   * Returns the current time for deciding which tombstones have expired. When the shard's clock
+   * jumps ahead, this time follows only after a delay, so that in-flight writes can still arrive.
    */
   public long forTombstones(long latestHlt, long nowMillis) {
     follow(latestHlt, nowMillis);

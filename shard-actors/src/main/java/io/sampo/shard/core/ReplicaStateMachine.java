@@ -33,7 +33,10 @@ import java.util.List;
  * </table>
  */
 public final class ReplicaStateMachine {
-  /** Milliseconds in the upper 48 bits of a hybrid-logical timestamp, a counter in the lower 16. */
+  /**
+   * The width of the logical counter in a hybrid logical timestamp. The upper 48 bits hold the time
+   * in milliseconds.
+   */
   private static final int COUNTER_BITS = 16;
 
   private ReplicaStateMachine() {}
@@ -90,7 +93,10 @@ public final class ReplicaStateMachine {
         .reduce(stamp.hlt(), Math::max);
   }
 
-  /** Applies an event. Events that the flushed state already includes are skipped. */
+  /**
+   * Returns the replica's state after an event. An event is ignored if the state already includes
+   * it, which happens during WAL replay.
+   */
   public static ReplicaFsmState evolve(ReplicaFsmState replica, ReplicaEvent event) {
     if (event.operation() <= replica.lastOperation()) {
       return replica;

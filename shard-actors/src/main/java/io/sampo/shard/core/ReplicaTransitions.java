@@ -35,7 +35,10 @@ public final class ReplicaTransitions {
 
   private ReplicaTransitions() {}
 
-  /** Whether a replica may go from one state to the other. It may always keep its state. */
+  /**
+   * Returns true if a replica may change from state {@code from} to state {@code to}. Staying in
+   * the same state is always allowed.
+   */
   public static boolean allows(ReplicaState from, ReplicaState to) {
     return from == to
         || FROM_ANY.contains(to)

@@ -1,6 +1,6 @@
 /**
- * The state machine and replication rules of a replica, as pure functions. Must not know actors,
- * files or time.
+ * The state machine and replication rules of a replica, as pure functions. Must not depend on
+ * actors, files or time.
  */
 @NullMarked
 package io.sampo.shard.core;

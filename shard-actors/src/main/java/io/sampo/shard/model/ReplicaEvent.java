@@ -10,20 +10,23 @@ import io.sampo.storage.model.UpdateOperation;
 public sealed interface ReplicaEvent {
   long operation();
 
-  /** An operation was logged. It is applied afterwards. */
+  /** An update was appended to the WAL. It is applied to the storage engine afterwards. */
   record OperationLogged(long operation, Stamp stamp, UpdateOperation update)
       implements ReplicaEvent {}
 
-  /** The replica changed to a committed state. */
+  /** The replica's state changed, following a decision that Raft committed. */
   record StateChanged(long operation, ReplicaState from, ReplicaState to) implements ReplicaEvent {}
 
   /**
-   * The replica's data was deleted, and it continues empty with the next sequence number. Other
-   * replicas retain its operations. This is the only event that may skip numbers.
+   * The replica's data was deleted, and the replica restarted empty. Its earlier operations survive
+   * on other replicas. This is the only event that may follow a gap in the WAL sequence numbers.
    */
   record RestartedEmpty(long operation) implements ReplicaEvent {}
 
-  /** The points of another replica were merged, so this replica now covers its version vector. */
+  /**
+   * All points of another replica were merged into this one. This replica now has every operation
+   * in {@code versionVector}.
+   */
   record Adopted(long operation, VersionVector versionVector, long latestHlt)
       implements ReplicaEvent {}
 }

@@ -1,12 +1,12 @@
 package io.sampo.shard.model;
 
 /**
- * The state of one replica's FSM.
+ * The state of one replica's state machine.
  *
- * @param versionVector the stamped operations that it has
- * @param latestHlt the largest hybrid logical timestamp that it has seen; new ones must be larger
- * @param lastOperation sequence number of its last event
- * @param coverage where in its WAL the operations start that other replicas may be missing
+ * @param versionVector identifies the replicated operations that the replica has
+ * @param latestHlt the largest hybrid logical timestamp seen so far; new ones must be larger
+ * @param lastOperation the sequence number of the last WAL event
+ * @param coverage an index that finds the WAL position from which another replica can catch up
  */
 public record ReplicaFsmState(
     ReplicaState state,
@@ -33,12 +33,18 @@ public record ReplicaFsmState(
         VersionToWalOffsetIndex.NONE.emptied(lastOperation).merged(other.versionVector));
   }
 
-  /** Returns the state after an event that changes the replica state. */
+  /**
+   * Returns a copy in which the replica state is {@code next} and the last WAL sequence number is
+   * {@code operation}.
+   */
   public ReplicaFsmState after(long operation, ReplicaState next) {
     return new ReplicaFsmState(next, versionVector, latestHlt, operation, coverage);
   }
 
-  /** Returns the state after event number {@code operation}, with version vector {@code now}. */
+  /**
+   * Returns a copy that is advanced to WAL sequence number {@code operation} and has the version
+   * vector {@code now}.
+   */
   public ReplicaFsmState after(
       long operation, VersionVector now, long hlt, VersionToWalOffsetIndex covered) {
     return new ReplicaFsmState(

@@ -1,8 +1,8 @@
 package io.sampo.shard.model;
 
 /**
- * The state of a replica in the cluster metadata, with Qdrant's names. Each predicate lists every
- * state, so that a new state has to be classified.
+ * The state of a replica in the cluster metadata. The names match Qdrant's. The methods switch over
+ * all states without a default, so adding a state forces an update of each method.
  */
 public enum ReplicaState {
   ACTIVE("Active", 1),
@@ -15,7 +15,10 @@ public enum ReplicaState {
   LISTENER("Listener", 8),
   /** An in-sync replica of a new shard that receives migrating points. It serves no reads. */
   RESHARDING("Resharding", 9),
-  /** An in-sync replica that receives the points of a shard being removed. It serves reads. */
+  /**
+   * An in-sync replica that receives points from another shard, which resharding is removing. The
+   * replica keeps serving reads.
+   */
   RESHARDING_SCALE_DOWN("ReshardingScaleDown", 10),
   ACTIVE_READ("ActiveRead", 11);
 
@@ -69,7 +72,9 @@ public enum ReplicaState {
     };
   }
 
-  /** Returns whether a replica in this state accepts all writes or only forced ones. */
+  /**
+   * Returns whether this state accepts all writes, or only forced ones (replication and repair).
+   */
   public Acceptance accepts() {
     return switch (this) {
       case ACTIVE,
@@ -118,16 +123,16 @@ public enum ReplicaState {
   }
 
   /**
-   * Whether the states are equal, or both in sync. Resharding switches replicas between in-sync
-   * states without repairing them, so a replica that failed a write still counts as failed after
-   * such a switch.
+   * Returns true if the two states are equal, or if both are in-sync states. Resharding moves
+   * replicas between in-sync states without repairing them, so such a change must not clear a
+   * recorded write failure.
    */
   public boolean isEquivalentTo(ReplicaState other) {
     return this == other || (isActive() && other.isActive());
   }
 
   /** Whether the replica may lead writes, and counts towards the write consistency factor. */
-  public boolean isUpdateTruth() {
+  public boolean mayLeadWrites() {
     return switch (this) {
       case ACTIVE, RESHARDING, RESHARDING_SCALE_DOWN, ACTIVE_READ -> true;
       case DEAD, INITIALIZING, PARTIAL, RECOVERY, PARTIAL_SNAPSHOT, MANUAL_RECOVERY, LISTENER ->
@@ -148,8 +153,8 @@ public enum ReplicaState {
     };
   }
 
-  /** Whether a transfer is filling the replica. */
-  public boolean isTransferLike() {
+  /** Returns true if a replica in this state is receiving data from a shard transfer. */
+  public boolean isReceivingTransfer() {
     return switch (this) {
       case PARTIAL, RECOVERY, PARTIAL_SNAPSHOT, MANUAL_RECOVERY, ACTIVE_READ -> true;
       case ACTIVE, DEAD, INITIALIZING, LISTENER, RESHARDING, RESHARDING_SCALE_DOWN -> false;

@@ -25,7 +25,7 @@ public record ReplicatedWriteResult(
     }
   }
 
-  /** Returns the peers of {@link #deactivate}. */
+  /** Returns the peers whose replicas missed the write and must be deactivated. */
   public List<PeerId> failed() {
     return deactivate.stream().map(WriteOutcome::peer).toList();
   }

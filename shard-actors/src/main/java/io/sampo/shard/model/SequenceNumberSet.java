@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An immutable set of the sequence numbers (ticks) that one writer gave its operations: a
- * contiguous prefix from 1, plus later ranges.
+ * An immutable set of one writer's sequence numbers (ticks). It is stored as a contiguous range
+ * that starts at 1, plus any ranges after the first gap.
  *
  * @param upTo the last number before the first gap, or 0
  * @param beyond ranges after the first gap, ascending and not adjacent to each other or to {@code
@@ -47,12 +47,10 @@ public record SequenceNumberSet(long upTo, List<Run> beyond) {
     return false;
   }
 
-  /** Returns this set with the sequence number added. */
   public SequenceNumberSet with(long tick) {
     return tick == upTo + 1 && beyond.isEmpty() ? upTo(tick) : with(new Run(tick, tick));
   }
 
-  /** Returns the union of both sets. */
   public SequenceNumberSet with(SequenceNumberSet other) {
     var all = other.upTo > 0 ? with(new Run(1, other.upTo)) : this;
     for (var run : other.beyond) {

@@ -18,8 +18,11 @@ public record VersionToWalOffsetIndex(List<Checkpoint> marks, VersionVector merg
    */
   private static final long STEP = 256;
 
-  /** Spacing of old checkpoints: the gap between two is at most 1/8 of their age in events. */
-  private static final long PER_AGE = 8;
+  /**
+   * Limits the gaps in the WAL position index: an entry that is n events old is at most n / 8
+   * events from the next entry.
+   */
+  private static final long CHECKPOINT_SPACING_DIVISOR = 8;
 
   public static final VersionToWalOffsetIndex NONE =
       new VersionToWalOffsetIndex(
@@ -35,7 +38,10 @@ public record VersionToWalOffsetIndex(List<Checkpoint> marks, VersionVector merg
     }
   }
 
-  /** Returns the index after an event, with a new checkpoint if one is due. */
+  /**
+   * Returns the WAL position index after {@code operation} was logged. Periodically adds an entry
+   * and thins out older ones.
+   */
   public VersionToWalOffsetIndex after(long operation, VersionVector versionVector) {
     if (operation % STEP != 0) {
       return this;
@@ -44,7 +50,8 @@ public record VersionToWalOffsetIndex(List<Checkpoint> marks, VersionVector merg
     for (int at = 0; at < marks.size(); at++) {
       long next = at + 1 < marks.size() ? marks.get(at + 1).operation() : operation;
       long before = kept.isEmpty() ? 0 : kept.getLast().operation();
-      boolean needed = next - before > (operation - marks.get(at).operation()) / PER_AGE;
+      boolean needed =
+          next - before > (operation - marks.get(at).operation()) / CHECKPOINT_SPACING_DIVISOR;
       if (kept.isEmpty() || needed) {
         kept.add(marks.get(at));
       }
@@ -54,22 +61,23 @@ public record VersionToWalOffsetIndex(List<Checkpoint> marks, VersionVector merg
   }
 
   /**
-   * Returns a copy of this index that marks the given operations as absent from the WAL. Their
-   * effects arrived in points copied from another replica.
+   * Returns a copy of this index that marks the given operations as unavailable in the WAL. The
+   * replica received them only indirectly, by copying points from another replica.
    */
   public VersionToWalOffsetIndex merged(VersionVector more) {
     return new VersionToWalOffsetIndex(marks, merged.with(more));
   }
 
-  /** Returns the index after an event emptied the shard, invalidating all earlier checkpoints. */
+  /** Returns a new WAL position index that starts at {@code operation}, which emptied the shard. */
   public VersionToWalOffsetIndex emptied(long operation) {
     return new VersionToWalOffsetIndex(
         List.of(new Checkpoint(operation, VersionVector.NONE)), VersionVector.NONE);
   }
 
   /**
-   * Returns the WAL position from which a replica with version vector {@code known} can catch up
-   * (exclusive), or -1 if this WAL may lack some of its missing operations.
+   * Returns the WAL sequence number after which a replica with version vector {@code known} must
+   * start reading to catch up. Returns -1 if this WAL may not contain all the operations that the
+   * replica needs.
    *
    * @param firstKept the oldest event that can still be read
    */

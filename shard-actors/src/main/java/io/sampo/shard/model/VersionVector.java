@@ -16,9 +16,9 @@ public record VersionVector(Map<Clock, SequenceNumberSet> clocks) {
   public static final VersionVector NONE = new VersionVector(Map.of());
 
   /**
-   * Identifies one run of a replica as a writer, like a Kafka producer epoch. A replica takes a new
-   * id at each start. Otherwise it could reuse sequence numbers, because writes just before a crash
-   * may have reached other replicas but not its own WAL.
+   * A writer id, which a replica changes at each start, like a Kafka producer epoch. A new id
+   * prevents the reuse of sequence numbers after a crash: the last writes may have reached other
+   * replicas but not the writer's own WAL.
    */
   public record Clock(PeerId peer, int number) {
     static Clock of(Stamp stamp) {
@@ -37,12 +37,11 @@ public record VersionVector(Map<Clock, SequenceNumberSet> clocks) {
     return !stamp.isLocal() && of(Clock.of(stamp)).has(stamp.tick());
   }
 
-  /** Returns the sequence numbers of the operations received from one writer's clock. */
+  /** Returns the sequence numbers of the operations received from the given writer. */
   public SequenceNumberSet of(Clock clock) {
     return clocks.getOrDefault(clock, SequenceNumberSet.NONE);
   }
 
-  /** Returns this vector with the operation added. */
   public VersionVector with(Stamp stamp) {
     if (stamp.isLocal()) {
       return this;
@@ -57,7 +56,6 @@ public record VersionVector(Map<Clock, SequenceNumberSet> clocks) {
     return new VersionVector(changed);
   }
 
-  /** Returns the union of both vectors. */
   public VersionVector with(VersionVector other) {
     if (covers(other)) {
       return this;
@@ -73,7 +71,10 @@ public record VersionVector(Map<Clock, SequenceNumberSet> clocks) {
         .allMatch(entry -> of(entry.getKey()).covers(entry.getValue()));
   }
 
-  /** Returns the highest id among the peer's logical clocks (one per restart), or 0 if none. */
+  /**
+   * Returns the peer's highest writer id (clock id) in this vector, or 0 if there is none. A peer's
+   * replica takes a new id at each restart.
+   */
   public int lastClock(PeerId peer) {
     return clocks.keySet().stream()
         .filter(clock -> clock.peer().equals(peer))

@@ -5,7 +5,10 @@ import java.util.List;
 
 /** A replica's response to another replica that requests its missing operations. */
 public sealed interface WalDelta {
-  /** Operations in WAL order; {@code more} is true if the size limit cut off further ones. */
+  /**
+   * The missing operations, in WAL order. {@code more} is true if further operations did not fit
+   * into the response.
+   */
   record Operations(List<OperationLogged> operations, boolean more) implements WalDelta {
     public Operations {
       operations = List.copyOf(operations);

@@ -4,7 +4,6 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateResult;
 
-/** The outcome of a write at one replica. */
 public sealed interface WriteOutcome {
   PeerId peer();
 
@@ -17,6 +16,9 @@ public sealed interface WriteOutcome {
   /** The write failed, and the replica may or may not have logged it. */
   record Failed(PeerId peer, Rejection why) implements WriteOutcome {}
 
-  /** The peer rejected the write because it knows that the write's leader was deactivated. */
+  /**
+   * The peer rejected the write, because the replica that sent it has been deactivated and may not
+   * act as leader.
+   */
   record Outdated(PeerId peer, Rejection why) implements WriteOutcome {}
 }

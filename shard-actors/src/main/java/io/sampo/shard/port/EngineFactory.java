@@ -9,8 +9,8 @@ import java.util.function.BinaryOperator;
 /** Opens and deletes shard data. Methods block, and fail with {@code StorageException}. */
 public interface EngineFactory {
   /**
-   * Makes sure that the folder holds no data of another collection. Called before a replica's
-   * folder is opened or removed.
+   * Marks a shard folder as owned by the collection, and ensures that it holds no data of another
+   * collection. Called before the folder is opened or removed.
    */
   default void claim(Path folder, UUID collection) {}
 

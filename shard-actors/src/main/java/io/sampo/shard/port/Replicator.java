@@ -6,9 +6,10 @@ import java.util.List;
 
 /** Sends new operations to the other replicas of their shard. */
 public interface Replicator {
-  /** For a standalone node, which has no other replicas. */
+  /** A replicator that sends nothing. Used on a standalone node, which has no other replicas. */
   Replicator NONE =
-      (_, operations, _) -> operations.stream().map(_ -> List.<RemoteWriteProgress>of()).toList();
+      (_, operations, _) ->
+          operations.stream().map(_ -> List.<RemoteWriteCompletionFutures>of()).toList();
 
   /**
    * Sends the operations to every replica that receives writes, in parallel with the local WAL
@@ -17,6 +18,6 @@ public interface Replicator {
    * @param await whether a client waits until they are applied
    * @return for each operation, its progress at each replica
    */
-  List<List<RemoteWriteProgress>> send(
+  List<List<RemoteWriteCompletionFutures>> send(
       ReplicaId replica, List<OperationLogged> operations, boolean await);
 }

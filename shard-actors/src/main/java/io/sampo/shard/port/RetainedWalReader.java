@@ -4,8 +4,8 @@ import io.sampo.shard.model.ReplicaEvent;
 import java.util.function.Predicate;
 
 /**
- * The readable part of a replica's WAL. It reaches further back than a restart needs, so that
- * lagging replicas can catch up from it. Thread-safe; calls block.
+ * Reads past events from a replica's WAL. The WAL retains some events after they are flushed, so
+ * that lagging replicas can catch up. Thread-safe; calls block.
  */
 public interface RetainedWalReader {
   /**

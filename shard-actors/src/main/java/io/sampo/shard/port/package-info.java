@@ -1,4 +1,4 @@
-/** Interfaces for the services that a replica's actor needs. Must not know implementations. */
+/** Interfaces for the services that a replica's actor needs. Must not depend on implementations. */
 @NullMarked
 package io.sampo.shard.port;
 

@@ -18,8 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects replicas that missed operations without a reported failure, for example when a leader
- * died while replicating a write. Every Active or Listener replica must have the operations that
- * the local one had a few seconds ago; one that does not is told to catch up. Thread-safe.
+ * died while replicating a write. It compares each Active or Listener replica with the local
+ * replica's version vector from a few seconds ago, and tells lagging replicas to catch up.
+ * Thread-safe.
  */
 public final class AntiEntropy {
   private static final Logger LOG = LoggerFactory.getLogger(AntiEntropy.class);
@@ -67,7 +68,6 @@ public final class AntiEntropy {
     this.executor = executor;
   }
 
-  /** Starts the periodic check. */
   public void start() {
     scheduler.repeat(PERIOD, executor, this::check);
   }
@@ -102,7 +102,7 @@ public final class AntiEntropy {
         .thenAccept(now -> compare(id, now, others))
         .exceptionally(
             failure -> {
-              LOG.debug("replica of {} cannot be audited: {}", id, failure.toString());
+              LOG.debug("Anti-entropy check of {} failed: {}", id, failure.toString());
               return null;
             });
   }

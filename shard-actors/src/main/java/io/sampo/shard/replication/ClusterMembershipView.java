@@ -35,7 +35,10 @@ public interface ClusterMembershipView {
   /** Returns the current time on this peer's clock. */
   Instant now();
 
-  /** Clamps a local clock reading to the other peers' clocks, for use in write timestamps. */
+  /**
+   * Returns the time to use in write timestamps. This is the local time, corrected if it is too far
+   * from the other peers' clocks.
+   */
   default Instant bounded(Instant local) {
     return local;
   }
@@ -45,16 +48,22 @@ public interface ClusterMembershipView {
     return Map.of();
   }
 
-  /** Returns true if that peer's clock is estimated to have passed the instant. */
+  /** Returns true if the clock of peer {@code onClockOf} is estimated to be past {@code moment}. */
   boolean hasPassed(Instant moment, PeerId onClockOf);
 
   /** Returns true if a quorum of voters has sent recent heartbeats. */
   boolean hasQuorum();
 
-  /** Returns true if this peer would receive any metadata change that the cluster commits. */
-  boolean isInformed();
+  /**
+   * Returns true if this peer is currently receiving Raft updates, and so will learn of new
+   * metadata changes.
+   */
+  boolean receivesMetadataUpdates();
 
-  /** Returns true if this peer reaches a quorum and no peer has newer metadata; false at start. */
+  /**
+   * Returns true if this peer can reach a quorum and no other peer has newer metadata. Returns
+   * false right after startup.
+   */
   boolean isUpToDate();
 
   /**
@@ -71,7 +80,7 @@ public interface ClusterMembershipView {
    */
   boolean isRemoved();
 
-  /** Returns the view of a standalone node. */
+  /** Returns the implementation for a standalone node, which is its cluster's only member. */
   static ClusterMembershipView alone(PeerId self) {
     return new ClusterMembershipView() {
       @Override
@@ -105,7 +114,7 @@ public interface ClusterMembershipView {
       }
 
       @Override
-      public boolean isInformed() {
+      public boolean receivesMetadataUpdates() {
         return true;
       }
 

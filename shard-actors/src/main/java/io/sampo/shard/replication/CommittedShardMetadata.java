@@ -14,7 +14,7 @@ import java.util.Set;
  * @param indexes payload indexes by path
  * @param movesPoints whether points of its collection are migrating between shards
  * @param transfers ids of the running transfers to its replicas
- * @param copiedAnew peers whose replicas those transfers replace with a full copy
+ * @param fullCopyTargets peers whose replicas those transfers replace with a full copy
  */
 public record CommittedShardMetadata(
     Map<PeerId, ReplicaState> replicas,
@@ -22,4 +22,4 @@ public record CommittedShardMetadata(
     Map<String, FieldSchema> indexes,
     boolean movesPoints,
     Set<Long> transfers,
-    Set<PeerId> copiedAnew) {}
+    Set<PeerId> fullCopyTargets) {}

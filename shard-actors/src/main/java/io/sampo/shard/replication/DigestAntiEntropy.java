@@ -3,7 +3,7 @@ package io.sampo.shard.replication;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.digest.Digest;
@@ -12,7 +12,7 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects replicas whose contents differ although they have the same operations, which {@link
  * AntiEntropy} cannot see. For each shard, the Active replica with the lowest peer id compares
- * digests with the others when its {@link DigestSchedule} is due. Differing points are merged on
- * both sides by last-write-wins. One comparison runs at a time.
+ * digests with the others when its {@link DigestComparisonSchedule} is due. Differing points are
+ * merged on both sides by last-write-wins. One comparison runs at a time.
  */
 public final class DigestAntiEntropy {
   private static final Logger LOG = LoggerFactory.getLogger(DigestAntiEntropy.class);
@@ -39,7 +39,10 @@ public final class DigestAntiEntropy {
   /** Delay before a difference is checked again, so that in-flight writes can arrive. */
   private static final Duration RECHECK_DELAY = Duration.ofSeconds(2);
 
-  /** Throttle: after a digest scan, the next one waits this multiple of the scan's duration. */
+  /**
+   * Limits the CPU use of replica comparisons. After a digest scan, the pause before the next scan
+   * is this many times the scan's duration.
+   */
   private static final int THROTTLE_FACTOR = 20;
 
   private static final Duration DIGEST_TIMEOUT = Duration.ofMinutes(10);
@@ -48,7 +51,7 @@ public final class DigestAntiEntropy {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
   private final Dependencies dependencies;
-  private final Map<ReplicaId, DigestSchedule> schedules = new HashMap<>();
+  private final Map<ReplicaId, DigestComparisonSchedule> schedules = new HashMap<>();
 
   /**
    * The most recently repaired difference of each pair of replicas. Used to avoid repeating a
@@ -60,7 +63,6 @@ public final class DigestAntiEntropy {
 
   private record Pair(ReplicaId replica, PeerId other) {}
 
-  /** Fetches the digests of remote replicas. */
   @FunctionalInterface
   public interface Digests {
     /** Returns the content digest of that peer's replica. */
@@ -92,7 +94,6 @@ public final class DigestAntiEntropy {
     this.throttledUntilNanos = nanos();
   }
 
-  /** Starts the periodic check. */
   public void start() {
     dependencies
         .scheduler()
@@ -134,8 +135,8 @@ public final class DigestAntiEntropy {
     return done;
   }
 
-  private DigestSchedule schedule(ReplicaId id) {
-    return schedules.computeIfAbsent(id, _ -> new DigestSchedule(nanos()));
+  private DigestComparisonSchedule schedule(ReplicaId id) {
+    return schedules.computeIfAbsent(id, _ -> new DigestComparisonSchedule(nanos()));
   }
 
   private long nanos() {
@@ -213,7 +214,10 @@ public final class DigestAntiEntropy {
       this.peer = peer;
     }
 
-    /** Compares the replicas, repairs lasting differences, and returns true if they were equal. */
+    /**
+     * Compares the two replicas, and returns true if they are equal. Differences are repaired if a
+     * second comparison confirms them.
+     */
     CompletionStage<Boolean> run() {
       return digests()
           .thenCompose(
@@ -234,15 +238,16 @@ public final class DigestAntiEntropy {
       var own =
           replica
               .data()
-              .readSync(new ShardRead.ComputeDigest(), Deadline.in("Digest", DIGEST_TIMEOUT));
+              .readSync(
+                  new ShardReadRequest.ComputeDigest(), Deadline.in("Digest", DIGEST_TIMEOUT));
       long end = nanos();
       throttledUntilNanos = end + (end - begin) * THROTTLE_FACTOR;
       return theirs.thenApply(other -> new DigestPair(own, other));
     }
 
     /**
-     * Compares again after in-flight writes have had time to arrive. If operations are still
-     * missing then, {@link AntiEntropy} handles them.
+     * Compares the replicas a second time, after a delay that lets in-flight writes arrive. A
+     * replica that still lacks operations is left for {@link AntiEntropy} to repair.
      */
     private CompletionStage<Void> again(DigestPair first) {
       var paused = new CompletableFuture<Void>();
@@ -268,7 +273,7 @@ public final class DigestAntiEntropy {
       if (fresh.isNone()) {
         return DONE;
       }
-      LOG.warn("replicas of {} here and on peer {} differ; their points are joined", id, peer);
+      LOG.warn("replicas of {} here and on peer {} differ; merging their points", id, peer);
       dependencies.listener().differs(id, peer);
       return join(fresh).thenRun(() -> joined.put(pair, found));
     }
@@ -283,8 +288,8 @@ public final class DigestAntiEntropy {
     }
 
     /**
-     * Replicates both sides' versions of the differing points, so that the latest write of each
-     * value wins. Different values with the same stamp cannot be reconciled.
+     * Repairs the differing points by merging both replicas' versions, using last-write-wins. Two
+     * different values with the same version stamp cannot be repaired.
      */
     private CompletionStage<Void> join(DigestDifference found) {
       return share(this::own, null, found).thenCompose(_ -> share(this::remotePage, null, found));
@@ -296,7 +301,7 @@ public final class DigestAntiEntropy {
               replica
                   .data()
                   .readSync(
-                      new ShardRead.ReadPointStates(after, PAGE),
+                      new ShardReadRequest.ReadPointStates(after, PAGE),
                       Deadline.in("Transfer", PAGE_TIMEOUT)),
           dependencies.executor());
     }
@@ -324,7 +329,8 @@ public final class DigestAntiEntropy {
       return touched.isEmpty()
           ? DONE
           : replica
-              .submit(new UnloggedUpdate.Resolved(new UpdateOperation.MergePoints(touched)), true)
+              .submit(
+                  new ReplicaWriteRequest.Resolved(new UpdateOperation.MergePoints(touched)), true)
               .here()
               .applied();
     }

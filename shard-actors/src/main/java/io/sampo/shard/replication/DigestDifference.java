@@ -6,13 +6,17 @@ import io.sampo.storage.model.PointId;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The difference of two replicas' hash sums, for each digest bucket in which they differ. */
+/**
+ * Describes where two replicas' contents differ. A digest splits the points into buckets and sums
+ * their hashes per bucket. This record maps each mismatched bucket to the difference between the
+ * two sums.
+ */
 record DigestDifference(Map<Integer, Long> gaps) {
   static final DigestDifference NONE = new DigestDifference(Map.of());
 
   /**
-   * Returns the buckets that differ by the same amount in both comparisons. In-flight writes also
-   * make sums differ, but not by the same amount twice.
+   * Compares two replicas' digests taken at two different times, and returns the buckets whose
+   * mismatch has not changed. This filters out temporary mismatches caused by in-flight writes.
    */
   static DigestDifference lasting(Digest own, Digest other, Digest ownLater, Digest otherLater) {
     var gaps = new HashMap<Integer, Long>();
@@ -37,7 +41,7 @@ record DigestDifference(Map<Integer, Long> gaps) {
     return gaps.isEmpty();
   }
 
-  /** Returns true if the point is in a differing bucket. */
+  /** Returns true if the point hashes to a digest bucket in which the replicas differ. */
   boolean touches(PointId id) {
     return gaps.containsKey(DigestBuilder.bucketOf(id));
   }

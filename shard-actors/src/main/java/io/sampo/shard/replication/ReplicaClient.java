@@ -5,7 +5,7 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
-import io.sampo.shard.port.RemoteWriteProgress;
+import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ReplicatedPoint;
@@ -25,7 +25,7 @@ public interface ReplicaClient {
    *     RejectedException} if the replica rejected it, and with another exception if the outcome is
    *     unknown
    */
-  List<List<RemoteWriteProgress>> send(
+  List<List<RemoteWriteCompletionFutures>> send(
       List<PeerId> peers,
       ReplicaId replica,
       List<OperationLogged> operations,
@@ -44,8 +44,8 @@ public interface ReplicaClient {
       PeerId peer, ReplicaId replica, VersionVector known, long maxBytes, Duration limit);
 
   /**
-   * A replica's version vector and latest timestamp. Points read from it afterwards reflect all
-   * these operations.
+   * A replica's version vector and latest timestamp. Any later read of that replica includes all
+   * operations in the vector.
    */
   record ReplicaVersion(VersionVector versionVector, long latestHlt) {}
 
@@ -60,18 +60,18 @@ public interface ReplicaClient {
   CompletionStage<Boolean> requestCatchUp(PeerId peer, ReplicaId replica, Duration limit);
 
   /**
-   * Asks the in-sync replica on {@code peer} to pull more of the local replica's points and merge
-   * them by last-write-wins. Call it until it returns true.
+   * Asks the in-sync replica on {@code peer} to fetch the next points from the local replica and
+   * merge them by last-write-wins. The caller repeats the request until the result is true.
    *
    * @param number an id that is the same in all calls of one merge and larger in the next merge
    */
   CompletionStage<Boolean> join(PeerId peer, ReplicaId replica, long number, Duration limit);
 
   /**
-   * Asks that peer to delete the shard's points that belong to other shards after a resharding, on
-   * all replicas.
+   * Asks {@code peer} to delete the points that the shard no longer owns after a resharding. The
+   * deletions apply to all replicas.
    *
-   * @return whether none is left
+   * @return true if no such points remain
    */
   CompletionStage<Boolean> clean(PeerId peer, ReplicaId replica, Duration limit);
 

@@ -108,7 +108,8 @@ public final class ReplicaDeactivator {
           new IllegalStateException("it is the last replica that is used"));
     }
     if (before.isEnabled(peer)) {
-      LOG.info("replica of shard {} on peer {} lacks a write and is to be Dead", replica, peer);
+      LOG.info(
+          "Marking the replica of shard {} on peer {} as Dead: it missed a write", replica, peer);
       attempts.computeIfPresent( // reset the backoff of an earlier deactivation
           new Target(replica, peer), (_, earlier) -> earlier.running() ? earlier : null);
     }
@@ -116,7 +117,10 @@ public final class ReplicaDeactivator {
     return committed(replica, peer);
   }
 
-  /** Completes when the committed state shows that the replica no longer serves. */
+  /**
+   * Completes when the Raft-committed metadata shows that the replica on {@code peer} is
+   * deactivated.
+   */
   private CompletableFuture<Void> committed(ReplicaId replica, PeerId peer) {
     if (!peers.hasQuorum()) {
       return CompletableFuture.failedFuture(new TimeoutException(NO_MAJORITY));
@@ -135,8 +139,8 @@ public final class ReplicaDeactivator {
   }
 
   /**
-   * Completes when Raft has marked Dead every replica of the shard that this peer stopped using.
-   * Fails with a {@code TimeoutException} without a quorum.
+   * Waits for the shard's pending deactivations: completes when every locally disabled replica is
+   * committed as Dead. Fails with a {@code TimeoutException} if there is no quorum.
    */
   public CompletionStage<Void> pending(ReplicaId replica) {
     return CompletableFuture.allOf(
@@ -183,7 +187,7 @@ public final class ReplicaDeactivator {
             (_, failure) -> {
               if (failure != null) {
                 LOG.warn(
-                    "that the replica of {} on peer {} is Dead is not agreed on yet: {}",
+                    "Cannot commit the Dead state of the replica of {} on peer {} yet: {}",
                     replica,
                     peer,
                     failure.getMessage());

@@ -20,10 +20,16 @@ public interface ReplicaMetadataView {
   /** Returns the shard's metadata, or empty if it does not exist. */
   Optional<CommittedShardMetadata> shard(ReplicaId id);
 
-  /** Returns a test for point ids that hash to other shards, both before and after resharding. */
+  /**
+   * Returns a predicate that matches the point ids that this shard does not own. During resharding,
+   * an id matches only if the shard owns it in neither the old nor the new hash ring.
+   */
   Predicate<PointId> foreign(ReplicaId id);
 
-  /** Returns a filter for the points of other shards, or empty if there was no resharding. */
+  /**
+   * Returns a filter that matches the points that this shard does not own. Returns empty if the
+   * collection was never resharded.
+   */
   default Optional<Filter> foreignFilter(ReplicaId id) {
     return Optional.empty();
   }

@@ -3,19 +3,19 @@ package io.sampo.shard.replication;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.PointStamps;
+import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -50,8 +50,8 @@ public final class ReplicaPointCopier {
   private final Map<SourceAndReplica, Long> done = new ConcurrentHashMap<>();
 
   /**
-   * Runs one copy step at a time per replica. A copy starts by emptying the replica, so a
-   * concurrent copy would delete the points already copied.
+   * Serializes the copy steps of each replica. A copy starts by emptying the replica, so two
+   * concurrent copies would delete each other's points.
    */
   private final PerKeyTaskQueue<ReplicaId> taskQueue = new PerKeyTaskQueue<>();
 
@@ -88,8 +88,9 @@ public final class ReplicaPointCopier {
   }
 
   /**
-   * Merges the next pages of the source's points into an in-sync local replica, before the source
-   * is emptied, and returns true when done. Points of other shards are skipped.
+   * Merges the next pages of the source's points into the in-sync local replica, and returns true
+   * when none remain. This preserves writes that only the source has, before its recovery erases
+   * them. Points that belong to other shards are skipped.
    *
    * @param transfer the index of a metadata change at which the source is out of sync; with older
    *     metadata, this peer might skip points that now belong to this shard
@@ -179,7 +180,7 @@ public final class ReplicaPointCopier {
       if (!complete && !sets.isFilledBy(id, transfer)) {
         return reject("transfer " + transfer + " is over");
       }
-      return local.submit(new UnloggedUpdate.Local(operation), true).here().applied();
+      return local.submit(new ReplicaWriteRequest.Local(operation), true).here().applied();
     }
 
     private Progress remember(Progress now) {
@@ -225,14 +226,17 @@ public final class ReplicaPointCopier {
           : apply(new UpdateOperation.MergePoints(points));
     }
 
-    /** Returns the copied points that have writes which the local replica lacks; usually few. */
+    /**
+     * Selects the received points that contain a write that the local replica lacks. Usually there
+     * are few.
+     */
     private List<ReplicatedPoint> withMissingWrites(List<ReplicatedPoint> points) {
       var ids = points.stream().map(ReplicatedPoint::id).collect(Collectors.toUnmodifiableSet());
       var here =
           local
               .data()
               .readSync(
-                  new ShardRead.ReadPointStates(
+                  new ShardReadRequest.ReadPointStates(
                       null, points.size(), Filter.must(new Condition.HasId(ids))),
                   Deadline.in("Transfer", PAGE_TIMEOUT))
               .stream()
@@ -242,7 +246,7 @@ public final class ReplicaPointCopier {
           .filter(point -> !(point.stamps().alive() && foreign.test(point.id())))
           .filter(
               point -> {
-                var known = here.getOrDefault(point.id(), PointStamps.UNKNOWN);
+                var known = here.getOrDefault(point.id(), PointWriteTimestamps.UNKNOWN);
                 return !known.joined(point.stamps()).equals(known);
               })
           .toList();

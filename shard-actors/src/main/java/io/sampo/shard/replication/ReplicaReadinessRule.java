@@ -53,24 +53,28 @@ final class ReplicaReadinessRule {
   enum Verdict {
     SERVE,
     ASK_AGAIN,
-    /** Retry after a longer delay: attempts transfer megabytes, and a full disk clears slowly. */
+    /**
+     * Retry the catch-up after a longer delay. Used when the local disk may be full, because that
+     * takes time to resolve and each attempt transfers megabytes.
+     */
     ASK_AGAIN_LATER,
     /** Mark the replica Dead, so that a transfer recovers it. */
     GIVE_UP
   }
 
   /**
-   * Returns true if a replica in this state should be marked Dead when it is too far behind. A Dead
-   * replica or a transfer target is already being recovered, and marking it Dead would abort every
-   * transfer.
+   * Returns true if a replica in this state should be marked Dead when it cannot catch up from a
+   * WAL. Returns false for Dead replicas and transfer targets: they are already being recovered,
+   * and marking them Dead would abort the transfer.
    */
   static boolean mayMarkDead(ReplicaState own) {
-    return own != ReplicaState.DEAD && !own.isTransferLike();
+    return own != ReplicaState.DEAD && !own.isReceivingTransfer();
   }
 
   /**
-   * Returns true if the catch-up responses prove that the local replica misses operations. {@code
-   * NEEDS_RECOVERY} does not, because the responder may not know of a new replica yet.
+   * Returns true if the catch-up responses prove that the local replica is missing operations. A
+   * {@code NEEDS_RECOVERY} response is no proof, because its sender may simply not know of a newly
+   * created replica yet.
    */
   static boolean provesBehind(List<CatchUpResponse> responses) {
     return responses.contains(CatchUpResponse.LOG_FAILED)
@@ -95,16 +99,16 @@ final class ReplicaReadinessRule {
    * Decides whether to serve, retry or recover.
    *
    * @param responses the response of each other Active replica
-   * @param doubtedAgain whether the replica was marked stale again since the requests were sent
-   * @param connectivity this peer's connectivity; if a majority may have deactivated the replica
-   *     without its knowledge, it waits longer for silent peers
+   * @param markedStaleAgain whether the replica was marked stale again since the requests were sent
+   * @param connectivity this peer's connection to the cluster; the replica waits longer for
+   *     unresponsive peers if it could have been marked Dead without learning of it
    * @param upToDate whether no peer is known to have newer metadata; otherwise the replicas may
    *     have moved
    * @param waited time since the first attempt
    */
   static Verdict decide(
       Collection<CatchUpResponse> responses,
-      boolean doubtedAgain,
+      boolean markedStaleAgain,
       Connectivity connectivity,
       boolean upToDate,
       Duration waited) {
@@ -116,7 +120,7 @@ final class ReplicaReadinessRule {
     }
     var silence = connectivity == Connectivity.MAJORITY ? STARTUP_TIMEOUT : UNREACHABLE_TIMEOUT;
     boolean open =
-        doubtedAgain
+        markedStaleAgain
             || responses.contains(CatchUpResponse.NEEDS_RECOVERY)
             || (connectivity != Connectivity.FOLLOWS_LOG
                 && responses.contains(CatchUpResponse.CAUGHT_UP))

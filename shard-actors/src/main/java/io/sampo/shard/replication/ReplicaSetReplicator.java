@@ -1,9 +1,9 @@
 package io.sampo.shard.replication;
 
-import io.sampo.shard.core.ReplicaSetRules;
+import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.port.RemoteWriteProgress;
+import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.Replicator;
 import java.time.Duration;
 import java.util.List;
@@ -15,9 +15,13 @@ public record ReplicaSetReplicator(ReplicaSetTracker sets, ReplicaClient client)
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @Override
-  public List<List<RemoteWriteProgress>> send(
+  public List<List<RemoteWriteCompletionFutures>> send(
       ReplicaId replica, List<OperationLogged> operations, boolean await) {
     return client.send(
-        ReplicaSetRules.targets(sets.of(replica)), replica, operations, await, TIMEOUT);
+        ReplicaRoutingAndConsistencyRules.targets(sets.of(replica)),
+        replica,
+        operations,
+        await,
+        TIMEOUT);
   }
 }

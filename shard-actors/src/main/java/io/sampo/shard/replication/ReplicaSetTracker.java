@@ -1,6 +1,6 @@
 package io.sampo.shard.replication;
 
-import io.sampo.shard.core.ReplicaSetRules;
+import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
@@ -32,7 +32,8 @@ public final class ReplicaSetTracker {
   private final Map<ReplicaId, CachedSet> known = new ConcurrentHashMap<>();
 
   /** A cached replica set and read fan-out, with the metadata index that they were derived from. */
-  private record CachedSet(long index, ReplicaSet set, ReadFanOut spread, Set<PeerId> recovering) {}
+  private record CachedSet(
+      long index, ReplicaSet set, ReadFanOutSettings spread, Set<PeerId> recovering) {}
 
   public ReplicaSetTracker(ReplicaMetadataView committed, PeerId self) {
     this.committed = committed;
@@ -55,7 +56,7 @@ public final class ReplicaSetTracker {
   }
 
   /** Returns how many extra replicas a read of the shard queries, and after what delay. */
-  public ReadFanOut spread(ReplicaId id) {
+  public ReadFanOutSettings spread(ReplicaId id) {
     return known(id).spread();
   }
 
@@ -79,12 +80,18 @@ public final class ReplicaSetTracker {
     return committed.shard(id).filter(CommittedShardMetadata::movesPoints).isPresent();
   }
 
-  /** Returns a test for point ids that hash to other shards, both before and after resharding. */
+  /**
+   * Returns a predicate that matches the point ids that this shard does not own. During resharding,
+   * an id matches only if the shard owns it in neither the old nor the new hash ring.
+   */
   Predicate<PointId> foreign(ReplicaId id) {
     return committed.foreign(id);
   }
 
-  /** Returns a filter for the points of other shards, or empty if there was no resharding. */
+  /**
+   * Returns a filter that matches the points that this shard does not own. Returns empty if the
+   * collection was never resharded.
+   */
   Optional<Filter> foreignFilter(ReplicaId id) {
     return committed.foreignFilter(id);
   }
@@ -94,14 +101,17 @@ public final class ReplicaSetTracker {
     return committed.await(() -> committed.index() >= index, limit);
   }
 
-  /** Returns true if this peer's metadata shows the transfer as still running. */
+  /**
+   * Returns true if the transfer with this id is still copying to a replica of the shard, according
+   * to this peer's metadata.
+   */
   public boolean isFilledBy(ReplicaId id, long transfer) {
     return committed.shard(id).filter(shard -> shard.transfers().contains(transfer)).isPresent();
   }
 
   /** Returns true if a transfer is replacing the local replica with a full copy. */
   boolean isBeingReplaced(ReplicaId id) {
-    return committed.shard(id).filter(shard -> shard.copiedAnew().contains(self)).isPresent();
+    return committed.shard(id).filter(shard -> shard.fullCopyTargets().contains(self)).isPresent();
   }
 
   /** Completes when no transfer is replacing the local replica, or fails after {@code limit}. */
@@ -117,10 +127,11 @@ public final class ReplicaSetTracker {
   }
 
   /**
-   * Builds the cache entry of a shard, under the map's lock, so that no stale entry survives.
+   * Builds a shard's cache entry. Runs under the cache map's lock, so that it cannot race with an
+   * invalidation.
    *
-   * @param index the metadata version, read before the metadata so that a newer one forces a
-   *     rebuild
+   * @param index the metadata version; the caller reads it before the metadata, so that a
+   *     concurrent change forces a rebuild
    */
   private CachedSet make(long index, ReplicaId id) {
     var states = new TreeMap<PeerId, ReplicaState>(ReplicaSet.BY_ID);
@@ -136,14 +147,15 @@ public final class ReplicaSetTracker {
     return new CachedSet(
         index,
         set,
-        params.map(ReadFanOut::of).orElse(ReadFanOut.DEFAULT),
+        params.map(ReadFanOutSettings::of).orElse(ReadFanOutSettings.DEFAULT),
         committed.recovering(id.collection()));
   }
 
   /**
-   * Stops this peer from using that peer's replica, unless it is the last healthy one.
+   * Disables the replica on {@code peer} locally, so that this peer sends it no requests. The last
+   * healthy replica is never disabled.
    *
-   * @return whether it is now disabled
+   * @return whether the replica is now disabled
    */
   public synchronized boolean disable(ReplicaId id, PeerId peer) {
     var set = of(id);
@@ -152,7 +164,7 @@ public final class ReplicaSetTracker {
       return false;
     }
     if (set.isEnabled(peer)) {
-      if (!ReplicaSetRules.mayDisable(set, peer)) {
+      if (!ReplicaRoutingAndConsistencyRules.mayDisable(set, peer)) {
         return false;
       }
       var now = new HashMap<>(disabled.getOrDefault(id, Map.of()));
@@ -164,8 +176,8 @@ public final class ReplicaSetTracker {
   }
 
   /**
-   * Returns the replica's state as this peer treats it: a locally disabled replica counts as Dead
-   * before that is committed. Empty if the peer has no replica.
+   * Returns the effective state of the replica on {@code peer}, or empty if there is no such
+   * replica. A locally disabled replica is reported as Dead, even before Raft commits that state.
    */
   public Optional<ReplicaState> treated(ReplicaId id, PeerId peer) {
     var set = of(id);
@@ -198,8 +210,8 @@ public final class ReplicaSetTracker {
       boolean noneLeft =
           replicas.entrySet().stream()
               .noneMatch(
-                  other -> other.getValue().isUpdateTruth() && !left.containsKey(other.getKey()));
-      if (noneLeft || (own != null && !own.isUpdateTruth())) {
+                  other -> other.getValue().mayLeadWrites() && !left.containsKey(other.getKey()));
+      if (noneLeft || (own != null && !own.mayLeadWrites())) {
         left.clear();
       }
       if (left.isEmpty()) {

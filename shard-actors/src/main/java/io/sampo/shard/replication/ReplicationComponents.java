@@ -14,7 +14,7 @@ public record ReplicationComponents(
     ReplicaPointCopier pointCopy,
     StaleReplicaReadGuard caughtUp,
     AntiEntropy antiEntropy,
-    PartitionHealing partitionHealing,
+    NetworkPartitionReconciler partitionHealing,
     WriteCoordinator writeCoordinator) {
 
   /**
@@ -75,7 +75,7 @@ public record ReplicationComponents(
             dependencies.foundDifference(),
             dependencies.scheduler(),
             dependencies.executor()),
-        new PartitionHealing(
+        new NetworkPartitionReconciler(
             dependencies.replicas(),
             sets,
             dependencies.client(),

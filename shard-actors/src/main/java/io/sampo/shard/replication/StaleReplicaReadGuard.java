@@ -10,7 +10,7 @@ import io.sampo.shard.replication.ReplicaReadinessRule.Connectivity;
 import io.sampo.shard.replication.ReplicaReadinessRule.Verdict;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,10 @@ public final class StaleReplicaReadGuard {
 
   private static final Duration LATER_PAUSE = Duration.ofSeconds(1);
 
-  /** Timeout for fetching operations from an out-of-sync replica, which delays local reads. */
+  /**
+   * The timeout for fetching operations from an out-of-sync replica. It is short because the local
+   * replica serves no reads until the fetch ends.
+   */
   private static final Duration OUT_OF_SYNC_TIMEOUT = Duration.ofSeconds(2);
 
   private final ReplicaRegistry replicas;
@@ -47,10 +50,10 @@ public final class StaleReplicaReadGuard {
   private final Scheduler scheduler;
   private final Executor executor;
 
-  /** For each replica being checked, when it was last marked stale. */
+  /** The time at which each replica that is catching up was last marked stale. */
   private final Map<ReplicaId, Long> staleSince = new ConcurrentHashMap<>();
 
-  /** The replicas being checked that are known to miss operations. */
+  /** The replicas that are catching up and are known to be missing operations. */
   private final Set<ReplicaId> behind = ConcurrentHashMap.newKeySet();
 
   public StaleReplicaReadGuard(
@@ -79,7 +82,10 @@ public final class StaleReplicaReadGuard {
     replicas.all().keySet().forEach(this::confirm);
   }
 
-  /** Marks a replica stale after it failed to log a replicated write, which reads would miss. */
+  /**
+   * Marks a replica stale after it failed to append a replicated write to its WAL. Otherwise it
+   * would serve reads without that write.
+   */
   private void onMissedWrite(ReplicaId id) {
     if (sets.hasOthers(id)) {
       replicas.find(id).ifPresent(ReplicaHandle::markStale);
@@ -118,11 +124,11 @@ public final class StaleReplicaReadGuard {
   /**
    * Starts a catch-up for a stale replica, unless one is already running.
    *
-   * @param doubtedNanos the time since which the replica counts as stale
+   * @param staleSinceNanos the time since which the replica counts as stale
    */
-  private void confirm(ReplicaId id, long doubtedNanos) {
+  private void confirm(ReplicaId id, long staleSinceNanos) {
     if (replicas.find(id).filter(replica -> !replica.isCaughtUp()).isPresent()
-        && staleSince.put(id, doubtedNanos) == null) {
+        && staleSince.put(id, staleSinceNanos) == null) {
       executor.execute(() -> attempt(id));
     }
   }
@@ -186,7 +192,7 @@ public final class StaleReplicaReadGuard {
   }
 
   private CatchUpResponse outOfSyncResponse(Optional<ReplicaState> yours) {
-    return peers.isInformed() || servesAs(yours)
+    return peers.receivesMetadataUpdates() || servesAs(yours)
         ? CatchUpResponse.OUT_OF_SYNC
         : CatchUpResponse.NEEDS_RECOVERY;
   }
@@ -214,20 +220,23 @@ public final class StaleReplicaReadGuard {
   }
 
   private CatchUpResponse pending(PeerId peer, Throwable failure) {
-    var cause = Failures.cause(failure);
+    var cause = FutureExceptionUnwrapper.cause(failure);
     return cause instanceof RejectedException && peers.isAlive(peer)
         ? CatchUpResponse.NOT_OPEN
         : CatchUpResponse.UNREACHABLE;
   }
 
   private Connectivity connectivity() {
-    if (peers.isInformed()) {
+    if (peers.receivesMetadataUpdates()) {
       return Connectivity.FOLLOWS_LOG;
     }
     return peers.hasQuorum() ? Connectivity.MAJORITY : Connectivity.NO_QUORUM;
   }
 
-  /** Decides from the peers' catch-up responses whether the replica serves, retries or is Dead. */
+  /**
+   * Acts on the peers' catch-up responses: lets the replica serve reads, retries the catch-up, or
+   * marks the replica Dead.
+   */
   private void conclude(ReplicaId id, int epoch, List<CatchUpResponse> said) {
     var local = replicas.find(id);
     var since = staleSince.get(id);
@@ -252,7 +261,7 @@ public final class StaleReplicaReadGuard {
       return;
     }
     if (verdict == Verdict.GIVE_UP && ReplicaReadinessRule.mayMarkDead(own)) {
-      LOG.info("replica of {} lacks more than the logs of others have", id);
+      LOG.info("replica of {} is too far behind to catch up from another replica's WAL", id);
       deactivation.deactivate(id, List.of(sets.self()));
     }
     if (verdict != Verdict.SERVE) {
@@ -269,12 +278,15 @@ public final class StaleReplicaReadGuard {
       confirm(id);
       return;
     }
-    if (!said.isEmpty() && !peers.isInformed()) {
+    if (!said.isEmpty() && !peers.receivesMetadataUpdates()) {
       scheduler.later(LATER_PAUSE, executor, () -> recheck(id));
     }
   }
 
-  /** Repeats a serving replica's catch-up; used while this peer gets no Raft metadata updates. */
+  /**
+   * Repeats the catch-up of a replica that is already serving reads. Used while this peer receives
+   * no Raft updates, and so cannot learn that the replica was marked Dead.
+   */
   private void recheck(ReplicaId id) {
     if (replicas.find(id).filter(ReplicaHandle::isCaughtUp).isPresent()
         && staleSince.putIfAbsent(

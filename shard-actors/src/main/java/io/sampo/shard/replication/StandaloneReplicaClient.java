@@ -3,7 +3,7 @@ package io.sampo.shard.replication;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
-import io.sampo.shard.port.RemoteWriteProgress;
+import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.RejectedException;
@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 /** The replica client of a standalone node, for which every request to a peer fails. */
 final class StandaloneReplicaClient implements ReplicaClient {
   @Override
-  public List<List<RemoteWriteProgress>> send(
+  public List<List<RemoteWriteCompletionFutures>> send(
       List<PeerId> peers,
       ReplicaId replica,
       List<OperationLogged> operations,
       boolean await,
       Duration limit) {
-    return operations.stream().map(_ -> List.<RemoteWriteProgress>of()).toList();
+    return operations.stream().map(_ -> List.<RemoteWriteCompletionFutures>of()).toList();
   }
 
   @Override

@@ -6,10 +6,10 @@ import io.sampo.shard.port.TombstonePolicy;
 import java.time.Duration;
 
 /**
- * Decides when tombstones may be purged. They are kept while any replica is not Active, while
- * points migrate between shards, and otherwise long enough for in-flight writes. That applies to a
- * shard with one replica too, because a replica that was just removed may still deliver older
- * writes.
+ * Decides when tombstones may be purged. None are purged while any replica is not Active or while
+ * points migrate between shards. Otherwise they are kept long enough for in-flight writes to
+ * arrive. Even a shard with one replica keeps them, because a recently removed replica may still
+ * deliver older writes.
  */
 public record TombstoneRetention(ReplicaSetTracker sets, ClusterMembershipView peers)
     implements TombstonePolicy {

@@ -4,7 +4,7 @@ import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WalDelta;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
@@ -14,8 +14,8 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.Failures;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +28,10 @@ import java.util.stream.Stream;
  * commute, so writes continue meanwhile. Idempotent and thread-safe.
  */
 public final class WalCatchUp {
-  /** Batch size: a few seconds of a busy shard's writes, and a small part of the heap. */
+  /**
+   * The size of one batch of fetched WAL operations. It holds a few seconds of writes to a busy
+   * shard, and uses little heap.
+   */
   private static final long BATCH_BYTES = 8L << 20;
 
   private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(20);
@@ -47,7 +50,6 @@ public final class WalCatchUp {
     this.client = client;
   }
 
-  /** The result of a catch-up. */
   public sealed interface Result {
     /**
      * The local replica has applied all operations that the source had at the last request.
@@ -57,8 +59,9 @@ public final class WalCatchUp {
     record CaughtUp(long operations, Optional<ReplicaState> yours) implements Result {}
 
     /**
-     * The source's WAL no longer has all missing operations, or either replica has points of other
-     * shards. A full copy is needed.
+     * Catching up from the WAL is impossible, so a full copy is needed. Either the source's WAL
+     * lacks some missing operations, or one of the replicas stores points that resharding has moved
+     * to other shards.
      *
      * @param yours the local replica's state as the source peer sees it
      */
@@ -109,7 +112,8 @@ public final class WalCatchUp {
                     operation ->
                         local
                             .submit(
-                                new UnloggedUpdate.Copied(operation.stamp(), operation.update()),
+                                new ReplicaWriteRequest.Copied(
+                                    operation.stamp(), operation.update()),
                                 false)
                             .here()
                             .logged()
@@ -130,9 +134,10 @@ public final class WalCatchUp {
   }
 
   /**
-   * Waits until the fetched operations are applied. A recovering replica that then still has points
-   * of other shards needs a full copy. It accepted them while it was partitioned during a
-   * resharding, so no other replica's WAL deletes them.
+   * Waits until the fetched operations are applied, then checks whether a recovering replica still
+   * stores points that belong to other shards. If so, it needs a full copy. Such points were
+   * written while the replica was partitioned during a resharding, so no other replica's WAL
+   * contains their deletion.
    */
   private CompletionStage<Result> finish(
       ReplicaId id, ReplicaHandle local, Result.CaughtUp caughtUp) {
@@ -149,7 +154,8 @@ public final class WalCatchUp {
                     .data()
                     .stored()
                     .read(
-                        new ShardRead.Count(foreign, true), Deadline.in("Transfer", SCAN_TIMEOUT)))
+                        new ShardReadRequest.Count(foreign, true),
+                        Deadline.in("Transfer", SCAN_TIMEOUT)))
         .thenApply(count -> count == 0 ? caughtUp : new Result.WalTruncated(caughtUp.yours()));
   }
 
@@ -159,7 +165,7 @@ public final class WalCatchUp {
    */
   private boolean hasForeignPoints(PeerId source, ReplicaId id, WalDelta.Operations lacking) {
     var state = sets.of(id).states().get(source);
-    return (state == null || !state.isUpdateTruth())
+    return (state == null || !state.mayLeadWrites())
         && lacking.operations().stream()
             .flatMap(taken -> created(taken.update()))
             .anyMatch(sets.foreign(id));
@@ -176,7 +182,7 @@ public final class WalCatchUp {
   }
 
   private static Result logFailed(Throwable failure) {
-    var cause = Failures.cause(failure);
+    var cause = FutureExceptionUnwrapper.cause(failure);
     return new Result.LogFailed(
         cause instanceof RejectedException rejected
             ? rejected.rejection()

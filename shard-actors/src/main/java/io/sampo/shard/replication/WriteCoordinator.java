@@ -1,17 +1,17 @@
 package io.sampo.shard.replication;
 
 import io.sampo.shard.actor.ReplicaHandle;
-import io.sampo.shard.core.ReplicaSetRules;
+import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.ReplicatedWriteResult;
-import io.sampo.shard.model.UnloggedUpdate;
 import io.sampo.shard.model.WriteOutcome;
-import io.sampo.shard.port.RemoteWriteProgress;
+import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.port.StaleLeaderException;
-import io.sampo.shard.port.WriteProgress;
+import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -19,7 +19,7 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.UpdateResult.Status;
 import io.sampo.storage.model.WriteOptions;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,9 +29,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leads a write at the local replica. The write is logged locally and sent to the other replicas in
- * parallel. The coordinator waits for all responses, and deactivates replicas that missed the write
- * before it reports success.
+ * Coordinates a write for which the local replica is the leader. The write is logged locally and
+ * sent to the other replicas in parallel. The coordinator waits for all responses, and deactivates
+ * replicas that missed the write before it reports success.
  */
 public final class WriteCoordinator {
   private final ReplicaSetTracker sets;
@@ -46,17 +46,18 @@ public final class WriteCoordinator {
   }
 
   /**
-   * Writes the update to all replicas, led by the local one, which must be in sync.
+   * Writes the update to all replicas. The local replica acts as the leader and must be in sync.
    *
-   * @param mayBegin checked when the update gets its timestamp; false fails it on all replicas
+   * @param mayBegin a precondition, checked when the update gets its timestamp; if it is false, no
+   *     replica receives the update
    */
   public CompletionStage<UpdateResult> write(
       ReplicaId id,
       ReplicaHandle local,
-      UnloggedUpdate draft,
+      ReplicaWriteRequest draft,
       WriteOptions options,
       BooleanSupplier mayBegin) {
-    if (ReplicaSetRules.canReachFactor(sets.of(id))) {
+    if (ReplicaRoutingAndConsistencyRules.canReachFactor(sets.of(id))) {
       return begin(id, local, draft, options, mayBegin);
     }
     return deactivation
@@ -64,7 +65,7 @@ public final class WriteCoordinator {
         .handle((_, _) -> sets.of(id))
         .thenCompose(
             now ->
-                ReplicaSetRules.canReachFactor(now) && local.leads()
+                ReplicaRoutingAndConsistencyRules.canReachFactor(now) && local.leads()
                     ? begin(id, local, draft, options, mayBegin)
                     : reject(tooFew(id, now)));
   }
@@ -79,7 +80,7 @@ public final class WriteCoordinator {
   private CompletionStage<UpdateResult> begin(
       ReplicaId id,
       ReplicaHandle local,
-      UnloggedUpdate draft,
+      ReplicaWriteRequest draft,
       WriteOptions options,
       BooleanSupplier mayBegin) {
     var set = sets.of(id);
@@ -95,15 +96,15 @@ public final class WriteCoordinator {
                     .conclude(movesPoints(draft)));
   }
 
-  private static boolean movesPoints(UnloggedUpdate draft) {
-    return draft instanceof UnloggedUpdate.Resolved(UpdateOperation.MergePoints _);
+  private static boolean movesPoints(ReplicaWriteRequest draft) {
+    return draft instanceof ReplicaWriteRequest.Resolved(UpdateOperation.MergePoints _);
   }
 
   /** Collects the outcomes of all replicas, the local one first. */
   private CompletionStage<List<WriteOutcome>> gather(
       ReplicaSet set,
       CompletableFuture<WriteOutcome> here,
-      List<RemoteWriteProgress> copies,
+      List<RemoteWriteCompletionFutures> copies,
       WriteOptions options) {
     var all = new ArrayList<CompletableFuture<WriteOutcome>>();
     all.add(here);
@@ -117,13 +118,16 @@ public final class WriteCoordinator {
         .thenApply(_ -> all.stream().map(CompletableFuture::join).toList());
   }
 
-  /** Returns the outcome at a Listener replica, which only has to log the write. */
-  private static CompletableFuture<WriteOutcome> listening(RemoteWriteProgress copy) {
+  /**
+   * Returns the write's outcome on a Listener replica. The write succeeds there once it is in the
+   * WAL; it need not be applied.
+   */
+  private static CompletableFuture<WriteOutcome> listening(RemoteWriteCompletionFutures copy) {
     return logged(copy.peer(), copy.progress(), Status.COMPLETED);
   }
 
   private static CompletableFuture<WriteOutcome> logged(
-      PeerId peer, WriteProgress progress, Status status) {
+      PeerId peer, WriteCompletionFutures progress, Status status) {
     return progress
         .logged()
         .<WriteOutcome>handle(
@@ -134,7 +138,7 @@ public final class WriteCoordinator {
 
   /** Returns the outcome at one replica. The future never fails. */
   private CompletableFuture<WriteOutcome> outcome(
-      PeerId peer, WriteProgress progress, WriteOptions options) {
+      PeerId peer, WriteCompletionFutures progress, WriteOptions options) {
     var logged = logged(peer, progress, Status.ACKNOWLEDGED);
     if (!options.await()) {
       return logged;
@@ -191,7 +195,7 @@ public final class WriteCoordinator {
   }
 
   private static @Nullable Throwable cause(@Nullable Throwable failure) {
-    return failure == null ? null : Failures.cause(failure);
+    return failure == null ? null : FutureExceptionUnwrapper.cause(failure);
   }
 
   /** The final phase of a write, after all replicas have reported their outcome. */
@@ -228,7 +232,7 @@ public final class WriteCoordinator {
       if (local.leadershipEpoch() != epoch) {
         return outdated();
       }
-      var verdict = ReplicaSetRules.judge(set, outcomes);
+      var verdict = ReplicaRoutingAndConsistencyRules.judge(set, outcomes);
       var deactivated = deactivation.deactivate(id, verdict.failed());
       if (!options.await() || verdict.rejection().isPresent()) {
         return respond(verdict);
@@ -243,12 +247,15 @@ public final class WriteCoordinator {
               failure -> failure == null ? committed(verdict) : uncommitted(verdict, needsAll));
     }
 
-    /** Responds once all deactivations are committed, if every in-sync replica has the write. */
+    /**
+     * Builds the client's response after Raft has marked the failed replicas Dead. The write
+     * succeeds only if every in-sync replica has it.
+     */
     private CompletionStage<UpdateResult> committed(ReplicatedWriteResult verdict) {
       if (local.leadershipEpoch() != epoch) {
         return outdated();
       }
-      var lacking = ReplicaSetRules.missingWrite(sets.of(id), outcomes);
+      var lacking = ReplicaRoutingAndConsistencyRules.missingWrite(sets.of(id), outcomes);
       return lacking.isEmpty()
           ? respond(verdict)
           : reject(deactivationTimeout(lacking.getFirst(), "it became complete meanwhile"));
@@ -264,7 +271,7 @@ public final class WriteCoordinator {
         ReplicatedWriteResult verdict, boolean needsAll) {
       if (verdict.failed().isEmpty()) {
         var now = sets.of(id);
-        return !needsAll && ReplicaSetRules.reachedFactor(now, outcomes)
+        return !needsAll && ReplicaRoutingAndConsistencyRules.reachedFactor(now, outcomes)
             ? respond(verdict)
             : reject(tooFew(id, now));
       }

@@ -99,7 +99,7 @@ class FlushSchedulerTest {
   void theLastFlushEndsAlsoWhenItFails() {
     var ends = new AtomicInteger();
     fixture.engine.flushFails = true;
-    flushes.flushLast(ACTIVE, ends::incrementAndGet);
+    flushes.flushBeforeShutdown(ACTIVE, ends::incrementAndGet);
     assertThat(ends).as("the worker is not there yet").hasValue(0);
     fixture.work();
     assertThat(ends).hasValue(1);

@@ -10,10 +10,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.UnloggedUpdate;
-import io.sampo.shard.port.RemoteWriteProgress;
+import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.Replicator;
-import io.sampo.shard.port.WriteProgress;
+import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import java.time.InstantSource;
@@ -76,15 +76,15 @@ class GroupCommitBatchTest {
         };
     var first = update(upsert(1));
     var copy = update(copied(1));
-    var local = update(new UnloggedUpdate.Local(ReplicaFixture.operation(2)));
+    var local = update(new ReplicaWriteRequest.Local(ReplicaFixture.operation(2)));
     var last = PendingUpdate.of(upsert(2), true, () -> true);
     decide(ACTIVE, List.of(first, copy, local, last)).send(ID, copying);
     assertThat(sent).as("one of them waits").containsExactly(true);
     assertThat(first.copies().join())
-        .extracting(RemoteWriteProgress::peer)
+        .extracting(RemoteWriteCompletionFutures::peer)
         .containsExactly(peers.getFirst());
     assertThat(last.copies().join())
-        .extracting(RemoteWriteProgress::peer)
+        .extracting(RemoteWriteCompletionFutures::peer)
         .containsExactly(peers.getLast());
     assertThat(copy.copies()).isCompletedWithValue(List.of());
     assertThat(local.copies()).isCompletedWithValue(List.of());
@@ -114,8 +114,8 @@ class GroupCommitBatchTest {
     return GroupCommitBatch.decide(state, waiting, clock);
   }
 
-  private static List<RemoteWriteProgress> copyAt(PeerId peer) {
+  private static List<RemoteWriteCompletionFutures> copyAt(PeerId peer) {
     var done = CompletableFuture.completedFuture(1L);
-    return List.of(new RemoteWriteProgress(peer, new WriteProgress(done, done)));
+    return List.of(new RemoteWriteCompletionFutures(peer, new WriteCompletionFutures(done, done)));
   }
 }

@@ -9,10 +9,10 @@ import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.LocalShardView;
+import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardInfo;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.ShardStats;
 import io.sampo.storage.shard.ShardStats.Optimizations;
@@ -94,7 +94,7 @@ final class RecordingEngine implements ShardEngine {
   public void purgeTombstones(long hltBelow) {}
 
   @Override
-  public LocalShardView view() {
+  public LocalShardReader view() {
     return new View(List.copyOf(ids));
   }
 
@@ -133,15 +133,15 @@ final class RecordingEngine implements ShardEngine {
   }
 
   /** A view that supports only the reads needed to resolve an update. */
-  private record View(List<PointId> all) implements LocalShardView {
+  private record View(List<PointId> all) implements LocalShardReader {
     @Override
-    public <A> CompletionStage<A> read(ShardRead<A> request, Deadline deadline) {
+    public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
       throw new IllegalStateException("not asked for");
     }
 
     @Override
-    public <A> A readSync(ShardRead.SingleThreaded<A> request, Deadline deadline) {
-      if (request instanceof ShardRead.MatchingIds) {
+    public <A> A readSync(ShardReadRequest.SingleThreaded<A> request, Deadline deadline) {
+      if (request instanceof ShardReadRequest.MatchingIds) {
         return request.respond(all);
       }
       throw new IllegalStateException("not asked for");

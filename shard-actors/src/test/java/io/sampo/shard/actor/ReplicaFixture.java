@@ -4,7 +4,7 @@ import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.port.RetainedWalReader;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Payload;
@@ -46,13 +46,13 @@ final class ReplicaFixture {
           engine,
           new WalDeltaReader(new NoHistory()),
           Runnable::run,
-          new ApplyWorker.Setup(Path.of("shard"), work::add, _ -> {}),
+          new WalApplyWorker.Setup(Path.of("shard"), work::add, _ -> {}),
           new LocalReplica.Dependencies(
               _ -> {},
               lacking::add,
               _ -> true,
-              SystemScheduler.INSTANCE,
-              new WriteBacklog(MemoryBudget.unlimited(), SystemScheduler.INSTANCE)));
+              SystemClockScheduler.INSTANCE,
+              new WriteBackpressure(MemoryBudget.unlimited(), SystemClockScheduler.INSTANCE)));
 
   /** Runs all queued worker tasks. */
   void work() {
@@ -61,7 +61,7 @@ final class ReplicaFixture {
     }
   }
 
-  static PendingUpdate update(UnloggedUpdate draft) {
+  static PendingUpdate update(ReplicaWriteRequest draft) {
     return PendingUpdate.of(draft, false, () -> true);
   }
 
@@ -77,12 +77,12 @@ final class ReplicaFixture {
         new CompletableFuture<>());
   }
 
-  static UnloggedUpdate upsert(long id) {
-    return new UnloggedUpdate.Resolved(operation(id));
+  static ReplicaWriteRequest upsert(long id) {
+    return new ReplicaWriteRequest.Resolved(operation(id));
   }
 
-  static UnloggedUpdate copied(int tick) {
-    return new UnloggedUpdate.Copied(new Stamp(new PeerId(2), 5, tick, 9), operation(tick));
+  static ReplicaWriteRequest copied(int tick) {
+    return new ReplicaWriteRequest.Copied(new Stamp(new PeerId(2), 5, tick, 9), operation(tick));
   }
 
   static UpdateOperation operation(long id) {

@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
-import io.sampo.shard.model.UnloggedUpdate;
-import io.sampo.shard.port.RemoteWriteProgress;
-import io.sampo.shard.port.WriteProgress;
+import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.port.RemoteWriteCompletionFutures;
+import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
@@ -41,7 +41,7 @@ class UpdateBatcherTest {
 
   @Test
   void nothingIsGivenWhileAConditionalUpdateIsResolved() {
-    var conditional = offer(new UnloggedUpdate.Conditional((_, _) -> operation(7)));
+    var conditional = offer(new ReplicaWriteRequest.Conditional((_, _) -> operation(7)));
     var later = offer(upsert(1));
     assertThat(drain.next()).isEmpty();
     assertThat(drain.next()).isEmpty();
@@ -56,7 +56,7 @@ class UpdateBatcherTest {
 
   @Test
   void aFilterThatMatchesVeryManyPointsIsLoggedInChunksWithNothingBetween() {
-    var whole = offer(new UnloggedUpdate.Conditional((_, _) -> MANY));
+    var whole = offer(new ReplicaWriteRequest.Conditional((_, _) -> MANY));
     var later = offer(upsert(1));
     assertThat(drain.next()).isEmpty();
     fixture.work();
@@ -71,7 +71,7 @@ class UpdateBatcherTest {
       assertThat(chunk.bytes()).isLessThanOrEqualTo(UpdateQueue.MAX_GROUP_BYTES);
       assertThat(whole.logged()).isNotDone();
       ids.addAll(
-          ((UpdateOperation.DeletePoints) ((UnloggedUpdate.Resolved) chunk.draft()).update())
+          ((UpdateOperation.DeletePoints) ((ReplicaWriteRequest.Resolved) chunk.draft()).update())
               .ids());
       chunks.add(chunk);
       chunk.copies().complete(List.of(copyAt(2, chunks.size()), copyAt(2 + chunks.size(), 1)));
@@ -95,7 +95,7 @@ class UpdateBatcherTest {
 
   @Test
   void afterAChunkThatFailedNoneBegins() {
-    var whole = offer(new UnloggedUpdate.Resolved(MANY));
+    var whole = offer(new ReplicaWriteRequest.Resolved(MANY));
     var first = drain.next().getFirst();
     first.fail(new IllegalStateException("torn"));
     var second = drain.next().getFirst();
@@ -123,9 +123,10 @@ class UpdateBatcherTest {
         .isGreaterThanOrEqualTo(UpdateQueue.MAX_BYTES);
   }
 
-  private static RemoteWriteProgress copyAt(int peer, long operation) {
+  private static RemoteWriteCompletionFutures copyAt(int peer, long operation) {
     var done = CompletableFuture.completedFuture(operation);
-    return new RemoteWriteProgress(new PeerId(peer), new WriteProgress(done, done));
+    return new RemoteWriteCompletionFutures(
+        new PeerId(peer), new WriteCompletionFutures(done, done));
   }
 
   @Test
@@ -133,7 +134,7 @@ class UpdateBatcherTest {
     var why = new IllegalArgumentException("no");
     var bad =
         offer(
-            new UnloggedUpdate.Conditional(
+            new ReplicaWriteRequest.Conditional(
                 (_, _) -> {
                   throw why;
                 }));
@@ -146,7 +147,7 @@ class UpdateBatcherTest {
 
   @Test
   void aNewIncarnationDoesNotWaitForAnEarlierResolution() {
-    offer(new UnloggedUpdate.Conditional((_, _) -> operation(7)));
+    offer(new ReplicaWriteRequest.Conditional((_, _) -> operation(7)));
     var later = offer(upsert(1));
     assertThat(drain.next()).isEmpty();
     drain.begin();
@@ -161,8 +162,8 @@ class UpdateBatcherTest {
         .worker()
         .apply(
             new OperationLogged(1, stamp, operation(1)),
-            ReplicaFixture.large(ApplyWorker.MAX_BACKLOG_BYTES));
-    offer(new UnloggedUpdate.Resolved(MANY));
+            ReplicaFixture.large(WalApplyWorker.MAX_BACKLOG_BYTES));
+    offer(new ReplicaWriteRequest.Resolved(MANY));
     assertThat(drain.next()).hasSize(1);
     assertThat(drain.next()).isEmpty();
     assertThat(wakes).hasValue(0);
@@ -173,7 +174,7 @@ class UpdateBatcherTest {
 
   @Test
   void whatTheDiskHasNoRoomForIsRejectedAndTheRestIsLookedAtAgain() {
-    var first = offer(new UnloggedUpdate.Conditional((_, _) -> operation(1)));
+    var first = offer(new ReplicaWriteRequest.Conditional((_, _) -> operation(1)));
     var second = offer(upsert(2));
     assertThat(drain.next()).isEmpty();
     fixture.work();
@@ -192,7 +193,7 @@ class UpdateBatcherTest {
     var payload = new Payload(new byte[1 << 20]);
     var update =
         offer(
-            new UnloggedUpdate.Resolved(
+            new ReplicaWriteRequest.Resolved(
                 new UpdateOperation.OverwritePayload(MANY.ids().subList(0, 1000), payload)));
     availableBytes = 100 << 20;
     assertThat(drain.next()).isEmpty();
@@ -212,7 +213,7 @@ class UpdateBatcherTest {
     assertThat(drain.next()).isEqualTo(List.of(next));
   }
 
-  private PendingUpdate offer(UnloggedUpdate draft) {
+  private PendingUpdate offer(ReplicaWriteRequest draft) {
     var update = update(draft);
     queue.offer(update);
     return update;

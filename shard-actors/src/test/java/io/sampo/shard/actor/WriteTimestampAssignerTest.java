@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.shard.model.ReplicaFsmState;
-import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.storage.model.Stamp;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,12 +52,12 @@ class WriteTimestampAssignerTest {
     assertThat(fresh.stamp().tick()).isEqualTo(1);
     assertThat(fresh.stamp().hlt()).isEqualTo(now.toEpochMilli() << 16);
 
-    var copied = (UnloggedUpdate.Copied) ReplicaFixture.copied(3);
+    var copied = (ReplicaWriteRequest.Copied) ReplicaFixture.copied(3);
     assertThat(clock.take(ReplicaFsmState.NEW, copied).stamp()).isEqualTo(copied.stamp());
     assertThat(clock.take(ReplicaFsmState.NEW, copied).forced()).isTrue();
 
     var local =
-        clock.take(ReplicaFsmState.NEW, new UnloggedUpdate.Local(ReplicaFixture.operation(1)));
+        clock.take(ReplicaFsmState.NEW, new ReplicaWriteRequest.Local(ReplicaFixture.operation(1)));
     assertThat(local.stamp().isLocal()).isTrue();
     assertThat(local.forced()).isTrue();
   }
@@ -65,7 +65,7 @@ class WriteTimestampAssignerTest {
   @Test
   void nothingIsStampedThatIsNotResolved() {
     var clock = clock(least -> least);
-    var draft = new UnloggedUpdate.Conditional((_, _) -> ReplicaFixture.operation(1));
+    var draft = new ReplicaWriteRequest.Conditional((_, _) -> ReplicaFixture.operation(1));
     assertThatThrownBy(() -> clock.take(ReplicaFsmState.NEW, draft))
         .isInstanceOf(IllegalStateException.class);
   }

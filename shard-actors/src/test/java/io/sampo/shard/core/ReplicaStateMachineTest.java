@@ -17,7 +17,7 @@ import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.VersionVector.Clock;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.PointStamps;
+import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
@@ -55,7 +55,8 @@ class ReplicaStateMachineTest {
   void whatBeginsAfterAMergeIsLaterThanAllThatWasMerged() {
     var ahead = new Stamp(new PeerId(9), 1, 1, 5_000L << 16);
     var point =
-        ReplicatedPoint.of(PointId.num(1), new PointStamps(ahead, true, null, Map.of(), Map.of()));
+        ReplicatedPoint.of(
+            PointId.num(1), new PointWriteTimestamps(ahead, true, null, Map.of(), Map.of()));
     var merge = new UpdateOperation.MergePoints(List.of(point));
     var clock = new Clock(new PeerId(1), 1);
     var merged =

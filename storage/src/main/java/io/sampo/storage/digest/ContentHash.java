@@ -33,7 +33,9 @@ public final class ContentHash {
 
   private ContentHash() {}
 
-  /** Mixes a word into a hash. The result depends on the order of calls. */
+  /**
+   * Mixes a 64-bit value into a hash. The result depends on the order in which values are mixed in.
+   */
   static long with(long hash, long word) {
     var mixed = (Long.rotateLeft(hash, 25) ^ word) + STEP;
     mixed = (mixed ^ mixed >>> 30) * MIX_1;

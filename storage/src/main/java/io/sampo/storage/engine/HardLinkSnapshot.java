@@ -1,7 +1,7 @@
 package io.sampo.storage.engine;
 
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.SegmentFiles;
@@ -25,7 +25,7 @@ final class HardLinkSnapshot {
           .extents()
           .forEach(
               (name, extent) -> {
-                WriteOnceFiles.link(from.resolve(name), to.resolve(name));
+                ImmutableFileOperations.link(from.resolve(name), to.resolve(name));
                 lengths.put(to.getFileName() + "/" + name, extent.lengthBytes());
               });
     }

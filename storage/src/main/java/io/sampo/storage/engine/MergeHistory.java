@@ -1,10 +1,10 @@
 package io.sampo.storage.engine;
 
+import io.sampo.storage.optimizer.MergeCandidateStats;
 import io.sampo.storage.optimizer.MergePolicy;
 import io.sampo.storage.optimizer.MergeThresholds;
-import io.sampo.storage.optimizer.SegmentMergeStats;
 import io.sampo.storage.search.ShardSearcher;
-import io.sampo.storage.segment.PayloadValueGrouper;
+import io.sampo.storage.segment.RowsByPayloadValueGrouper;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.shard.OptimizerReport;
@@ -49,7 +49,7 @@ final class MergeHistory {
     var queued = new ArrayList<Queued>();
     var idle = new ArrayList<>(waiting(view.segments(), sources));
     for (var group : List.of(view.segments(), view.tombstones())) {
-      for (var rewrite : MergePolicy.all(facts(waiting(group, sources)), thresholds)) {
+      for (var rewrite : MergePolicy.all(mergeStats(waiting(group, sources)), thresholds)) {
         queued.add(new Queued(rewrite.why(), sizes(group, rewrite.segments())));
         idle.removeIf(one -> rewrite.segments().contains(one.segment().number()));
       }
@@ -78,11 +78,11 @@ final class MergeHistory {
   }
 
   /** Returns the per-segment statistics that the merge planner needs. */
-  static List<SegmentMergeStats> facts(List<SegmentView> views) {
-    return views.stream().map(MergeHistory::facts).toList();
+  static List<MergeCandidateStats> mergeStats(List<SegmentView> views) {
+    return views.stream().map(MergeHistory::mergeStats).toList();
   }
 
-  private static SegmentMergeStats facts(SegmentView view) {
+  private static MergeCandidateStats mergeStats(SegmentView view) {
     var segment = view.segment();
     long unindexed = 0;
     long dropped = 0;
@@ -96,23 +96,25 @@ final class MergeHistory {
           view.payloads().count() > 0
               && vectors.graphs().stream()
                   .anyMatch(
-                      graph -> PayloadValueGrouper.isStale(graph, view.indexes(), view.payloads()));
+                      graph ->
+                          RowsByPayloadValueGrouper.isStale(
+                              graph, view.indexes(), view.payloads()));
       unindexed = Math.max(unindexed, vectors.unindexedBytes(indexing));
     }
     long bytes = segment.bytes();
-    // Report no garbage while clients still see superseded rows: a vacuum could not reclaim them,
-    // and would be scheduled again and again.
-    long dead = segment.seen().formerCount() > 0 ? 0 : segment.deadBytes() + dropped;
-    return new SegmentMergeStats(
+    // Report no reclaimable bytes while clients still see old versions of updated points. A vacuum
+    // must keep those rows, so it would be scheduled again and again.
+    long dead = segment.seen().visibleSupersededCount() > 0 ? 0 : segment.deadBytes() + dropped;
+    return new MergeCandidateStats(
         segment.number(),
         !segment.isSealed(),
         view.bound(),
-        Math.max(0, view.bound() - view.live() - segment.seen().formerCount()),
+        Math.max(0, view.bound() - view.live() - segment.seen().visibleSupersededCount()),
         bytes,
         Math.min(dead, bytes),
         unindexed,
         outdated,
-        new SegmentMergeStats.Updates(
+        new MergeCandidateStats.Updates(
             view.payloads().count(),
             Math.max(segment.updates().bytes(), view.payloads().replacedBytes()),
             segment.payloads().file().lengthBytes()));

@@ -1,6 +1,6 @@
 package io.sampo.storage.engine;
 
-import io.sampo.storage.memory.AllocationCharger;
+import io.sampo.storage.memory.AllocationTracker;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PayloadKeyEdit;
@@ -9,11 +9,11 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorSelector;
-import io.sampo.storage.payload.PayloadEdit;
-import io.sampo.storage.payload.TopLevelKeyChanges;
+import io.sampo.storage.payload.PayloadEditor;
+import io.sampo.storage.payload.TopLevelPayloadDiff;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.LocalShardView;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.LocalShardReader;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  * payloads, so the logged operation has the same effect on every replica.
  */
 public final class NestedPayloadEditResolver {
-  /** Heap overhead per point: its result objects and its id in one set and two lists. */
+  /**
+   * Heap overhead per edited point, for the result objects and for the set and two lists that hold
+   * the point's id.
+   */
   private static final int BYTES_PER_POINT = 192;
 
   /** Timeout for reading one payload, generous enough for a very slow disk. */
@@ -41,26 +44,26 @@ public final class NestedPayloadEditResolver {
 
   /** Turns setting {@code payload} at the nested {@code key} into writes of top-level keys. */
   public static UpdateOperation set(
-      LocalShardView view, List<PointId> ids, Payload payload, JsonPath key, Reservation memory) {
-    PayloadEdit.checkDepth(payload, key); // a peer of an older release forwards without this check
-    return resolved(view, ids, memory, old -> TopLevelKeyChanges.set(old, payload, key));
+      LocalShardReader view, List<PointId> ids, Payload payload, JsonPath key, Reservation memory) {
+    PayloadEditor.checkDepth(payload, key); // older peers forward writes without checking this
+    return resolved(view, ids, memory, old -> TopLevelPayloadDiff.set(old, payload, key));
   }
 
   /** Turns deleting the nested {@code keys} into writes of whole top-level payload keys. */
   public static UpdateOperation delete(
-      LocalShardView view, List<PointId> ids, List<JsonPath> keys, Reservation memory) {
-    return resolved(view, ids, memory, old -> TopLevelKeyChanges.delete(old, keys));
+      LocalShardReader view, List<PointId> ids, List<JsonPath> keys, Reservation memory) {
+    return resolved(view, ids, memory, old -> TopLevelPayloadDiff.delete(old, keys));
   }
 
   /** Runs {@code edit} on each point's payload and returns the resulting top-level key writes. */
   private static UpdateOperation resolved(
-      LocalShardView view,
+      LocalShardReader view,
       List<PointId> ids,
       Reservation memory,
-      Function<Payload, TopLevelKeyChanges> edit) {
+      Function<Payload, TopLevelPayloadDiff> edit) {
     memory.grow((long) BYTES_PER_POINT * ids.size());
     var points = new ArrayList<PayloadKeyEdit>(ids.size());
-    var meter = new AllocationCharger(memory);
+    var meter = new AllocationTracker(memory);
     for (var id : new LinkedHashSet<>(ids)) {
       var payload = payload(view, id);
       if (payload == null) {
@@ -75,8 +78,9 @@ public final class NestedPayloadEditResolver {
   }
 
   /** Reads a single payload. Payloads are not batched because each may take megabytes. */
-  private static @Nullable Payload payload(LocalShardView view, PointId id) {
-    var request = new ShardRead.Retrieve(List.of(id), PayloadSelector.ALL, VectorSelector.NONE);
+  private static @Nullable Payload payload(LocalShardReader view, PointId id) {
+    var request =
+        new ShardReadRequest.Retrieve(List.of(id), PayloadSelector.ALL, VectorSelector.NONE);
     var found = view.readSync(request, Deadline.in("Reading payloads", READ_TIMEOUT));
     return found.isEmpty() ? null : found.getFirst().payload();
   }

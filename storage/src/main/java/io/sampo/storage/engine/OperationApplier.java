@@ -5,16 +5,16 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PayloadKeyEdit;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.PointStamps;
 import io.sampo.storage.model.PointVectors;
+import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.operation.LoggedOperation;
-import io.sampo.storage.payload.PayloadEdit;
-import io.sampo.storage.payload.TopLevelKeyChanges;
+import io.sampo.storage.payload.PayloadEditor;
+import io.sampo.storage.payload.TopLevelPayloadDiff;
 import io.sampo.storage.schema.NewVector;
 import java.util.Collection;
 import java.util.HashSet;
@@ -69,31 +69,31 @@ final class OperationApplier {
       }
       case UpdateOperation.DeleteVectors(var ids, var names) -> {
         names.forEach(shard.schema()::require);
-        return change(ids, PointStamps.vectors(names, stamp), Payload.EMPTY, logged);
+        return change(ids, PointWriteTimestamps.vectors(names, stamp), Payload.EMPTY, logged);
       }
       case UpdateOperation.SetPayload(var ids, var payload, var key) -> {
         return key == null
             ? change(
                 ids,
-                PointStamps.keys(PayloadEdit.names(payload), stamp),
-                PayloadEdit.set(Payload.EMPTY, payload, null),
+                PointWriteTimestamps.keys(PayloadEditor.names(payload), stamp),
+                PayloadEditor.set(Payload.EMPTY, payload, null),
                 logged)
-            : edit(ids, logged, old -> TopLevelKeyChanges.set(old, payload, key));
+            : edit(ids, logged, old -> TopLevelPayloadDiff.set(old, payload, key));
       }
       case UpdateOperation.OverwritePayload(var ids, var payload) -> {
-        return change(ids, PointStamps.payload(stamp), payload, logged);
+        return change(ids, PointWriteTimestamps.payload(stamp), payload, logged);
       }
       case UpdateOperation.DeletePayload(var ids, var keys) -> {
         return NestedPayloadEditResolver.isNested(keys)
-            ? edit(ids, logged, old -> TopLevelKeyChanges.delete(old, keys))
+            ? edit(ids, logged, old -> TopLevelPayloadDiff.delete(old, keys))
             : change(
                 ids,
-                PointStamps.keys(keys.stream().map(JsonPath::root).toList(), stamp),
+                PointWriteTimestamps.keys(keys.stream().map(JsonPath::root).toList(), stamp),
                 Payload.EMPTY,
                 logged);
       }
       case UpdateOperation.ClearPayload(var ids) -> {
-        return change(ids, PointStamps.payload(stamp), Payload.EMPTY, logged);
+        return change(ids, PointWriteTimestamps.payload(stamp), Payload.EMPTY, logged);
       }
       case UpdateOperation.PutPayloadKeys(var all) -> {
         return putKeys(all, logged);
@@ -157,7 +157,7 @@ final class OperationApplier {
   }
 
   private void delete(List<PointId> ids, LoggedOperation logged) {
-    var stamps = PointStamps.deleted(logged.stamp());
+    var stamps = PointWriteTimestamps.deleted(logged.stamp());
     for (var id : distinct(ids)) {
       points.join(ReplicatedPoint.of(id, stamps), logged.number());
     }
@@ -172,16 +172,19 @@ final class OperationApplier {
     var unknown = new FirstUnknown();
     merged.forEach(
         (id, vectors) -> {
-          var stamps = PointStamps.vectors(vectors.keySet(), logged.stamp());
+          var stamps = PointWriteTimestamps.vectors(vectors.keySet(), logged.stamp());
           var state = new ReplicatedPoint(id, stamps, Payload.EMPTY, points.prepared(vectors));
           unknown.unless(points.join(state, logged.number()), id);
         });
     return unknown.rejection;
   }
 
-  /** Applies a payload write to each point (last writer wins); returns any not-found error. */
+  /**
+   * Writes a payload change to each point, using last-writer-wins. Returns a not-found error if any
+   * point does not exist.
+   */
   private Optional<Rejection> change(
-      List<PointId> ids, PointStamps stamps, Payload payload, LoggedOperation logged) {
+      List<PointId> ids, PointWriteTimestamps stamps, Payload payload, LoggedOperation logged) {
     var unknown = new FirstUnknown();
     for (var id : distinct(ids)) {
       var state = new ReplicatedPoint(id, stamps, payload, Map.of());
@@ -192,14 +195,14 @@ final class OperationApplier {
 
   /** Applies a nested edit to each point's current payload. Unknown points are not written. */
   private Optional<Rejection> edit(
-      List<PointId> ids, LoggedOperation logged, Function<Payload, TopLevelKeyChanges> edit) {
+      List<PointId> ids, LoggedOperation logged, Function<Payload, TopLevelPayloadDiff> edit) {
     var unknown = new FirstUnknown();
     for (var id : distinct(ids)) {
       var location = shard.points().find(id);
       unknown.unless(location != null, id);
       if (location != null) {
         var result = edit.apply(location.payload().read(shard.tally()).payload());
-        var stamps = PointStamps.keys(result.names(), logged.stamp());
+        var stamps = PointWriteTimestamps.keys(result.names(), logged.stamp());
         points.join(new ReplicatedPoint(id, stamps, result.set(), Map.of()), logged.number());
       }
     }
@@ -211,9 +214,9 @@ final class OperationApplier {
     var seen = new HashSet<PointId>();
     for (var keys : all) {
       writeIfRepeated(keys.id(), seen, logged.number());
-      var names = new HashSet<>(PayloadEdit.names(keys.set()));
+      var names = new HashSet<>(PayloadEditor.names(keys.set()));
       names.addAll(keys.removed());
-      var stamps = PointStamps.keys(names, logged.stamp());
+      var stamps = PointWriteTimestamps.keys(names, logged.stamp());
       var state = new ReplicatedPoint(keys.id(), stamps, keys.set(), Map.of());
       unknown.unless(points.join(state, logged.number()), keys.id());
     }
@@ -231,7 +234,10 @@ final class OperationApplier {
     }
   }
 
-  /** Writes the buffered rows first if {@code id} repeats, as a batch may hold an id only once. */
+  /**
+   * Flushes the write buffer if it already holds a row for {@code id}. The buffer may contain each
+   * point id only once.
+   */
   private void writeIfRepeated(PointId id, Set<PointId> seen, long operation) {
     if (!seen.add(id)) {
       shard.write(operation);

@@ -2,14 +2,14 @@ package io.sampo.storage.engine;
 
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
-import io.sampo.storage.model.PointStamps;
+import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.payload.PayloadEdit;
+import io.sampo.storage.payload.PayloadEditor;
 import io.sampo.storage.segment.FieldWriteTimestamps;
-import io.sampo.storage.segment.PayloadValueGrouper;
 import io.sampo.storage.segment.PointConflictResolver;
+import io.sampo.storage.segment.RowsByPayloadValueGrouper;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.WritableSegmentSet.Location;
@@ -62,13 +62,16 @@ final class PointWriter {
     } else {
       var state =
           new ReplicatedPoint(
-              point.id(), PointStamps.put(stamp), point.payload(), prepared(point.vectors()));
+              point.id(),
+              PointWriteTimestamps.put(stamp),
+              point.payload(),
+              prepared(point.vectors()));
       join(old, state, operation);
     }
   }
 
   private Stamp latest(Location row) {
-    return row.payload().hasCells()
+    return row.payload().hasFieldTimestamps()
         ? PointConflictResolver.stamps(row.segment(), row.row(), shard.schema(), shard.tally())
             .latest()
         : row.segment().rows().stamp(row.row());
@@ -98,7 +101,7 @@ final class PointWriter {
     var tombstone = shard.tombstones().find(incoming.id());
     var known =
         tombstone == null
-            ? ReplicatedPoint.of(incoming.id(), PointStamps.UNKNOWN)
+            ? ReplicatedPoint.of(incoming.id(), PointWriteTimestamps.UNKNOWN)
             : PointConflictResolver.read(
                 tombstone.segment().updates().current(),
                 tombstone.row(),
@@ -161,8 +164,8 @@ final class PointWriter {
       }
     }
     if (notCopied.isEmpty() && stamps.existence().equals(known.existence())) {
-      var keys = PayloadEdit.differingKeys(before, payload);
-      if (!PayloadValueGrouper.changesGroup(keys, segment, shard.indexing())) {
+      var keys = PayloadEditor.differingKeys(before, payload);
+      if (!RowsByPayloadValueGrouper.changesGroup(keys, segment, shard.indexing())) {
         var content = new Segment.Content(payload, encodeFieldStamps(stamps));
         segment.updates().add(old.row(), operation, content, keys, shard.tally());
         return;
@@ -188,7 +191,7 @@ final class PointWriter {
   }
 
   private void add(
-      PointStamps stamps,
+      PointWriteTimestamps stamps,
       ReplicatedPoint of,
       Payload payload,
       long operation,
@@ -198,9 +201,9 @@ final class PointWriter {
         .add(of.id(), operation, stamps.existence(), payload, encodeFieldStamps(stamps), old);
   }
 
-  private byte[] encodeFieldStamps(PointStamps stamps) {
-    // Drop write timestamps that are older than any write that can still arrive. Otherwise a point
-    // would keep a timestamp for every payload key that it ever had.
+  private byte[] encodeFieldStamps(PointWriteTimestamps stamps) {
+    // Drop the timestamps below the low watermark, because no conflicting write that old can still
+    // arrive. Otherwise a point would keep a timestamp for every payload key that it ever had.
     return FieldWriteTimestamps.encode(stamps.since(shard.settled()), Map.of(), shard.schema());
   }
 }

@@ -28,8 +28,8 @@ public final class Scrubber implements AutoCloseable {
   static final Duration PASS_INTERVAL = Duration.ofDays(7);
 
   /**
-   * The minimum number of bytes charged to the scrub rate limit per read, so that small reads are
-   * throttled too.
+   * Minimum number of bytes that each read counts towards the scrubber's rate limit. This ensures
+   * that small reads are throttled too.
    */
   private static final int MIN_CHARGED_BYTES = 128 << 10;
 
@@ -54,7 +54,7 @@ public final class Scrubber implements AutoCloseable {
     return scrubber;
   }
 
-  /** Schedules a shard that has just been opened. */
+  /** Schedules background checksum verification for a shard that has just been opened. */
   public void add(SegmentedShard shard) {
     schedule(shard, Duration.ZERO);
   }
@@ -77,7 +77,11 @@ public final class Scrubber implements AutoCloseable {
     }
   }
 
-  /** Scrubs the shards that are due. {@code pause} waits, and returns false to stop. */
+  /**
+   * Verifies the checksums of the shards that are due for a scrub.
+   *
+   * @param pause sleeps to enforce the rate limit, and returns false to stop the scrub
+   */
   void scrubDue(Predicate<Duration> pause) {
     for (var due = mostOverdue(); due.isPresent() && closed.getCount() > 0; due = mostOverdue()) {
       var shard = due.get();

@@ -1,7 +1,7 @@
 package io.sampo.storage.engine;
 
 import io.sampo.storage.index.graph.GraphIndex;
-import io.sampo.storage.memory.MappedPages;
+import io.sampo.storage.memory.MappedFilePrefetcher;
 import io.sampo.storage.memory.PageCacheControl;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.QuantizationConfig;
@@ -71,7 +71,9 @@ final class SegmentPageCachePolicy {
     return Boolean.TRUE.equals(alwaysRam) ? Memory.PINNED : ofVectors(indexing, field);
   }
 
-  /** Returns the memory mode of payloads, or {@code null} for the OS default. */
+  /**
+   * Returns whether payloads are cold, cached or pinned in RAM; {@code null} leaves it to the OS.
+   */
   private static @Nullable Memory ofPayloads(VectorIndexPolicy indexing) {
     var params = indexing.config().params();
     if (params.payloadMemory() != null) {
@@ -80,7 +82,10 @@ final class SegmentPageCachePolicy {
     return params.onDiskPayload() ? null : Memory.CACHED;
   }
 
-  /** Lists the memory modes of the payloads, ids and each field, for detecting config changes. */
+  /**
+   * Lists the cold, cached or pinned setting of the payloads, the ids and each vector field, for
+   * detecting configuration changes.
+   */
   static List<@Nullable Memory> of(VectorIndexPolicy indexing, List<VectorField> fields) {
     var all = new ArrayList<@Nullable Memory>();
     all.add(ofPayloads(indexing));
@@ -126,17 +131,18 @@ final class SegmentPageCachePolicy {
   }
 
   /**
-   * Preloads what a search of an on-disk graph needs besides vectors: 1-bit codes and point ids.
+   * Preloads the binary-quantized vectors and point ids of a segment whose graph is on disk.
+   * Searches scan them while the graph is not in the page cache.
    */
   private static void placeForColdScans(
       Segment segment, GraphIndex graph, VectorIndexPolicy indexing, BooleanSupplier cancelled) {
-    var codes = MappedPages.aligned(graph.file().whole(), graph.table().memory());
+    var codes = MappedFilePrefetcher.aligned(graph.file().whole(), graph.table().memory());
     place(codes, Memory.CACHED, false, cancelled);
     var rows = segment.rows().file().whole();
     if (indexing.config().params().idTracker() != Memory.COLD) {
       PageCacheControl.warm(rows, cancelled);
     }
-    // Hits are scattered, so read-ahead would multiply the bytes read for their ids.
+    // Disable read-ahead. Search hits are scattered, so it would mostly load unneeded ids.
     PageCacheControl.cool(rows);
   }
 

@@ -6,9 +6,9 @@ import io.sampo.storage.index.graph.GraphValidator;
 import io.sampo.storage.index.sparse.PostingsValidator;
 import io.sampo.storage.index.sparse.WeightEncoding;
 import io.sampo.storage.io.FileLengthAndChecksums;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.SealedFileVerifier;
-import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.payload.CborValidator;
@@ -18,7 +18,7 @@ import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.FieldWriteTimestamps;
 import io.sampo.storage.segment.GraphIndexedFieldStorage;
 import io.sampo.storage.segment.Manifest.SegmentEntry;
-import io.sampo.storage.segment.RowFile;
+import io.sampo.storage.segment.RowMetadataFile;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.segment.SegmentFiles.Layout;
@@ -56,7 +56,7 @@ record SegmentValidator(
 
   void run() {
     entry.files().extents().forEach((name, extent) -> checkPresent(name, extent.lengthBytes()));
-    int rows = records(SegmentFiles.ROWS, RowFile.strideBytes(layout.slots().size()));
+    int rows = records(SegmentFiles.ROWS, RowMetadataFile.strideBytes(layout.slots().size()));
     require(
         entry.sealed()
             || entry.files().extents().keySet().stream().noneMatch(SegmentIndexFiles::isIndexFile),
@@ -105,7 +105,7 @@ record SegmentValidator(
 
   private void checkPresent(String name, long lengthBytes) {
     var file = folder.resolve(name);
-    if (!WriteOnceFiles.isFile(file) || WriteOnceFiles.size(file) < lengthBytes) {
+    if (!ImmutableFileOperations.isFile(file) || ImmutableFileOperations.size(file) < lengthBytes) {
       throw ValidatedShardSnapshot.corrupt(file, "the file is missing or too short");
     }
   }
@@ -125,7 +125,7 @@ record SegmentValidator(
   }
 
   private MemorySegment map(String name) {
-    return WriteOnceFiles.map(folder.resolve(name), length(name));
+    return ImmutableFileOperations.map(folder.resolve(name), length(name));
   }
 
   private int records(String name, long recordBytes) {
@@ -213,7 +213,7 @@ record SegmentValidator(
     require(offset >= 0 && offset < room, "a row points beyond the end of `payloads`");
     var bytes = stored.file().read(offset, length);
     int end = CborValidator.objectEnd(bytes);
-    require(end > 0 && (end < length) == stored.hasCells(), "a payload is malformed");
+    require(end > 0 && (end < length) == stored.hasFieldTimestamps(), "a payload is malformed");
     if (end < length) {
       FieldWriteTimestamps.decode(
           existence, !layout.tombstones(), Arrays.copyOfRange(bytes, end, length), schema);

@@ -27,7 +27,7 @@ import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.ShardStats;
-import io.sampo.storage.shard.ShardSummary;
+import io.sampo.storage.shard.ShardStatusAndSize;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,10 +56,10 @@ public final class SegmentedShard implements ShardEngine {
 
   private final ShardWriter writer;
   private final OperationApplier applier;
-  private final ShardFlush flush;
-  private final ShardIntegrity integrity;
+  private final ShardFlusher flush;
+  private final ShardIntegrityChecker integrity;
   private final ShardOptimizer optimizer;
-  private final IndexFileMaintenance maintenance;
+  private final BackgroundIndexFileMaintainer maintenance;
   private final EngineSettings settings;
   private final AtomicBoolean retrying = new AtomicBoolean();
   private volatile ShardSearcher current;
@@ -68,17 +68,17 @@ public final class SegmentedShard implements ShardEngine {
 
   private SegmentedShard(
       ShardWriter writer,
-      ShardFlush flush,
+      ShardFlusher flush,
       long operation,
       CollectionConfig config,
       EngineSettings settings) {
     this.writer = writer;
     this.flush = flush;
-    integrity = new ShardIntegrity(settings.disk(), writer.folder());
+    integrity = new ShardIntegrityChecker(settings.disk(), writer.folder());
     writer.onReadFailure(this::reportIfDamaged);
     this.settings = settings;
     applier = new OperationApplier(writer);
-    maintenance = new IndexFileMaintenance(settings.memory(), settings.clock());
+    maintenance = new BackgroundIndexFileMaintainer(settings.memory(), settings.clock());
     current = writer.snapshot(operation);
     optimizer =
         new ShardOptimizer(writing, writer, settings, thresholds(config), new OptimizerOwner());
@@ -111,13 +111,13 @@ public final class SegmentedShard implements ShardEngine {
 
       var durable = flush.durable();
       if (!writer.retired().isEmpty() && current.operation() == durable.operation()) {
-        // No pending operation will trigger a flush, so flush now to delete the old files.
+        // Flush now to delete the replaced segments' files, as no pending write will trigger it.
         startFlush(durable.replicaState());
       }
     }
   }
 
-  private final class FlushOwner implements ShardFlush.Owner {
+  private final class FlushOwner implements ShardFlusher.Owner {
     @Override
     public void lost(StorageException failure) {
       failed = failure;
@@ -148,12 +148,12 @@ public final class SegmentedShard implements ShardEngine {
     var file = folder.resolve(Manifest.NAME);
     if (disk.exists(file)) {
       var manifest = ManifestCodec.decode(file, disk.read(file));
-      ShardFlush.deleteOrphans(disk, folder, manifest);
+      ShardFlusher.deleteOrphans(disk, folder, manifest);
       var writer = openWriter(folder, settings, manifest, config);
       var shard =
           new SegmentedShard(
               writer,
-              new ShardFlush(folder, settings, manifest),
+              new ShardFlusher(folder, settings, manifest),
               manifest.operation(),
               config,
               settings);
@@ -165,7 +165,7 @@ public final class SegmentedShard implements ShardEngine {
     if (hasRows(disk, folder)) {
       throw new StorageException(new StorageFailure.Lost(file, "the file is missing"));
     }
-    ShardFlush.deleteOrphans(disk, folder, null);
+    ShardFlusher.deleteOrphans(disk, folder, null);
     var writer =
         ShardWriter.create(
             folder,
@@ -173,14 +173,14 @@ public final class SegmentedShard implements ShardEngine {
             VectorSchema.of(VectorField.of(config.params())),
             new VectorIndexPolicy(config));
     var manifest = writer.manifest(0, new byte[0]);
-    var flush = new ShardFlush(folder, settings, manifest);
+    var flush = new ShardFlusher(folder, settings, manifest);
     flush.writeNow(manifest, writer.segments());
     return new SegmentedShard(writer, flush, 0, config, settings);
   }
 
   private static ShardWriter openWriter(
       Path folder, EngineSettings settings, Manifest manifest, CollectionConfig config) {
-    var integrity = new ShardIntegrity(settings.disk(), folder);
+    var integrity = new ShardIntegrityChecker(settings.disk(), folder);
     integrity.verifyMarked(manifest);
     try {
       return ShardWriter.open(folder, settings, manifest, new VectorIndexPolicy(config));
@@ -229,7 +229,7 @@ public final class SegmentedShard implements ShardEngine {
         throw new StorageException(before.failure(), before);
       }
       if (operation <= current.operation()) {
-        return Optional.empty(); // the WAL is also replayed after an actor restart
+        return Optional.empty(); // already applied; an actor restart replays the WAL
       }
       var rejection = applier.apply(new LoggedOperation(operation, stamp, update));
       current = writer.snapshot(operation);
@@ -249,7 +249,7 @@ public final class SegmentedShard implements ShardEngine {
     writing.lock();
     try {
       if (failed != null) {
-        // The tombstones are purged after the shard reopens.
+        // The shard has failed; its tombstones are purged after it reopens.
         return;
       }
       if (writer.purgeTombstones(hltBelow, current.operation())) {
@@ -309,7 +309,7 @@ public final class SegmentedShard implements ShardEngine {
    */
   void scrub(IntPredicate pace) {
     try {
-      ShardIntegrity.scrub(this::segments, pace);
+      ShardIntegrityChecker.scrub(this::segments, pace);
     } catch (StorageException e) {
       reportIfDamaged(e);
       throw e;
@@ -330,14 +330,14 @@ public final class SegmentedShard implements ShardEngine {
     var indexed = new LinkedHashMap<JsonPath, Long>();
     for (var segment : view.segments()) {
       for (var field : segment.indexes().schemas().keySet()) {
-        indexed.merge(field, SegmentStatsReader.points(segment, field), Long::sum);
+        indexed.merge(field, SegmentStatsCollector.points(segment, field), Long::sum);
       }
     }
-    return info(view, SegmentStatsReader.indexedVectors(view.segments()), indexed);
+    return info(view, SegmentStatsCollector.indexedVectors(view.segments()), indexed);
   }
 
   @Override
-  public ShardSummary summary() {
+  public ShardStatusAndSize summary() {
     return info(current, 0, Map.of()).summary();
   }
 
@@ -355,8 +355,8 @@ public final class SegmentedShard implements ShardEngine {
         view.segments().size(),
         indexed,
         view.deferred(),
-        view.segments().stream().mapToLong(SegmentStatsReader::vectorBytes).sum(),
-        view.segments().stream().mapToLong(SegmentStatsReader::payloadBytes).sum());
+        view.segments().stream().mapToLong(SegmentStatsCollector::vectorBytes).sum(),
+        view.segments().stream().mapToLong(SegmentStatsCollector::payloadBytes).sum());
   }
 
   @Override
@@ -367,7 +367,9 @@ public final class SegmentedShard implements ShardEngine {
   @Override
   public void retryIndexes() {
     boolean isDue =
-        writer.indexes().isRetryDue() || IndexFileMaintenance.isDue(current) || hasUnlistedFiles();
+        writer.indexes().isRetryDue()
+            || BackgroundIndexFileMaintainer.isDue(current)
+            || hasUnlistedFiles();
     if (!isDue || !retrying.compareAndSet(false, true)) {
       return;
     }
@@ -426,12 +428,15 @@ public final class SegmentedShard implements ShardEngine {
     }
   }
 
-  /** Returns true if index files have changed and no pending operation will trigger a flush. */
+  /**
+   * Returns true if an extra flush is needed to record changed index files in the manifest. No
+   * extra flush is needed if unflushed operations will trigger one anyway.
+   */
   private boolean hasUnlistedFiles() {
     var durable = flush.durable();
     return flush.isIdle()
         && current.operation() == durable.operation()
-        && IndexFileMaintenance.hasChangedSince(durable, current);
+        && BackgroundIndexFileMaintainer.hasChangedSince(durable, current);
   }
 
   @Override
@@ -439,7 +444,7 @@ public final class SegmentedShard implements ShardEngine {
     return new ShardStats(
         optimizer.running(),
         optimizer.ended(),
-        current.segments().stream().map(SegmentStatsReader::read).toList(),
+        current.segments().stream().map(SegmentStatsCollector::read).toList(),
         writer.usage().usage(),
         optimizer.report());
   }

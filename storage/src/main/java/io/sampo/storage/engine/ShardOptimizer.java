@@ -9,10 +9,10 @@ import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
+import io.sampo.storage.optimizer.BulkUploadDetector;
 import io.sampo.storage.optimizer.MergePolicy;
 import io.sampo.storage.optimizer.MergeTask;
 import io.sampo.storage.optimizer.MergeThresholds;
-import io.sampo.storage.optimizer.UploadTracker;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.EngineSettings;
@@ -44,19 +44,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardOptimizer {
   /**
-   * A merge takes the shard's lock to finish once its backlog of concurrent deletions and payload
-   * updates is down to this size. Replaying that many takes about 1 ms.
+   * Number of pending changes that a merge may replay while it holds the shard's lock. These are
+   * the deletions and payload updates that arrived during the merge. Replaying this many takes
+   * about 1 ms.
    */
   private static final int MAX_LOCKED_CATCH_UP = 1000;
 
-  /** Rounds in which a merge replays concurrent changes before it blocks writes to finish. */
+  /**
+   * Maximum number of times that a merge replays concurrent writes without the shard's lock. It
+   * then takes the lock and replays the rest.
+   */
   private static final int MAX_CATCH_UP_ROUNDS = 8;
 
   /** Heap bytes per row of a graph build. Links and quantized vectors are off heap. */
   private static final int GRAPH_HEAP_BYTES_PER_ROW = 64;
 
   private static final Duration PAUSE_POLL = Duration.ofMillis(50);
-  private static final Duration UPLOAD_POLL = UploadTracker.WINDOW.dividedBy(4);
+  private static final Duration UPLOAD_POLL = BulkUploadDetector.WINDOW.dividedBy(4);
 
   private final ReentrantLock writing;
   private final Condition idle;
@@ -65,7 +69,7 @@ final class ShardOptimizer {
   private final Owner owner;
   private final MergeHistory history = new MergeHistory();
 
-  // The shard's lock guards the following fields. Those also read without it are volatile.
+  // The following fields are written under the shard's lock; volatile ones are read without it.
   private volatile MergeThresholds thresholds;
   private volatile boolean due;
   private volatile boolean triggered;
@@ -74,7 +78,7 @@ final class ShardOptimizer {
   private volatile @Nullable RunningMerge running;
   private boolean scheduled;
   private boolean paused;
-  private final UploadTracker uploads = new UploadTracker();
+  private final BulkUploadDetector uploads = new BulkUploadDetector();
   private boolean isTimerSet;
 
   /** Totals of completed merges. Written only by the running merge task. */
@@ -91,7 +95,6 @@ final class ShardOptimizer {
      */
     ShardSearcher view();
 
-    /** Reports that the set of segments has changed. */
     void segmentsChanged();
 
     /** Reports the storage error that ended a merge. Called without the lock. */
@@ -99,14 +102,14 @@ final class ShardOptimizer {
   }
 
   private static final class RunningMerge {
-    private final SegmentMerge merge;
+    private final SegmentMerger merge;
     private final MergeProgress tracker;
     private final List<@Nullable GraphSettings> graphs;
 
     /** The reason why the merge was cancelled, or {@code null}. */
     private volatile @Nullable String cancelled;
 
-    RunningMerge(SegmentMerge merge, MergeProgress tracker, List<@Nullable GraphSettings> graphs) {
+    RunningMerge(SegmentMerger merge, MergeProgress tracker, List<@Nullable GraphSettings> graphs) {
       this.merge = merge;
       this.tracker = tracker;
       this.graphs = graphs;
@@ -146,7 +149,6 @@ final class ShardOptimizer {
     return CollectionInfo.Status.GREEN;
   }
 
-  /** Returns the number of running merges, 0 or 1. Thread-safe. */
   int running() {
     return running == null ? 0 : 1;
   }
@@ -182,7 +184,7 @@ final class ShardOptimizer {
    * Returns the configured graph settings for each vector field of the merged segment, even if the
    * segment is too small to be indexed.
    */
-  private List<@Nullable GraphSettings> graphs(SegmentMerge merge) {
+  private List<@Nullable GraphSettings> graphs(SegmentMerger merge) {
     var graphs = new ArrayList<@Nullable GraphSettings>();
     for (var field : merge.merged().layout().slots()) {
       graphs.add(writer.indexing().graph(field));
@@ -233,7 +235,8 @@ final class ShardOptimizer {
 
   private boolean waitsForUpload(DueMerge next) {
     return writer.indexing().mayDelayIndexing(writer.schema().fields())
-        && uploads.delays(next.merge(), MergeHistory.facts(owner.view().segments()), thresholds);
+        && uploads.delays(
+            next.merge(), MergeHistory.mergeStats(owner.view().segments()), thresholds);
   }
 
   /**
@@ -259,16 +262,16 @@ final class ShardOptimizer {
     }
   }
 
-  /** A due merge and the segment group that it applies to. */
+  /** A merge that should run next, and the segments (points or tombstones) that it applies to. */
   private record DueMerge(WritableSegmentSet group, MergeTask merge) {}
 
   private Optional<DueMerge> next() {
     var view = owner.view();
-    return MergePolicy.next(MergeHistory.facts(view.segments()), thresholds)
+    return MergePolicy.next(MergeHistory.mergeStats(view.segments()), thresholds)
         .map(merge -> new DueMerge(writer.points(), merge))
         .or(
             () ->
-                MergePolicy.next(MergeHistory.facts(view.tombstones()), thresholds)
+                MergePolicy.next(MergeHistory.mergeStats(view.tombstones()), thresholds)
                     .map(rewrite -> new DueMerge(writer.tombstones(), rewrite)));
   }
 
@@ -312,7 +315,7 @@ final class ShardOptimizer {
     }
   }
 
-  private boolean isOfCurrentSegments(SegmentMerge merge) {
+  private boolean isOfCurrentSegments(SegmentMerger merge) {
     writing.lock();
     try {
       return merge.group().contains(merge.sources());
@@ -323,7 +326,7 @@ final class ShardOptimizer {
 
   private long heapBytesPerRow(RunningMerge now) {
     boolean buildsGraph =
-        !now.merge.keepsRows()
+        !now.merge.preservesRowNumbers()
             && writer.indexing().indexingBytes() > 0
             && now.graphs.stream().anyMatch(Objects::nonNull);
     return buildsGraph ? GRAPH_HEAP_BYTES_PER_ROW : Integer.BYTES;
@@ -400,7 +403,7 @@ final class ShardOptimizer {
     }
   }
 
-  private static long points(SegmentMerge merge) {
+  private static long points(SegmentMerger merge) {
     return merge.sources().stream().mapToLong(Segment::liveCount).sum();
   }
 
@@ -470,7 +473,8 @@ final class ShardOptimizer {
       } finally {
         writing.unlock();
       }
-      // The set of payload indexes changed meanwhile; adjust it outside the lock, as that is slow.
+      // Payload indexes were created or dropped during the merge. Update the merged segment's
+      // indexes outside the lock, because building them is slow.
       writeIndexFiles(now, schemas);
     }
     return false;

@@ -1,9 +1,9 @@
 package io.sampo.storage.engine;
 
 import io.sampo.storage.io.FileLengthAndChecksums;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.ResumableDownload;
-import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.SegmentFiles;
@@ -46,7 +46,10 @@ public record ShardSnapshotFileEntry(
     return files;
   }
 
-  /** Computes the content key. Backups store it, so the algorithm must not change. */
+  /**
+   * Derives a key that identifies a file's content, from its name and checksums and those of its
+   * segment's row file. Backups store the key, so the algorithm must not change.
+   */
   private static String key(
       FileLengthAndChecksums points, String name, FileLengthAndChecksums extent) {
     var content = sums(points) + name + " " + sums(extent);
@@ -59,10 +62,10 @@ public record ShardSnapshotFileEntry(
 
   /** Hard-links the snapshot file {@code frozen} to {@code to}, or copies it if it may grow. */
   public void place(Path frozen, Path to) {
-    if (settled && WriteOnceFiles.size(frozen) == extent.lengthBytes()) {
-      WriteOnceFiles.link(frozen, to);
+    if (settled && ImmutableFileOperations.size(frozen) == extent.lengthBytes()) {
+      ImmutableFileOperations.link(frozen, to);
     } else {
-      WriteOnceFiles.copy(frozen, extent.lengthBytes(), to);
+      ImmutableFileOperations.copy(frozen, extent.lengthBytes(), to);
     }
   }
 

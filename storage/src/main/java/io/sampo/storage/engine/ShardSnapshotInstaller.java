@@ -1,9 +1,9 @@
 package io.sampo.storage.engine;
 
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.SegmentFiles;
@@ -90,10 +90,10 @@ public final class ShardSnapshotInstaller {
   }
 
   private static void link(Path from, Path to, SegmentFiles files) {
-    DISK.delete(to); // left over if an earlier adoption crashed
+    DISK.delete(to); // left over if an earlier snapshot installation crashed
     DISK.createFolder(to);
     for (var name : files.extents().keySet()) {
-      WriteOnceFiles.link(from.resolve(name), to.resolve(name));
+      ImmutableFileOperations.link(from.resolve(name), to.resolve(name));
       try (var linked = DISK.open(to.resolve(name))) {
         linked.force();
       }

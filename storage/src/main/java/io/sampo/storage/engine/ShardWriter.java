@@ -1,6 +1,6 @@
 package io.sampo.storage.engine;
 
-import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.index.field.SegmentPayloadIndexes;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.JsonPath;
@@ -44,13 +44,16 @@ final class ShardWriter {
   private final WritableSegmentSet tombstones;
   private final List<Segment> retired = new ArrayList<>();
   private final Reservation memory;
-  private final ShardPayloadIndexes indexes;
+  private final ShardPayloadIndexManager indexes;
   private VectorSchema schema;
   private volatile VectorIndexPolicy indexing;
   private int nextSegment;
   private Consumer<StorageException> readFailures = _ -> {};
 
-  /** Offset from WAL positions to operation numbers; nonzero after installing a snapshot. */
+  /**
+   * The value to add to a WAL position to get the shard's operation number. It is nonzero after a
+   * snapshot has been installed.
+   */
   private long shift;
 
   /**
@@ -78,12 +81,11 @@ final class ShardWriter {
     this.nextSegment = nextSegment;
     memory = settings.memory().open(MemoryBudget.Use.INDEX);
     memory.force(ShardHeapOverhead.SHARD_BYTES);
-    indexes = new ShardPayloadIndexes(folder, settings.memory(), memory, tally);
+    indexes = new ShardPayloadIndexManager(folder, settings.memory(), memory, tally);
     points = new WritableSegmentSet(this::newAppendable, settings.sealBytes(), tally);
     tombstones = new WritableSegmentSet(() -> newSegment(true), settings.sealBytes(), tally);
   }
 
-  /** Creates an empty shard. */
   static ShardWriter create(
       Path folder, EngineSettings settings, VectorSchema schema, VectorIndexPolicy indexing) {
     var writer = new ShardWriter(folder, settings, schema, indexing, 0);
@@ -96,7 +98,6 @@ final class ShardWriter {
     return writer;
   }
 
-  /** Opens the shard that a manifest describes. */
   static ShardWriter open(
       Path folder, EngineSettings settings, Manifest manifest, VectorIndexPolicy indexing) {
     var writer =
@@ -116,7 +117,7 @@ final class ShardWriter {
     manifest.segments().forEach(entry -> reopen(points, entry, Layout.points(entry.vectors())));
     indexes.restore(points.segments());
     manifest.tombstones().forEach(entry -> reopen(tombstones, entry, Layout.TOMBSTONES));
-    // A segment written by an older release may lack slots for some vector types.
+    // Start a new segment if this one, from an older release, cannot store all vector fields.
     if (!points.appender().segment().layout().holds(schema.fields())) {
       points.roll();
     }
@@ -134,11 +135,14 @@ final class ShardWriter {
 
   private Segment newSegment(Layout layout) {
     var number = nextSegment++;
-    return Segment.create(number, place(number), layout, FieldIndexes.empty(memory))
+    return Segment.create(number, place(number), layout, SegmentPayloadIndexes.empty(memory))
         .reserving(memory);
   }
 
-  /** Creates an appendable point segment with the {@code prevent_unoptimized} size limits. */
+  /**
+   * Creates an appendable segment for points. With {@code prevent_unoptimized}, the segment hides
+   * new points once it exceeds the indexing threshold.
+   */
   private Segment newAppendable() {
     var segment = newSegment(false);
     indexes.addTo(segment);
@@ -189,17 +193,20 @@ final class ShardWriter {
     return usage;
   }
 
-  /** Returns the byte counter of writes, to be added to the usage meter after each operation. */
+  /** Returns the counter of the writer's I/O bytes, which is published after each operation. */
   UsageCounter tally() {
     return tally;
   }
 
-  /** Returns the segments of existing points. */
+  /** Returns the segments that hold points, as opposed to tombstones. */
   WritableSegmentSet points() {
     return points;
   }
 
-  /** Returns the segments of tombstones: deletions, and updates to absent points. */
+  /**
+   * Returns the segments that store tombstones. A tombstone records a deleted point, or an update
+   * to a point that does not exist.
+   */
   WritableSegmentSet tombstones() {
     return tombstones;
   }
@@ -230,7 +237,7 @@ final class ShardWriter {
     tombstones.writeDeletions();
   }
 
-  /** Rolls each appendable segment that has reached the seal threshold. */
+  /** Seals each appendable segment that has reached its size limit, and starts a new one. */
   void sealWhenLarge() {
     if (points.sealWhenLarge()) {
       indexes.limitHeap(points.segments());
@@ -240,7 +247,7 @@ final class ShardWriter {
 
   void createVector(String name, NewVector definition) {
     schema = schema.with(name, definition).withModifiersOf(indexing.config().params());
-    // The appendable segment has no slot for the new vector.
+    // Start a new segment, because the current one cannot store the added vector field.
     points.roll();
   }
 
@@ -248,16 +255,19 @@ final class ShardWriter {
     schema = schema.without(name);
   }
 
-  ShardPayloadIndexes indexes() {
+  ShardPayloadIndexManager indexes() {
     return indexes;
   }
 
-  /** Raises the highest applied hybrid logical timestamp to {@code hlt}. */
+  /** Records the hybrid logical timestamp of an applied write, if it is the highest so far. */
   void saw(long hlt) {
     newest = Math.max(newest, hlt);
   }
 
-  /** Returns the low watermark: no older write will arrive, so older timestamps can be pruned. */
+  /**
+   * Returns the low watermark of write timestamps. No older write can still arrive, so older
+   * timestamps can be discarded.
+   */
   long settled() {
     return settled;
   }
@@ -268,7 +278,8 @@ final class ShardWriter {
    * @return true if any were purged
    */
   boolean purgeTombstones(long hlt, long operation) {
-    // Cap the low watermark at the newest applied write, because `hlt` may be in the future.
+    // Advance the time before which no more writes can arrive. Cap it at the newest applied write,
+    // because `hlt` may be in the future.
     settled = Math.max(settled, Math.min(hlt, newest));
     if (hlt <= tombstonesFrom || tombstones.isEmpty()) {
       return false;
@@ -312,30 +323,30 @@ final class ShardWriter {
   }
 
   /**
-   * Prepares a merge of segments of one group, sealing the appendable one if it is included.
+   * Prepares a merge of point or tombstone segments. Seals the appendable one if it is a source.
    *
    * @param operation the last applied operation
    */
-  SegmentMerge beginMerge(WritableSegmentSet group, MergeTask task, long operation) {
+  SegmentMerger beginMerge(WritableSegmentSet group, MergeTask task, long operation) {
     var sources = group.sealed(task.segments());
     var first = sources.getFirst();
-    // Rewrite only the payloads, unless some rows' visibility depends on indexing. New rows that
-    // are still hidden, and old versions that are still visible, need a full merge.
-    boolean keepsRows =
+    // Compact only the payloads, unless prevent_unoptimized is hiding new rows of this segment or
+    // keeping its old rows visible. Those cases need a full merge.
+    boolean preservesRowNumbers =
         task.why() == MergeTask.Reason.PAYLOADS
             && first.seen().deferred() == 0
-            && first.seen().formerCount() == 0;
-    var output = keepsRows ? newSegment(first.layout()) : newSegment(group == tombstones);
-    return new SegmentMerge(group, output, sources, operation, keepsRows);
+            && first.seen().visibleSupersededCount() == 0;
+    var output = preservesRowNumbers ? newSegment(first.layout()) : newSegment(group == tombstones);
+    return new SegmentMerger(group, output, sources, operation, preservesRowNumbers);
   }
 
   /** Returns the payload indexes that the merge output must have. Thread-safe. */
-  Map<JsonPath, FieldSchema> schemas(SegmentMerge merge) {
+  Map<JsonPath, FieldSchema> schemas(SegmentMerger merge) {
     return merge.group() == tombstones ? Map.of() : indexes.schemas();
   }
 
   /** Replaces a merge's sources with its output. Returns false if the sources no longer exist. */
-  boolean replace(SegmentMerge merge) {
+  boolean replace(SegmentMerger merge) {
     if (!merge.group().contains(merge.sources())) {
       return false;
     }
@@ -387,7 +398,7 @@ final class ShardWriter {
         schema,
         indexing,
         Math.min(view.bound(), seen.bound()),
-        view.live() - seen.deferred() + seen.formerCount(),
+        view.live() - seen.deferred() + seen.visibleSupersededCount(),
         view.operation(),
         seen.former(),
         view.payloads());
@@ -439,8 +450,8 @@ final class ShardWriter {
   }
 
   void close() {
-    // Free the on-heap indexes too. Otherwise readers of the old searcher would keep them alive
-    // while the reopened shard builds new indexes.
+    // Free the on-heap indexes too. Otherwise running reads would keep them in memory while the
+    // reopened shard builds new ones.
     segments().forEach(Segment::close);
     segments().forEach(segment -> segment.indexes().unloadAll());
     retired.forEach(Segment::close);

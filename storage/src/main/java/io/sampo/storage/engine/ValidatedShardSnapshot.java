@@ -1,10 +1,10 @@
 package io.sampo.storage.engine;
 
-import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.index.field.SegmentPayloadIndexes;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
-import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.schema.NewVector;
@@ -37,7 +37,7 @@ public final class ValidatedShardSnapshot {
    */
   public static ValidatedShardSnapshot of(Path frozen) {
     var file = frozen.resolve(Manifest.NAME);
-    if (!WriteOnceFiles.isFile(file)) {
+    if (!ImmutableFileOperations.isFile(file)) {
       throw corrupt(file, "the file is missing");
     }
     return of(frozen, ManifestCodec.decodeCopy(file, LocalDisk.INSTANCE.read(file)));
@@ -46,7 +46,9 @@ public final class ValidatedShardSnapshot {
   /** Validates a snapshot whose manifest is not on disk yet. */
   static ValidatedShardSnapshot of(Path frozen, Manifest manifest) {
     var indexes = PayloadIndexBuilder.schemas(manifest.indexes());
-    attempt(frozen.resolve(Manifest.NAME), () -> FieldIndexes.ofOneRow(indexes, Payload.EMPTY));
+    attempt(
+        frozen.resolve(Manifest.NAME),
+        () -> SegmentPayloadIndexes.ofOneRow(indexes, Payload.EMPTY));
     for (var entry : manifest.allSegments()) {
       var folder = SegmentFiles.folder(frozen, entry.number());
       var layout =
@@ -97,7 +99,7 @@ public final class ValidatedShardSnapshot {
     for (var field : fields) {
       var wanted = vectors.get(field.name());
       if (wanted != null) {
-        if (!ManifestValidator.isStoredAlike(wanted, field.definition())) {
+        if (!ManifestValidator.hasSameFileLayout(wanted, field.definition())) {
           return false;
         }
         shared++;

@@ -3,8 +3,8 @@ package io.sampo.storage.filter;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.payload.Cbor;
-import io.sampo.storage.payload.PathReader;
-import io.sampo.storage.payload.PathReader.Outcome;
+import io.sampo.storage.payload.PayloadPathEvaluator;
+import io.sampo.storage.payload.PayloadPathEvaluator.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,8 +14,8 @@ import java.util.List;
  */
 final class ArrayElementPredicates {
   /**
-   * If a nested filter's estimated cost exceeds this value, the request's deadline is checked for
-   * every array element.
+   * Largest estimated cost of a nested filter that runs without timeout checks. For a costlier
+   * filter, the request's deadline is checked for every array element.
    */
   private static final int MAX_UNCHECKED_SIZE = 64;
 
@@ -27,10 +27,11 @@ final class ArrayElementPredicates {
 
   /** Returns a predicate that holds if any object in the array satisfies the inner filter. */
   CborObjectPredicate nested(Condition.Nested nested) {
-    var path = new PathReader(nested.key().each());
+    var path = new PayloadPathEvaluator(nested.key().each());
     var test = filter(nested.filter());
     var inner = ConditionCost.of(nested) > MAX_UNCHECKED_SIZE ? checkingTimeout(test) : test;
-    PathReader.Visitor visitor = (bytes, at) -> Cbor.isMap(bytes, at) && inner.test(bytes, at);
+    PayloadPathEvaluator.Visitor visitor =
+        (bytes, at) -> Cbor.isMap(bytes, at) && inner.test(bytes, at);
     return (bytes, at) -> path.visit(bytes, at, visitor) == Outcome.STOPPED;
   }
 

@@ -94,7 +94,9 @@ record CompiledClause(
         cardinalityOfAnd(cheapestFirst, rows));
   }
 
-  /** Returns the OR of the clauses for a segment of {@code rows} rows; false if there are none. */
+  /**
+   * Returns the OR of the clauses for a segment of {@code rows} rows. An empty OR matches nothing.
+   */
   static CompiledClause or(List<CompiledClause> parts, int rows) {
     if (parts.size() == 1) {
       return parts.getFirst();
@@ -125,7 +127,10 @@ record CompiledClause(
         cardinalityOfOr(cheapestFirst, rows));
   }
 
-  /** Compiles {@code must_not} into clauses that all hold exactly when none of the parts does. */
+  /**
+   * Compiles {@code must_not}. A row matches all returned clauses if and only if it matches none of
+   * the given clauses.
+   */
   static List<CompiledClause> none(List<CompiledClause> parts, int rows) {
     var clauses = new ArrayList<CompiledClause>();
     var exact = parts.stream().filter(CompiledClause::exact).toList();

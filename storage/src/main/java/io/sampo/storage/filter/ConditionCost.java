@@ -5,7 +5,10 @@ import io.sampo.storage.model.Filter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Estimates the work of testing one value: 1 per simple condition and per 8 polygon vertices. */
+/**
+ * Estimates the cost of evaluating a filter condition on one value. A simple condition costs 1, and
+ * a geo polygon costs 1 per 8 vertices.
+ */
 final class ConditionCost {
   private static final int VERTICES_PER_UNIT = 8;
 

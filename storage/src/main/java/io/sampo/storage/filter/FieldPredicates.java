@@ -3,20 +3,21 @@ package io.sampo.storage.filter;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.ValuesCount;
 import io.sampo.storage.payload.Cbor;
-import io.sampo.storage.payload.PathReader;
-import io.sampo.storage.payload.PathReader.Outcome;
-import io.sampo.storage.payload.PathReader.Visitor;
+import io.sampo.storage.payload.PayloadPathEvaluator;
+import io.sampo.storage.payload.PayloadPathEvaluator.Outcome;
+import io.sampo.storage.payload.PayloadPathEvaluator.Visitor;
 
 /** Compiles field conditions into predicates that read the payload instead of an index. */
 final class FieldPredicates {
   private FieldPredicates() {}
 
   static CborObjectPredicate isEmpty(Condition.IsEmpty condition) {
-    return none(new PathReader(condition.key()), (bytes, at) -> !isNullOrEmptyArray(bytes, at));
+    return none(
+        new PayloadPathEvaluator(condition.key()), (bytes, at) -> !isNullOrEmptyArray(bytes, at));
   }
 
   static CborObjectPredicate isNull(Condition.IsNull condition) {
-    return any(new PathReader(condition.key()), FieldPredicates::isOrHasNull, false);
+    return any(new PayloadPathEvaluator(condition.key()), FieldPredicates::isOrHasNull, false);
   }
 
   /**
@@ -25,7 +26,7 @@ final class FieldPredicates {
    * OR.
    */
   static CborObjectPredicate field(Condition.Field field) {
-    var path = new PathReader(field.key());
+    var path = new PayloadPathEvaluator(field.key());
     if (field.valuesCount() != null) {
       var count = field.valuesCount();
       return any(path, (bytes, at) -> within(count(bytes, at), count), within(0, count));
@@ -43,7 +44,8 @@ final class FieldPredicates {
     return any(path, (bytes, at) -> isOrHas(bytes, at, test), false);
   }
 
-  private static CborObjectPredicate any(PathReader path, Visitor visitor, boolean whenMissing) {
+  private static CborObjectPredicate any(
+      PayloadPathEvaluator path, Visitor visitor, boolean whenMissing) {
     return (bytes, at) ->
         switch (path.visit(bytes, at, visitor)) {
           case NOTHING -> whenMissing;
@@ -52,7 +54,7 @@ final class FieldPredicates {
         };
   }
 
-  private static CborObjectPredicate none(PathReader path, Visitor visitor) {
+  private static CborObjectPredicate none(PayloadPathEvaluator path, Visitor visitor) {
     return (bytes, at) -> path.visit(bytes, at, visitor) != Outcome.STOPPED;
   }
 

@@ -17,7 +17,7 @@ import org.roaringbitmap.RoaringBitmap;
  * whether rows are deleted.
  */
 public final class FilterPlan {
-  /** Costs of testing one row, relative to a bitmap lookup. */
+  /** Per-row costs of the filter conditions below, relative to one bitmap lookup. */
   private static final int VECTOR_COST = 2;
 
   private static final int ID_COST = 4;
@@ -92,7 +92,6 @@ public final class FilterPlan {
     };
   }
 
-  /** Returns the estimated number of matching rows. */
   public Cardinality estimate() {
     return part.cardinality();
   }
@@ -145,7 +144,7 @@ public final class FilterPlan {
           unloadedBefore.isEmpty() ? rows.indexes().unloadedFor(condition) : unloadedBefore;
       if (!unloaded.isEmpty()) {
         return CompiledClause.tested(
-            row -> SingleRowSegment.matches(condition, row, unloaded),
+            row -> RowAsSegmentAdapter.matches(condition, row, unloaded),
             UNLOADED_COST,
             Cardinality.unknown(bound));
       }
@@ -162,7 +161,7 @@ public final class FilterPlan {
                 row -> row.hasVector(name), VECTOR_COST, Cardinality.unknown(bound));
         case Condition.Slice(var total, var index) ->
             CompiledClause.tested(
-                row -> SliceConditionHash.isIn(row.id(), total, index),
+                row -> PointIdSliceHash.isIn(row.id(), total, index),
                 HASH_COST,
                 new Cardinality(0, Long.divideUnsigned(bound, total), bound));
         case Condition.HashIn ranges -> hashIn(ranges);
@@ -190,7 +189,9 @@ public final class FilterPlan {
       return known != null
           ? CompiledClause.exactly(known)
           : CompiledClause.tested(
-              row -> RingHash.isIn(RingHash.of(row.id()), ranges), HASH_COST, sampled(ranges));
+              row -> PointIdShardingHash.isIn(PointIdShardingHash.of(row.id()), ranges),
+              HASH_COST,
+              sampled(ranges));
     }
 
     /**
@@ -201,7 +202,11 @@ public final class FilterPlan {
       int count = Math.min(bound, HASH_SAMPLES);
       long inside = 0;
       for (long i = 0; i < count; i++) {
-        inside += RingHash.isIn(RingHash.of(rows.id((int) (i * bound / count))), ranges) ? 1 : 0;
+        inside +=
+            PointIdShardingHash.isIn(
+                    PointIdShardingHash.of(rows.id((int) (i * bound / count))), ranges)
+                ? 1
+                : 0;
       }
       return new Cardinality(0, inside * bound / Math.max(1, count), bound);
     }

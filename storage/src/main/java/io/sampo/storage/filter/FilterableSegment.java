@@ -1,6 +1,6 @@
 package io.sampo.storage.filter;
 
-import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.index.field.SegmentPayloadIndexes;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.shard.Deadline;
@@ -19,7 +19,7 @@ public interface FilterableSegment {
   boolean hasVector(int row, String name);
 
   /** Returns the payload indexes, which cover at least the rows below {@link #rows()}. */
-  FieldIndexes indexes();
+  SegmentPayloadIndexes indexes();
 
   /**
    * Returns a new bitmap of these points' rows, possibly without deleted ones. Returns {@code null}
@@ -35,8 +35,8 @@ public interface FilterableSegment {
   }
 
   /**
-   * Corrects the rows that {@link #indexes} returned for a condition: a row whose payload was
-   * updated after indexing is in the result exactly if it matches now.
+   * Corrects the result of a payload index lookup for later payload updates. Each updated row is
+   * added or removed, depending on whether its current payload matches the condition.
    */
   default RoaringBitmap withUpdates(Condition condition, RoaringBitmap indexed, Deadline deadline) {
     return indexed;

@@ -1,6 +1,6 @@
 package io.sampo.storage.filter;
 
-import io.sampo.storage.index.field.NestedIndexView;
+import io.sampo.storage.index.field.NestedFieldIndexSearcher;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.model.Filter;
@@ -47,11 +47,14 @@ final class NestedFilterPlan {
     return plan.byRow(nested.filter());
   }
 
-  /** Returns the rows in which each indexed {@code must} condition holds for some element. */
+  /**
+   * Returns the candidate rows for a nested filter. In these rows, every indexed {@code must}
+   * condition matches some array element, though not necessarily the same one.
+   */
   private @Nullable IndexedRows byRow(Filter filter) {
     RoaringBitmap all = null;
     for (var condition : filter.must() == null ? List.<Condition>of() : filter.must()) {
-      if (condition instanceof Condition.Field field && isSeenByAnyIndex(field)) {
+      if (condition instanceof Condition.Field field && isSafeForAnyIndexType(field)) {
         limits.deadline().check();
         var found = rows.indexes().rows(fromRoot(field), bound);
         if (found != null) {
@@ -66,7 +69,7 @@ final class NestedFilterPlan {
    * Returns true if an index lookup for this condition cannot miss a matching row, whatever the
    * type of the payload index.
    */
-  private static boolean isSeenByAnyIndex(Condition.Field field) {
+  private static boolean isSafeForAnyIndexType(Condition.Field field) {
     return hasOneClause(field)
         && switch (field.match()) {
           case Match.Keyword _,
@@ -83,7 +86,7 @@ final class NestedFilterPlan {
               Match.ExceptKeyword _,
               Match.ExceptInt _ ->
               false;
-          // An integer index omits fractional values.
+          // Range conditions are unsafe, because an integer index omits fractional values.
           case null -> field.range() == null;
         };
   }
@@ -118,7 +121,7 @@ final class NestedFilterPlan {
   }
 
   /** Matches a nested filter by combining index bitmaps with one bit per array element. */
-  private record ByElement(NestedFilterPlan plan, NestedIndexView elements, int count) {
+  private record ByElement(NestedFilterPlan plan, NestedFieldIndexSearcher elements, int count) {
 
     @Nullable IndexedRows filter(Filter filter) {
       var clauses = new ArrayList<@Nullable IndexedRows>();
@@ -175,7 +178,11 @@ final class NestedFilterPlan {
       return part == null || !part.exact ? null : exactly(RoaringBitmap.flip(part.rows, 0L, count));
     }
 
-    /** ANDs bitmaps. A {@code null} part (no index) is skipped, making the result a superset. */
+    /**
+     * Intersects the index lookup results of several conditions. A {@code null} entry stands for a
+     * condition without an index. It is skipped, so the result may then include rows that do not
+     * match.
+     */
     private @Nullable IndexedRows all(List<@Nullable IndexedRows> parts) {
       if (parts.isEmpty()) {
         return exactly(RoaringBitmap.bitmapOfRange(0, count));
@@ -206,7 +213,10 @@ final class NestedFilterPlan {
     }
   }
 
-  /** Returns true if a per-element index finds the same matches as reading the payloads. */
+  /**
+   * Returns true if a nested index gives exact results for this condition, so that no payloads need
+   * to be read.
+   */
   private static boolean isExact(Condition.Field field) {
     if (field.isEmpty() != null || field.isNull() != null) {
       return field.valuesCount() == null && isSingle(field.key());

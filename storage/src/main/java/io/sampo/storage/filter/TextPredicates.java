@@ -2,7 +2,7 @@ package io.sampo.storage.filter;
 
 import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.schema.FieldSchema.TextParams;
-import io.sampo.storage.text.TextAnalysis;
+import io.sampo.storage.text.TextAnalyzer;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * query without words matches nothing.
  */
 final class TextPredicates {
-  private static final TextAnalysis ANALYSIS = new TextAnalysis(TextParams.UNSET);
+  private static final TextAnalyzer ANALYSIS = new TextAnalyzer(TextParams.UNSET);
 
   private TextPredicates() {}
 

@@ -4,5 +4,5 @@ package io.sampo.storage.formula;
 @FunctionalInterface
 interface CompiledExpression {
   /** Computes the value for a point. Throws if a variable is missing or the result not finite. */
-  double of(FormulaInputs point);
+  double of(FormulaVariableProvider point);
 }

@@ -44,7 +44,7 @@ public final class Formula {
    * @throws io.sampo.storage.model.RejectedException if a value is missing or has the wrong type,
    *     or a result is not finite
    */
-  public float score(FormulaInputs point) {
+  public float score(FormulaVariableProvider point) {
     double value = term.of(point);
     return (float) FormulaErrors.finite((float) value, FormulaErrors.shown(value) + " as f32");
   }
@@ -80,7 +80,9 @@ public final class Formula {
   }
 
   private CompiledExpression variable(String name) {
-    return name.startsWith("$") ? values.score(name) : values.number(VariableNames.path(name));
+    return name.startsWith("$")
+        ? values.score(name)
+        : values.number(FormulaVariableParser.path(name));
   }
 
   private CompiledExpression test(Condition condition) {

@@ -6,7 +6,7 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.payload.Datetimes;
 import io.sampo.storage.payload.GeoPredicates;
-import io.sampo.storage.payload.PathReader;
+import io.sampo.storage.payload.PayloadPathEvaluator;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import java.util.List;
 import java.util.function.DoubleBinaryOperator;
@@ -37,7 +37,7 @@ final class VariableResolver {
 
   /** Compiles a prefetch score variable. A point not in that prefetch gets the default, or 0. */
   CompiledExpression score(String name) {
-    int stage = VariableNames.stage(name);
+    int stage = FormulaVariableParser.stage(name);
     var given = given(name, NUMBER, NO_NUMBER, VariableResolver::numberAt);
     double otherwise = given == null ? 0 : given;
     return point -> {
@@ -89,7 +89,7 @@ final class VariableResolver {
       String otherType,
       ValueDecoder decoder,
       DoubleBinaryOperator combine) {
-    var reader = new PathReader(path);
+    var reader = new PayloadPathEvaluator(path);
     var name = path.text();
     var given = given(name, type, otherType, decoder);
     return point -> {
@@ -120,7 +120,8 @@ final class VariableResolver {
 
   private @Nullable Double given(String name, String type, String otherType, ValueDecoder form) {
     int at =
-        new PathReader(new JsonPath(name, List.of(new JsonPath.Step.Key(name)))).first(defaults, 0);
+        new PayloadPathEvaluator(new JsonPath(name, List.of(new JsonPath.Step.Key(name))))
+            .first(defaults, 0);
     if (at < 0) {
       return null;
     }
@@ -132,7 +133,8 @@ final class VariableResolver {
   }
 
   /** Passes the offset of each non-null value or array element at the path to {@code action}. */
-  private static void forEachValue(PathReader reader, byte[] payload, IntConsumer action) {
+  private static void forEachValue(
+      PayloadPathEvaluator reader, byte[] payload, IntConsumer action) {
     reader.visit(
         payload,
         0,
@@ -149,7 +151,10 @@ final class VariableResolver {
         });
   }
 
-  /** Returns false if a numeric, datetime or geo index skips the value at offset {@code at}. */
+  /**
+   * Returns true if a payload index of this type accepts the CBOR value at offset {@code at}. Only
+   * numeric, datetime and geo indexes are checked; the result is true for all others.
+   */
   private static boolean isIndexed(@Nullable FieldType index, byte[] bytes, int at) {
     return switch (index) {
       case INTEGER -> Cbor.number(bytes, at) % 1 == 0;

@@ -1,6 +1,6 @@
 package io.sampo.storage.io;
 
-import io.sampo.storage.memory.LargePages;
+import io.sampo.storage.memory.HugePageAllocator;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
@@ -131,7 +131,6 @@ public final class AppendFile implements AutoCloseable {
     }
   }
 
-  /** Appends the remaining bytes of the buffer. */
   public void append(ByteBuffer bytes) {
     var length = bytes.remaining();
     if (length == 0) {
@@ -148,13 +147,13 @@ public final class AppendFile implements AutoCloseable {
   }
 
   /**
-   * Preloads a 2 MiB huge page if an append that ends at offset {@code end} is the first to reach
-   * that page.
+   * Asks the OS to back the file with a 2 MiB huge page when an append first reaches that page.
+   * {@code end} is the file offset at which the append ends.
    */
   private void fetchLargePage(long end) {
-    long page = end / LargePages.SIZE * LargePages.SIZE;
-    if (page >= Math.max(lengthBytes, LargePages.SIZE) && page < end) {
-      writable().fetch(page, LargePages.SIZE);
+    long page = end / HugePageAllocator.SIZE * HugePageAllocator.SIZE;
+    if (page >= Math.max(lengthBytes, HugePageAllocator.SIZE) && page < end) {
+      writable().fetch(page, HugePageAllocator.SIZE);
     }
   }
 

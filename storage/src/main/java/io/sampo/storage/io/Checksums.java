@@ -1,6 +1,6 @@
 package io.sampo.storage.io;
 
-import io.sampo.storage.memory.LargePages;
+import io.sampo.storage.memory.HugePageAllocator;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ final class Checksums {
     var checksums = new Checksums();
     var buffer = ByteBuffer.allocateDirect((int) Math.min(CHUNK, Math.max(length, 1)));
     for (long at = 0; at < length; at += buffer.limit()) {
-      if (at % READ_AHEAD_BYTES == 0 && length >= LargePages.SIZE) {
+      if (at % READ_AHEAD_BYTES == 0 && length >= HugePageAllocator.SIZE) {
         file.fetch(at, Math.min(READ_AHEAD_BYTES, length - at));
       }
       buffer.clear().limit((int) Math.min(buffer.capacity(), length - at));

@@ -19,14 +19,14 @@ public interface Disk {
   DiskFile open(Path file);
 
   /**
-   * Passes a range of a file to {@code chunks}, reading from the device and leaving the page cache
-   * as it is, where the file system allows. A range that cannot be read is {@code Corrupt}.
+   * Reads a range of a file and passes it to {@code chunks}. Bypasses the page cache if the file
+   * system allows. An unreadable range is reported as {@code Corrupt}.
    *
    * @param offsetBytes a multiple of 1 MiB
    */
   default void readUncached(
       Path file, long offsetBytes, long lengthBytes, Consumer<ByteBuffer> chunks) {
-    DirectReader.read(file, offsetBytes, lengthBytes, chunks);
+    DirectIoReader.read(file, offsetBytes, lengthBytes, chunks);
   }
 
   /**

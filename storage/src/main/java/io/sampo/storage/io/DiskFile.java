@@ -1,6 +1,6 @@
 package io.sampo.storage.io;
 
-import io.sampo.storage.memory.LargePages;
+import io.sampo.storage.memory.HugePageAllocator;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -24,14 +24,13 @@ public interface DiskFile extends AutoCloseable {
   MemorySegment map(long offsetBytes, long lengthBytes);
 
   /**
-   * Preloads a range as {@linkplain LargePages huge pages}, on a best-effort basis; the first
-   * access to a page determines its size. A shorter file is extended with a hole.
+   * Preloads a range as {@linkplain HugePageAllocator huge pages}, on a best-effort basis; the
+   * first access to a page determines its size. A shorter file is extended with a hole.
    *
    * @param offsetBytes a multiple of the huge page size
    */
   void fetch(long offsetBytes, long lengthBytes);
 
-  /** Fsyncs the file. */
   void force();
 
   /** Fsyncs at least the given range. */

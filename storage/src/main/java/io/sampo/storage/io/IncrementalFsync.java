@@ -49,7 +49,7 @@ public final class IncrementalFsync {
 
   /** Creates a file and returns an unbuffered stream. Fails if the file exists. */
   public OutputStream write(Path file) {
-    return new FilterOutputStream(WriteOnceFiles.write(file)) {
+    return new FilterOutputStream(ImmutableFileOperations.write(file)) {
       @Override
       public void write(byte[] bytes, int from, int length) throws IOException {
         out.write(bytes, from, length);

@@ -1,6 +1,6 @@
 package io.sampo.storage.io;
 
-import io.sampo.storage.memory.LargePages;
+import io.sampo.storage.memory.HugePageAllocator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
@@ -19,11 +19,10 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The local file system. */
 public final class LocalDisk implements Disk {
   public static final LocalDisk INSTANCE = new LocalDisk();
 
-  private static final int ZEROS = (int) LargePages.SIZE;
+  private static final int ZEROS = (int) HugePageAllocator.SIZE;
 
   private LocalDisk() {}
 
@@ -98,7 +97,8 @@ public final class LocalDisk implements Disk {
   }
 
   private void put(Path file, byte[] content, boolean force) {
-    var temporary = FileNames.resolve(file.resolveSibling(""), FileNames.name(file) + ".new");
+    var temporary =
+        PortableFileNames.resolve(file.resolveSibling(""), PortableFileNames.name(file) + ".new");
     try (var to = create(temporary)) {
       to.write(ByteBuffer.wrap(content), 0);
       if (force) {
@@ -161,7 +161,10 @@ public final class LocalDisk implements Disk {
 
   @Override
   public List<String> list(Path folder) {
-    return FileNames.children(folder).stream().map(FileNames::name).sorted().toList();
+    return PortableFileNames.children(folder).stream()
+        .map(PortableFileNames::name)
+        .sorted()
+        .toList();
   }
 
   private static final class Deleting extends SimpleFileVisitor<Path> {
@@ -234,7 +237,7 @@ public final class LocalDisk implements Disk {
     @Override
     public void fetch(long offsetBytes, long lengthBytes) {
       try (var arena = Arena.ofConfined()) {
-        LargePages.fetch(
+        HugePageAllocator.fetch(
             channel.map(FileChannel.MapMode.READ_ONLY, offsetBytes, lengthBytes, arena));
       } catch (IOException e) {
         throw StorageException.of(path, e);

@@ -1,6 +1,6 @@
 package io.sampo.storage.io;
 
-import io.sampo.storage.memory.LargePages;
+import io.sampo.storage.memory.HugePageAllocator;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
@@ -89,7 +89,7 @@ public final class ResumableDownload implements AutoCloseable {
       long left = FileLengthAndChecksums.BLOCK - lengthBytes % FileLengthAndChecksums.BLOCK;
       var part = bytes.slice(bytes.position(), (int) Math.min(bytes.remaining(), left));
       bytes.position(bytes.position() + part.remaining());
-      if (left == FileLengthAndChecksums.BLOCK && extent.lengthBytes() >= LargePages.SIZE) {
+      if (left == FileLengthAndChecksums.BLOCK && extent.lengthBytes() >= HugePageAllocator.SIZE) {
         file.fetch(lengthBytes, Math.min(left, extent.lengthBytes() - lengthBytes));
       }
       lengthBytes += part.remaining();
@@ -111,7 +111,7 @@ public final class ResumableDownload implements AutoCloseable {
       throw damaged("the checksum of the last block that came differs");
     }
     file.close();
-    WriteOnceFiles.rename(unfinished, path);
+    ImmutableFileOperations.rename(unfinished, path);
     return true;
   }
 

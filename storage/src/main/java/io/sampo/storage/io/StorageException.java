@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** The exception that reports a {@link StorageFailure}. */
 public final class StorageException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

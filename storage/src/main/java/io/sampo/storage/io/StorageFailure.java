@@ -2,12 +2,10 @@ package io.sampo.storage.io;
 
 import java.nio.file.Path;
 
-/** The kinds of storage failure. */
 public sealed interface StorageFailure {
   /** The file is corrupt at this offset. */
   record Corrupt(Path file, long offsetBytes, String detail) implements StorageFailure {}
 
-  /** The disk is full. */
   record DiskFull(Path file, long freeBytes) implements StorageFailure {}
 
   /** The file is missing, or an I/O operation on it failed. */

@@ -11,10 +11,10 @@ final class CommitGroup {
   final List<Runnable> responses = new ArrayList<>();
   final List<WalIndexUpdate> changes = new ArrayList<>();
 
-  /** The highest sequence number written in this group commit, per persistence id. */
+  /** The highest sequence number that each replica has written in this group commit. */
   final Map<String, Long> highest = new HashMap<>();
 
-  /** The latest WAL truncation in this group commit, per persistence id. */
+  /** The latest WAL truncation of each replica in this group commit. */
   final Map<String, WalIndexUpdate.Delete> deletions = new HashMap<>();
 
   long freeBytes;

@@ -8,12 +8,13 @@ import java.util.concurrent.CompletableFuture;
 sealed interface CommitRequest {
   CompletableFuture<?> response();
 
-  /** Appends atomic writes of one persistence id. Completes with each write's error, if any. */
+  /** Appends atomic batches of one replica's events. Completes with each batch's error, if any. */
   record Append(
-      List<List<LoggableEvent>> atomicWrites, CompletableFuture<List<Optional<Exception>>> response)
+      List<List<WalSerializableEvent>> atomicWrites,
+      CompletableFuture<List<Optional<Exception>>> response)
       implements CommitRequest {}
 
-  /** Deletes a persistence id's WAL events with sequence numbers up to {@code upTo}. */
+  /** A request to truncate one replica's WAL events up to sequence number {@code upTo}. */
   record Delete(String persistenceId, long upTo, CompletableFuture<Void> response)
       implements CommitRequest {}
 

@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Appends a commit group's requests to the WAL, after checking them against its current state. */
 final class GroupCommitAppender {
-  /** The sequence number that requests deletion of all events, with none retained for catch-up. */
+  /**
+   * Sentinel sequence number that deletes all of a replica's WAL events, including those that would
+   * normally be retained for catch-up.
+   */
   private static final long DELETE_ALL = Long.MAX_VALUE;
 
   private final JournalSettings settings;
@@ -93,7 +96,9 @@ final class GroupCommitAppender {
     group.responses.add(() -> request.response().complete(null));
   }
 
-  /** Returns a persistence id's latest WAL deletion, including one pending in this commit group. */
+  /**
+   * Returns a replica's latest WAL truncation, even if it is still pending in this group commit.
+   */
   private WalIndexUpdate.Delete deletion(String pid, CommitGroup group) {
     var added = group.deletions.get(pid);
     if (added != null) {

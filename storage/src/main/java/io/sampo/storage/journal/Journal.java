@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class Journal implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
 
-  private final LogFiles files;
+  private final WalSegmentStore files;
   private final WalWriter log;
   private final WalIndexHolder indexes;
   private final BlockingQueue<CommitRequest> queue;
@@ -27,7 +27,7 @@ final class Journal implements AutoCloseable {
   private volatile boolean ended;
 
   private Journal(
-      LogFiles files,
+      WalSegmentStore files,
       JournalSettings settings,
       JournalListener listener,
       LongSupplier nanoTime,
@@ -37,7 +37,7 @@ final class Journal implements AutoCloseable {
     this.log = log;
     this.indexes = indexes;
     this.queue = new ArrayBlockingQueue<>(settings.queueLength());
-    var loop = new CommitLoop(queue, files, settings, listener, nanoTime, log, indexes);
+    var loop = new WalGroupCommitLoop(queue, files, settings, listener, nanoTime, log, indexes);
     this.thread =
         Thread.ofPlatform()
             .name("replica-log-commit")
@@ -55,7 +55,7 @@ final class Journal implements AutoCloseable {
 
   /** Locks and recovers the WAL in the configured directory. Blocking. */
   static Journal open(JournalSettings settings, JournalListener listener, LongSupplier nanoTime) {
-    var files = DiskLogFiles.open(settings.folder());
+    var files = DiskWalSegmentStore.open(settings.folder());
     try {
       return open(files, settings, listener, nanoTime);
     } catch (RuntimeException e) {
@@ -75,7 +75,10 @@ final class Journal implements AutoCloseable {
    * @throws StorageException if the log is corrupt, in use or unreadable
    */
   static Journal open(
-      LogFiles files, JournalSettings settings, JournalListener listener, LongSupplier nanoTime) {
+      WalSegmentStore files,
+      JournalSettings settings,
+      JournalListener listener,
+      LongSupplier nanoTime) {
     try {
       var recovered = new WalRecovery(files, settings).recover();
       var indexes = new WalIndexHolder(files, settings, recovered.index());
@@ -99,12 +102,13 @@ final class Journal implements AutoCloseable {
   }
 
   /**
-   * Appends atomic writes of one persistence id. Blocks while the queue is full.
+   * Appends batches of one replica's events, each batch atomically. Blocks while the queue is full.
    *
    * @return the error, if any, of each atomic write; completes once they are as durable as
    *     configured
    */
-  CompletableFuture<List<Optional<Exception>>> append(List<List<LoggableEvent>> atomicWrites) {
+  CompletableFuture<List<Optional<Exception>>> append(
+      List<List<WalSerializableEvent>> atomicWrites) {
     if (atomicWrites.isEmpty()) {
       return CompletableFuture.completedFuture(List.of());
     }
@@ -114,9 +118,9 @@ final class Journal implements AutoCloseable {
   }
 
   /**
-   * Deletes events up to a sequence number. The persistence id's highest sequence number is
-   * preserved. Deleted events stay readable for replica catch-up while space allows, unless {@code
-   * upTo} is {@link Long#MAX_VALUE}.
+   * Truncates one replica's WAL events up to a sequence number, without resetting its numbering.
+   * The events stay readable for catch-up while space allows, unless {@code upTo} is {@link
+   * Long#MAX_VALUE}.
    */
   CompletableFuture<Void> deleteTo(String persistenceId, long upTo) {
     var response = new CompletableFuture<Void>();
@@ -138,12 +142,12 @@ final class Journal implements AutoCloseable {
   }
 
   /** Passes the events {@code from..to} to the sink, including deleted ones still in the WAL. */
-  RetainedReadResult history(
-      String persistenceId, long from, long to, RetainedEventReader.Sink sink) throws Exception {
-    return new RetainedEventReader(indexes, files, persistenceId).run(from, to, sink);
+  WalHistoryReadResult history(String persistenceId, long from, long to, WalHistoryReader.Sink sink)
+      throws Exception {
+    return new WalHistoryReader(indexes, files, persistenceId).run(from, to, sink);
   }
 
-  /** Returns the first sequence number from which the WAL still holds all of this id's events. */
+  /** Returns the lowest sequence number from which the WAL holds this replica's events gap-free. */
   long firstRetained(String persistenceId) {
     return indexes.current().firstRetained(persistenceId);
   }

@@ -71,8 +71,11 @@ public final class JournalExtension implements Extension {
    * @throws java.io.IOException if a segment cannot be read
    * @throws Exception if the sink throws
    */
-  public RetainedReadResult history(
-      String persistenceId, long fromSequenceNumber, long toSequenceNumber, RetainedEventSink sink)
+  public WalHistoryReadResult history(
+      String persistenceId,
+      long fromSequenceNumber,
+      long toSequenceNumber,
+      RetainedWalEventConsumer sink)
       throws Exception {
     var serialization = SerializationExtension.get(system);
     return journal()
@@ -85,7 +88,11 @@ public final class JournalExtension implements Extension {
   }
 
   private static Object deserialized(
-      Serialization serialization, String pid, long number, EventMeta meta, ByteBuffer body) {
+      Serialization serialization,
+      String pid,
+      long number,
+      EventSerializationMetadata meta,
+      ByteBuffer body) {
     try {
       return serialization.deserializeByteBuffer(
           body, meta.serializerId(), meta.serializerManifest());
@@ -96,8 +103,9 @@ public final class JournalExtension implements Extension {
   }
 
   /**
-   * Returns the first sequence number from which the WAL holds all of this id's events, or the
-   * highest plus one if it holds none. It may grow at any time.
+   * Returns the lowest sequence number from which the WAL holds this replica's events without gaps.
+   * If it holds none, returns the next number to be written. Eviction may raise the result at any
+   * time.
    *
    * @throws StorageException if the log failed to start
    * @throws IllegalStateException if the log has not started yet

@@ -37,11 +37,15 @@ public record JournalSettings(
 
   /** The durability that a write has when it is acknowledged. */
   public enum Fsync {
-    /** Fsynced, so it survives a machine crash. */
+    /** A write is acknowledged after its fsync, so it survives a machine crash. */
     ALWAYS,
-    /** Written to the OS, and fsynced within the configured interval. */
+    /**
+     * A write is acknowledged once the OS has it, and is fsynced within the configured interval.
+     */
     INTERVAL,
-    /** Written to the OS, so it survives only a process crash. */
+    /**
+     * A write is acknowledged without an fsync. It survives a process crash but not a power loss.
+     */
     NEVER
   }
 

@@ -12,25 +12,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reclaims WAL space in bounded steps on the commit thread. A closed segment without needed events
- * is deleted, after its still-current deletion records are rewritten so that the index stays
- * rebuildable. A mostly dead old segment is compacted by copying its live events forward, so one
- * idle persistence id cannot pin it. Deleted events retained for replica catch-up (the history) are
- * never copied; they are evicted oldest first.
+ * Reclaims WAL disk space in small steps on the commit thread. A closed segment is deleted once
+ * none of its events are needed. Its current deletion records are first copied to the end of the
+ * log, so that the index can still be rebuilt. An old segment with few live events is compacted by
+ * copying those events too, so that one idle persistence id cannot keep it on disk. Deleted events
+ * that are retained for replica catch-up are never copied, and are evicted oldest first.
  */
 final class LogCleaner {
   private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
 
   /** Live fraction of a segment above which compaction is not worthwhile. */
-  private static final double COPIED_SHARE = 0.5;
+  private static final double MAX_LIVE_FRACTION = 0.5;
 
   /**
-   * Divides the segment size to give the threshold for an early roll, 1 MiB by default. The active
-   * WAL segment is rolled at that size if none of its events are still needed.
+   * The active WAL segment is closed early, to free its space, once it reaches 1/64 of the segment
+   * size (1 MiB by default) and none of its events are still needed.
    */
   private static final int EARLY_ROLL_DIVISOR = 64;
 
-  private final LogFiles files;
+  private final WalSegmentStore files;
   private final JournalSettings settings;
   private final WalWriter log;
 
@@ -47,7 +47,7 @@ final class LogCleaner {
   private @Nullable Copying copying;
   private int dropping;
 
-  LogCleaner(LogFiles files, JournalSettings settings, WalWriter log) {
+  LogCleaner(WalSegmentStore files, JournalSettings settings, WalWriter log) {
     this.files = files;
     this.settings = settings;
     this.log = log;
@@ -61,7 +61,7 @@ final class LogCleaner {
 
     int offset = SegmentHeader.BYTES;
 
-    Copying(LogFiles files, int segment) throws IOException {
+    Copying(WalSegmentStore files, int segment) throws IOException {
       this.segment = segment;
       this.file = files.map(segment, arena);
     }
@@ -100,7 +100,10 @@ final class LogCleaner {
     return awake;
   }
 
-  /** Returns true if cleanup is about to delete a WAL segment, so log and index need an fsync. */
+  /**
+   * Returns true if a WAL segment is about to be deleted. The log and its index must be fsynced
+   * first.
+   */
   boolean isDropping() {
     return dropping != 0;
   }
@@ -127,7 +130,8 @@ final class LogCleaner {
 
   /** Returns true if the active WAL segment has no needed events, so rolling it frees its space. */
   private boolean isEarlyRollDue(LogIndex index) throws IOException {
-    // A segment with only deletion records is not rolled: they would be copied to the next one.
+    // Do not roll a segment that has only deletion records. They would just be copied to the next
+    // segment.
     return log.hasAppendedEvents()
         && log.end().offset() >= settings.segmentBytes() / EARLY_ROLL_DIVISOR
         && isDead(log.activeSegment(), index)
@@ -145,8 +149,9 @@ final class LogCleaner {
   }
 
   /**
-   * Returns the oldest WAL segment that holds deleted events retained for replica catch-up. Returns
-   * 0 unless the newer segments alone reach the retention size or its disk space cap.
+   * Returns the oldest WAL segment that is kept for replica catch-up if it may be evicted,
+   * otherwise 0. It may be evicted once the newer segments alone meet the retention size or reach
+   * the disk space cap.
    */
   int segmentToEvict(LogIndex index) {
     var space = index.space();
@@ -165,7 +170,10 @@ final class LogCleaner {
     return enough ? oldest : 0;
   }
 
-  /** Returns the bytes of a closed WAL segment that are not live events; 0 for the active one. */
+  /**
+   * Returns the size of a closed WAL segment minus the size of its live events. Returns 0 for the
+   * active segment.
+   */
   private long held(int segment, WalSpaceUsage space) {
     var size = log.closedSegments().get(segment);
     return size == null ? 0 : size - space.live(segment);
@@ -180,7 +188,9 @@ final class LogCleaner {
     return log.closedSegments().containsKey(oldest) ? oldest : 0;
   }
 
-  /** Deletes the WAL segment file that {@code drop} selected, if any, after the index update. */
+  /**
+   * Deletes the WAL segment file that is pending deletion, if any. Call after updating the index.
+   */
   void settled(LogIndex index) {
     if (dropping == 0) {
       return;
@@ -211,7 +221,7 @@ final class LogCleaner {
   }
 
   private void carryDeletions(LogIndex index, List<WalIndexUpdate> changes) throws IOException {
-    for (Map.Entry<String, PersistenceIdState> entry : index.states().entrySet()) {
+    for (Map.Entry<String, PersistenceIdSequenceNumbers> entry : index.states().entrySet()) {
       var state = entry.getValue();
       if (state.deletionSegment == dropping) {
         try {
@@ -233,7 +243,7 @@ final class LogCleaner {
         log.closedSegments().headMap(youngest, true).entrySet()) {
       int segment = closed.getKey();
       long live = index.space().live(segment);
-      if (!skipped.contains(segment) && live > 0 && live <= COPIED_SHARE * closed.getValue()) {
+      if (!skipped.contains(segment) && live > 0 && live <= MAX_LIVE_FRACTION * closed.getValue()) {
         return segment;
       }
     }
@@ -246,7 +256,7 @@ final class LogCleaner {
       String problem = LogRecord.problem(from.file, from.segment, at);
       if (problem != null) {
         LOG.error(
-            "log segment {} is damaged at byte {} ({}); it is kept as it is",
+            "WAL segment {} is damaged at byte {} ({}); skipping its compaction",
             files.path(from.segment),
             at,
             problem);

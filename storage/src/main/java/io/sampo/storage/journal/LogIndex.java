@@ -56,8 +56,8 @@ final class LogIndex implements AutoCloseable {
   private final DB db;
   private final Runnable force;
   private final ReentrantReadWriteLock guard = new ReentrantReadWriteLock();
-  private final Map<String, PersistenceIdState> pids = new ConcurrentHashMap<>();
-  private final Map<Integer, PersistenceIdState> byNumber = new HashMap<>();
+  private final Map<String, PersistenceIdSequenceNumbers> pids = new ConcurrentHashMap<>();
+  private final Map<Integer, PersistenceIdSequenceNumbers> byNumber = new HashMap<>();
   private final WalSpaceUsage space = new WalSpaceUsage();
   private int lastNumber;
   private boolean closed;
@@ -115,7 +115,9 @@ final class LogIndex implements AutoCloseable {
           int number = ByteBuffer.wrap(key).getInt(1);
           byte[] saved = db.get(WalIndexCodec.pidKey(WalIndexCodec.STATE, number));
           var state =
-              saved == null ? new PersistenceIdState(number) : WalIndexCodec.state(number, saved);
+              saved == null
+                  ? new PersistenceIdSequenceNumbers(number)
+                  : WalIndexCodec.state(number, saved);
           byNumber.put(number, state);
           pids.put(new String(value, StandardCharsets.UTF_8), state);
           lastNumber = Math.max(lastNumber, number);
@@ -140,8 +142,11 @@ final class LogIndex implements AutoCloseable {
                 .map(WalIndexCodec::position));
   }
 
-  /** Returns a persistence id's sequence numbers, or {@code null} if it has never written. */
-  @Nullable PersistenceIdState state(String persistenceId) {
+  /**
+   * Returns a replica's sequence number watermarks, or {@code null} if it has never logged
+   * anything.
+   */
+  @Nullable PersistenceIdSequenceNumbers state(String persistenceId) {
     return pids.get(persistenceId);
   }
 
@@ -150,11 +155,11 @@ final class LogIndex implements AutoCloseable {
     return state == null ? 0 : state.highest;
   }
 
-  Map<String, PersistenceIdState> states() {
+  Map<String, PersistenceIdSequenceNumbers> states() {
     return pids;
   }
 
-  /** Returns the first sequence number from which the WAL still holds all of this id's events. */
+  /** Returns the lowest sequence number from which the WAL holds this replica's events gap-free. */
   long firstRetained(String persistenceId) {
     var state = pids.get(persistenceId);
     return state == null ? 1 : state.keptFrom;
@@ -179,7 +184,7 @@ final class LogIndex implements AutoCloseable {
     run(
         () -> {
           space.clear();
-          try (var pending = new WalIndexBatch(db, force)) {
+          try (var pending = new WalIndexWriteBatch(db, force)) {
             var count = new WalSpaceUsageScanner(Set.copyOf(segments), pending, space, byNumber);
             scan(WalIndexCodec.EVENT, count::read);
             for (var state : byNumber.values()) {
@@ -199,7 +204,7 @@ final class LogIndex implements AutoCloseable {
   void apply(List<WalIndexUpdate> changes, WalIndexCheckpoint next, boolean sync) {
     run(
         () -> {
-          try (var pending = new WalIndexBatch(db, force)) {
+          try (var pending = new WalIndexWriteBatch(db, force)) {
             for (WalIndexUpdate change : changes) {
               switch (change) {
                 case WalIndexUpdate.Put put -> put(pending, put);
@@ -219,12 +224,12 @@ final class LogIndex implements AutoCloseable {
         });
   }
 
-  private PersistenceIdState stateFor(WalIndexBatch pending, String persistenceId) {
+  private PersistenceIdSequenceNumbers stateFor(WalIndexWriteBatch pending, String persistenceId) {
     var known = pids.get(persistenceId);
     if (known != null) {
       return known;
     }
-    var state = new PersistenceIdState(++lastNumber);
+    var state = new PersistenceIdSequenceNumbers(++lastNumber);
     byNumber.put(state.number, state);
     pids.put(persistenceId, state);
     pending.put(
@@ -233,7 +238,7 @@ final class LogIndex implements AutoCloseable {
     return state;
   }
 
-  private void put(WalIndexBatch pending, WalIndexUpdate.Put put) {
+  private void put(WalIndexWriteBatch pending, WalIndexUpdate.Put put) {
     var state = stateFor(pending, put.persistenceId());
     if (put.sequenceNumber() >= state.keptFrom) {
       pending.put(
@@ -249,7 +254,7 @@ final class LogIndex implements AutoCloseable {
     pending.touch(state);
   }
 
-  private void move(WalIndexBatch pending, WalIndexUpdate.Move move) {
+  private void move(WalIndexWriteBatch pending, WalIndexUpdate.Move move) {
     var state = pids.get(move.persistenceId());
     if (state != null && move.sequenceNumber() > state.deletedTo) {
       pending.put(
@@ -260,7 +265,7 @@ final class LogIndex implements AutoCloseable {
     }
   }
 
-  private void delete(WalIndexBatch pending, WalIndexUpdate.Delete delete) {
+  private void delete(WalIndexWriteBatch pending, WalIndexUpdate.Delete delete) {
     var state = stateFor(pending, delete.persistenceId());
     long from = state.deletedTo + 1;
     while (from <= delete.upTo()) {
@@ -282,15 +287,15 @@ final class LogIndex implements AutoCloseable {
   }
 
   /**
-   * Evicts the deleted events that a WAL segment retains for replica catch-up. Also evicts older
-   * events of the same persistence ids.
+   * Evicts the truncated events that a WAL segment retains for catch-up, along with any older
+   * events of the same replicas.
    *
    * @param maxEvents approximate limit per call; the caller repeats it while events remain
    */
   void evictHistory(int segment, int maxEvents) {
     run(
         () -> {
-          try (var pending = new WalIndexBatch(db, force)) {
+          try (var pending = new WalIndexWriteBatch(db, force)) {
             int left = maxEvents;
             for (var part : space.lastOf(segment)) {
               if (left <= 0) {
@@ -310,7 +315,10 @@ final class LogIndex implements AutoCloseable {
    * readers can detect the eviction.
    */
   private int evictBelow(
-      WalIndexBatch pending, PersistenceIdState state, long keptFrom, int maxEvents) {
+      WalIndexWriteBatch pending,
+      PersistenceIdSequenceNumbers state,
+      long keptFrom,
+      int maxEvents) {
     if (keptFrom > state.keptFrom) {
       state.keptFrom = keptFrom;
       pending.touch(state);

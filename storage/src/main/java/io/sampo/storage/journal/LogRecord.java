@@ -125,12 +125,15 @@ final class LogRecord {
     return file.getLong(start + AT_SEQUENCE);
   }
 
-  /** Returns the highest sequence number that had been logged when this deletion was written. */
+  /** Returns the replica's highest sequence number at the time of this WAL truncation record. */
   long highest() {
     return file.getLong(start + AT_TIME);
   }
 
-  /** Returns the first sequence number that stays readable in spite of this deletion record. */
+  /**
+   * Returns the lowest sequence number that stays readable after this WAL truncation record.
+   * Truncated events from that number on are retained for lagging replicas.
+   */
   long retainedFrom() {
     var body = body();
     return body.remaining() < Long.BYTES ? sequenceNumber() + 1 : body.getLong(0);
@@ -148,8 +151,8 @@ final class LogRecord {
     return text(0);
   }
 
-  EventMeta meta() {
-    return new EventMeta(
+  EventSerializationMetadata meta() {
+    return new EventSerializationMetadata(
         file.getInt(start + AT_SERIALIZER),
         text(1),
         text(2),

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class LogRecoveryScanner {
   private static final int BATCH = 1024;
 
-  private final LogFiles files;
+  private final WalSegmentStore files;
   private final LogIndex index;
   private final LogPosition proven;
   private final List<WalIndexUpdate> changes = new ArrayList<>();
@@ -34,7 +34,7 @@ final class LogRecoveryScanner {
   private @Nullable TornTail tail;
 
   /** Creates a scanner for a WAL that is known to have been fsynced up to {@code proven}. */
-  LogRecoveryScanner(LogFiles files, LogIndex index, LogPosition proven) {
+  LogRecoveryScanner(WalSegmentStore files, LogIndex index, LogPosition proven) {
     this.files = files;
     this.index = index;
     this.proven = proven;

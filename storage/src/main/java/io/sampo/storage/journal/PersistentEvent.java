@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A persistent actor's event, queued for the WAL. The commit thread serializes it later, directly
  * into its buffer if possible, so events must be immutable.
  */
-final class PersistentEvent implements LoggableEvent {
+final class PersistentEvent implements WalSerializableEvent {
   private final ExtendedActorSystem system;
   private final Serialization serialization;
   private final PersistentRepr event;
@@ -45,12 +45,12 @@ final class PersistentEvent implements LoggableEvent {
   }
 
   @Override
-  public EventMeta meta() throws Exception {
+  public EventSerializationMetadata meta() throws Exception {
     if (event.metadata().isDefined()) {
       throw new NotSerializableException("this journal does not support events with metadata");
     }
     var found = serializer();
-    return new EventMeta(
+    return new EventSerializationMetadata(
         found.identifier(),
         Serializers.manifestFor(found, event.payload()),
         event.manifest(),
@@ -86,7 +86,7 @@ final class PersistentEvent implements LoggableEvent {
     out.put(array);
   }
 
-  /** Runs a serializer with this system's address set, as actor references require. */
+  /** Runs a serializer with Pekko's transport address set, which serializing an ActorRef needs. */
   private <T> T inTransport(scala.Function0<T> call) {
     return Serialization$.MODULE$.withTransportInformation(system, call);
   }

@@ -25,7 +25,8 @@ final class RecordWriter {
   record RecordDestination(int segment, int bufferOffset, int forcedOffset) {}
 
   static RecordLocation event(
-      ByteBuffer out, RecordDestination place, LoggableEvent event, boolean more) throws Exception {
+      ByteBuffer out, RecordDestination place, WalSerializableEvent event, boolean more)
+      throws Exception {
     var meta = event.meta();
     int start = begin(out);
     texts(
@@ -47,8 +48,11 @@ final class RecordWriter {
   }
 
   /**
-   * Writes a WAL record that deletes events up to {@code upTo}, leaves those from {@code keptFrom}
-   * readable, and remembers the {@code highest} sequence number.
+   * Writes a deletion record to the WAL buffer.
+   *
+   * @param upTo the last sequence number to delete
+   * @param highest the highest sequence number written so far
+   * @param keptFrom the first sequence number that stays readable for replica catch-up
    */
   static RecordLocation deletion(
       ByteBuffer out,

@@ -1,6 +1,9 @@
 package io.sampo.storage.journal;
 
-/** An atomic write is invalid, regardless of the disk's state. Other writes are unaffected. */
+/**
+ * Thrown when the WAL rejects an atomic write because the write itself is invalid. Other writes are
+ * unaffected.
+ */
 final class RejectedWriteException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -3,9 +3,9 @@ package io.sampo.storage.journal;
 import java.util.concurrent.Callable;
 
 /**
- * A replayed event that is still encoded in the mapped WAL. Pekko has no backpressure for replays,
- * so decoded events of all replicas would wait in their mailboxes at once. The actor decodes each
- * in its event adapter instead.
+ * A replayed WAL event that has not been deserialized yet. The receiving actor deserializes it in
+ * its event adapter. This saves memory: Pekko replays without backpressure, so the events of all
+ * replicas wait in their mailboxes at the same time.
  */
 public final class ReplayedEvent {
   /** Marker for serializers whose replayed events are decoded by the actor, not by the journal. */

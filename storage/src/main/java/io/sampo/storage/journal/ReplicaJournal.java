@@ -40,9 +40,7 @@ public final class ReplicaJournal extends AsyncWriteJournal {
   private final Started started;
   private final ExecutorService replays;
 
-  /** The outcome of opening the WAL. */
   private sealed interface Started {
-    /** The log is open. */
     record Open(Journal journal) implements Started {}
 
     /** Recovery failed, so the log is unusable. */
@@ -105,11 +103,12 @@ public final class ReplicaJournal extends AsyncWriteJournal {
   public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(
       Iterable<AtomicWrite> messages) {
     long now = System.currentTimeMillis();
-    var atomicWrites = new ArrayList<List<LoggableEvent>>();
+    var atomicWrites = new ArrayList<List<WalSerializableEvent>>();
     for (AtomicWrite message : messages) {
       atomicWrites.add(
           CollectionConverters.asJava(message.payload()).stream()
-              .<LoggableEvent>map(event -> new PersistentEvent(system, serialization, event, now))
+              .<WalSerializableEvent>map(
+                  event -> new PersistentEvent(system, serialization, event, now))
               .toList());
     }
     return with(
@@ -159,7 +158,8 @@ public final class ReplicaJournal extends AsyncWriteJournal {
   }
 
   private PersistentRepr event(
-      String persistenceId, long sequenceNumber, EventMeta meta, ByteBuffer body) throws Exception {
+      String persistenceId, long sequenceNumber, EventSerializationMetadata meta, ByteBuffer body)
+      throws Exception {
     Callable<Object> decoder =
         () ->
             serialization.deserializeByteBuffer(

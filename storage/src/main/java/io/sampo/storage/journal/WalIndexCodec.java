@@ -62,7 +62,7 @@ final class WalIndexCodec {
     return out.array();
   }
 
-  static byte[] bytesOf(PersistenceIdState state) {
+  static byte[] bytesOf(PersistenceIdSequenceNumbers state) {
     return ByteBuffer.allocate(28)
         .putLong(state.highest)
         .putLong(state.deletedTo)
@@ -71,9 +71,12 @@ final class WalIndexCodec {
         .array();
   }
 
-  /** Decodes a persistence id's state from the WAL index; {@code number} is its compact key. */
-  static PersistenceIdState state(int number, byte[] saved) {
-    var state = new PersistenceIdState(number);
+  /**
+   * Decodes a replica's sequence number watermarks from the WAL index. {@code number} is the
+   * integer that identifies the replica in index keys.
+   */
+  static PersistenceIdSequenceNumbers state(int number, byte[] saved) {
+    var state = new PersistenceIdSequenceNumbers(number);
     var fields = ByteBuffer.wrap(saved);
     state.highest = fields.getLong();
     state.deletedTo = fields.getLong();

@@ -11,11 +11,11 @@ import org.slf4j.LoggerFactory;
 final class WalIndexHolder implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WalIndexHolder.class);
 
-  private final LogFiles files;
+  private final WalSegmentStore files;
   private final JournalSettings settings;
   private volatile LogIndex current;
 
-  WalIndexHolder(LogFiles files, JournalSettings settings, LogIndex index) {
+  WalIndexHolder(WalSegmentStore files, JournalSettings settings, LogIndex index) {
     this.files = files;
     this.settings = settings;
     this.current = index;
@@ -43,7 +43,7 @@ final class WalIndexHolder implements AutoCloseable {
     try {
       current.close();
     } catch (StorageException e) {
-      LOG.debug("the index could not be closed", e);
+      LOG.debug("failed to close the WAL index", e);
     }
   }
 }

@@ -13,7 +13,7 @@ sealed interface WalIndexUpdate {
       implements WalIndexUpdate {}
 
   /**
-   * A persistence id's events up to sequence number {@code upTo} are deleted.
+   * A WAL truncation: one replica's events up to sequence number {@code upTo} are deleted.
    *
    * @param highest the highest sequence number at that time
    * @param keptFrom first deleted event that stays readable; {@code upTo + 1} if none does

@@ -16,12 +16,12 @@ import org.slf4j.LoggerFactory;
 final class WalRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(WalRecovery.class);
 
-  private final LogFiles files;
+  private final WalSegmentStore files;
   private final JournalSettings settings;
   private final boolean nativeIndex;
   private final Path indexFolder;
 
-  WalRecovery(LogFiles files, JournalSettings settings) {
+  WalRecovery(WalSegmentStore files, JournalSettings settings) {
     this.files = files;
     this.settings = settings;
     this.nativeIndex = nativeIndex();
@@ -91,7 +91,7 @@ final class WalRecovery {
         throw new StorageException(new StorageFailure.Corrupt(files.path(segment), 0, problem));
       }
       LOG.warn(
-          "log segment {} was never finished, its {} bytes are cut off", files.path(segment), size);
+          "WAL segment {} was never finished; discarding its {} bytes", files.path(segment), size);
       files.delete(segment);
       WalWriter.createSegment(files, segment);
     }
@@ -129,21 +129,22 @@ final class WalRecovery {
     try {
       index.close();
     } catch (StorageException e) {
-      LOG.debug("the index could not be closed", e);
+      LOG.debug("failed to close the WAL index", e);
     }
   }
 
   private LogIndex recreateIndex(@Nullable String reason) {
     if (reason != null && !reason.isEmpty()) {
-      LOG.warn("the index {} {}: it is rebuilt from the log", indexFolder, reason);
+      LOG.warn("the index {} {}: rebuilding it from the WAL", indexFolder, reason);
     }
     LogIndex.destroy(indexFolder);
     return LogIndex.open(indexFolder, nativeIndex);
   }
 
   /**
-   * Returns true if native LevelDB is enabled, works in the WAL directory and has enough free disk
-   * space. The native library crashes on a full disk; see {@link LevelDb}.
+   * Returns true if the WAL's index, a LevelDB database, should use the native library instead of
+   * the Java port. The library must be enabled and work in the WAL directory. It also needs free
+   * disk space, because it crashes on a full disk.
    */
   private boolean nativeIndex() {
     try {
@@ -156,8 +157,8 @@ final class WalRecovery {
   }
 
   /**
-   * Describes why the index does not match the log. Returns an empty string if index and log are
-   * both new, and null if they match.
+   * Returns why the WAL's index does not match the log, or {@code null} if it matches. Returns an
+   * empty string at first startup, when both are empty.
    */
   private @Nullable String mismatch(LogIndex index, List<Integer> segments) throws IOException {
     var checkpoint = index.checkpoint();
@@ -239,7 +240,7 @@ final class WalRecovery {
     }
     boolean wasDurable = tail.from().compareTo(proven) < 0;
     LOG.warn(
-        "log segment {} ends in the middle of a write: {} bytes from byte {} on are cut off (at"
+        "WAL segment {} ends in an incomplete write: {} bytes from byte {} on are discarded (at"
             + " byte {}: {}){}",
         files.path(tail.from().segment()),
         tail.bytes(),

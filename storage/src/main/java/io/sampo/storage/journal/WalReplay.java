@@ -9,20 +9,20 @@ import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replays the live events of one persistence id from mapped segments, on the calling thread.
- * Commits continue meanwhile.
+ * Replays one replica's undeleted events from the memory-mapped WAL files, on the calling thread.
+ * Does not block WAL writes.
  */
 final class WalReplay {
   /** Index entries fetched per lookup, so that the index is not locked for long. */
   private static final int CHUNK = 256;
 
   private final WalIndexHolder indexes;
-  private final LogFiles files;
+  private final WalSegmentStore files;
   private final String persistenceId;
   private int mappedSegment;
   private @Nullable ByteBuffer mapped;
 
-  WalReplay(WalIndexHolder indexes, LogFiles files, String persistenceId) {
+  WalReplay(WalIndexHolder indexes, WalSegmentStore files, String persistenceId) {
     this.indexes = indexes;
     this.files = files;
     this.persistenceId = persistenceId;

@@ -14,8 +14,7 @@ final class WalSpaceUsage {
   private final Map<Integer, Long> live = new HashMap<>();
 
   /**
-   * Bytes of deleted events retained for replica catch-up, by WAL segment and then by the
-   * persistence id's integer key.
+   * Bytes of truncated events that are retained for catch-up, by WAL segment and then by replica.
    */
   private final NavigableMap<Integer, Map<Integer, Part>> history = new TreeMap<>();
 
@@ -23,8 +22,8 @@ final class WalSpaceUsage {
   private long historyBytes;
 
   /**
-   * The total size and highest sequence number of the deleted events that one segment retains for
-   * one persistence id.
+   * The truncated events of one replica that a WAL segment still holds for catch-up: their total
+   * size and last sequence number.
    */
   private record Part(long bytes, long last) {}
 
@@ -104,12 +103,12 @@ final class WalSpaceUsage {
   }
 
   /**
-   * The highest sequence number among the deleted events that a segment retains for one persistence
-   * id.
+   * The sequence number of a replica's last truncated event that a WAL segment still holds for
+   * catch-up. {@code pidNumber} identifies the replica.
    */
   record HistoryEnd(int pidNumber, long last) {}
 
-  /** Returns, per persistence id, the newest deleted event that a WAL segment retains. */
+  /** Returns each replica's last truncated event that this WAL segment still holds for catch-up. */
   List<HistoryEnd> lastOf(int segment) {
     return history.getOrDefault(segment, Map.of()).entrySet().stream()
         .map(part -> new HistoryEnd(part.getKey(), part.getValue().last))

@@ -11,21 +11,21 @@ final class WalSpaceUsageScanner {
   private static final int CHUNK = 4096;
 
   private final Set<Integer> segments;
-  private final WalIndexBatch pending;
+  private final WalIndexWriteBatch pending;
   private final WalSpaceUsage space;
-  private final Map<Integer, PersistenceIdState> byNumber;
-  private final Map<PersistenceIdState, Long> retainedFrom = new HashMap<>();
+  private final Map<Integer, PersistenceIdSequenceNumbers> byNumber;
+  private final Map<PersistenceIdSequenceNumbers, Long> retainedFrom = new HashMap<>();
 
-  /** The next expected sequence number per persistence id, for detecting gaps. */
-  private final Map<PersistenceIdState, Long> expected = new HashMap<>();
+  /** The next expected sequence number of each replica's events, for detecting gaps in the WAL. */
+  private final Map<PersistenceIdSequenceNumbers, Long> expected = new HashMap<>();
 
   private int deletes;
 
   WalSpaceUsageScanner(
       Set<Integer> segments,
-      WalIndexBatch pending,
+      WalIndexWriteBatch pending,
       WalSpaceUsage space,
-      Map<Integer, PersistenceIdState> byNumber) {
+      Map<Integer, PersistenceIdSequenceNumbers> byNumber) {
     this.space = space;
     this.byNumber = byNumber;
     this.segments = segments;
@@ -59,8 +59,8 @@ final class WalSpaceUsageScanner {
     expected.put(state, number + 1);
   }
 
-  /** Returns the first sequence number from which the WAL holds all of this id's events. */
-  long retainedFrom(PersistenceIdState state) {
+  /** Returns the lowest sequence number from which the WAL holds this replica's events gap-free. */
+  long retainedFrom(PersistenceIdSequenceNumbers state) {
     boolean reachesTheEnd = expected.getOrDefault(state, state.keptFrom) == state.deletedTo + 1;
     return reachesTheEnd ? retainedFrom.getOrDefault(state, state.keptFrom) : state.deletedTo + 1;
   }

@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
  * <p>{@link #rollback} discards everything appended since the last {@link #commit}.
  */
 final class WalWriter implements AutoCloseable {
-  private final LogFiles files;
+  private final WalSegmentStore files;
   private final JournalSettings settings;
   private final JournalListener listener;
   private final LongSupplier nanoTime;
@@ -28,7 +28,7 @@ final class WalWriter implements AutoCloseable {
   private final NavigableMap<Integer, Long> closedSegments;
 
   private ByteBuffer buffer;
-  private LogFile file;
+  private WalSegmentFile file;
   private int segment;
 
   /** Segment offset of the buffer's first byte. All earlier bytes are written. */
@@ -52,7 +52,7 @@ final class WalWriter implements AutoCloseable {
    * @param end the end of the last segment, which is truncated there and fsynced
    */
   WalWriter(
-      LogFiles files,
+      WalSegmentStore files,
       JournalSettings settings,
       JournalListener listener,
       LongSupplier nanoTime,
@@ -73,7 +73,7 @@ final class WalWriter implements AutoCloseable {
   }
 
   /** Durably creates a segment that holds only its header. */
-  static void createSegment(LogFiles files, int segment) throws IOException {
+  static void createSegment(WalSegmentStore files, int segment) throws IOException {
     try (var file = files.create(segment)) {
       file.write(SegmentHeader.of(segment), 0);
       file.force();
@@ -87,7 +87,7 @@ final class WalWriter implements AutoCloseable {
    * @throws RejectedWriteException if they cannot be encoded; the log is unchanged
    * @throws IOException on a disk error
    */
-  void append(List<? extends LoggableEvent> events, List<WalIndexUpdate> changes)
+  void append(List<? extends WalSerializableEvent> events, List<WalIndexUpdate> changes)
       throws IOException, RejectedWriteException {
     rollWhenFull();
     while (true) {
@@ -107,7 +107,8 @@ final class WalWriter implements AutoCloseable {
     }
   }
 
-  private List<WalIndexUpdate> encode(List<? extends LoggableEvent> events) throws Exception {
+  private List<WalIndexUpdate> encode(List<? extends WalSerializableEvent> events)
+      throws Exception {
     var changes = new ArrayList<WalIndexUpdate>(events.size());
     for (int i = 0; i < events.size(); i++) {
       var event = events.get(i);
@@ -118,8 +119,11 @@ final class WalWriter implements AutoCloseable {
   }
 
   /**
-   * Appends a record that deletes events up to {@code upTo}; those from {@code keptFrom} stay
-   * readable. {@code highest} is the id's last sequence number. Returns the index update.
+   * Appends a deletion record to the WAL and returns the matching index update.
+   *
+   * @param upTo the last sequence number to delete
+   * @param highest the highest sequence number written so far
+   * @param keptFrom the first sequence number that stays readable for replica catch-up
    */
   WalIndexUpdate.Delete appendDeletion(String persistenceId, long upTo, long highest, long keptFrom)
       throws IOException, RejectedWriteException {
@@ -183,7 +187,9 @@ final class WalWriter implements AutoCloseable {
     }
   }
 
-  /** Returns false if no event was appended since the active segment was started. */
+  /**
+   * Returns true if the active WAL segment has received an event, or was already active at startup.
+   */
   boolean hasAppendedEvents() {
     return lastEventSegment == segment;
   }

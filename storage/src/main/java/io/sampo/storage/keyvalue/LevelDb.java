@@ -78,7 +78,7 @@ public final class LevelDb {
     for (var name : disk.list(folder)) {
       boolean isLog = LOG_NAME.matcher(name).matches() || MANIFEST_NAME.matcher(name).matches();
       if (isLog && TornLogRepair.repair(disk, folder.resolve(name))) {
-        LOG.info("{}: the last batch was not written to its end, it is left out", name);
+        LOG.info("{}: discarded an incomplete last write batch", name);
         any = true;
       }
     }
@@ -100,7 +100,7 @@ public final class LevelDb {
           if (disk.exists(log)) {
             throw e;
           }
-          LOG.debug("{} is gone: a table holds its batches, and that is durable", log);
+          LOG.debug("skipping fsync of {}: already compacted into a durable table", log);
         }
       }
     }
@@ -149,7 +149,7 @@ public final class LevelDb {
       try {
         return JniDBFactory.factory != null;
       } catch (LinkageError e) {
-        LOG.info("no native LevelDB for this machine, the pure-Java one is used: {}", e.toString());
+        LOG.info("native LevelDB is unavailable, using the pure-Java version: {}", e.toString());
         return false;
       }
     }

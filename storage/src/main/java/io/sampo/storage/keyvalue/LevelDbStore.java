@@ -1,10 +1,10 @@
 package io.sampo.storage.keyvalue;
 
-import io.sampo.storage.io.FreeSpace;
+import io.sampo.storage.io.FileSystemSpaceProbe;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
-import io.sampo.storage.io.WriteOnceFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -46,14 +46,14 @@ public final class LevelDbStore implements KeyValueStore {
   private static final int DISK_RESERVE_DIVISOR = 20;
 
   /**
-   * Opening the store needs only 1/4 of the free disk space that writes need, so that a store that
-   * rejected a write on a full disk can still be opened.
+   * Opening the store requires only a quarter of the free disk space that writes require. A store
+   * that rejects writes on a nearly full disk can thus still be opened.
    */
-  private static final int OPENING_SHARE_OF_RESERVE = 4;
+  private static final int OPEN_RESERVE_DIVISOR = 4;
 
   /**
-   * Total size of unsynced changes at which an fsync is forced. The limit is needed because each
-   * write repeats all unsynced changes.
+   * Bytes of unsynced changes that force an fsync. Every write to this store rewrites all unsynced
+   * changes, so their size must stay small.
    */
   private static final long MAX_UNSYNCED_BYTES = 64L << 10;
 
@@ -89,7 +89,7 @@ public final class LevelDbStore implements KeyValueStore {
    */
   public static LevelDbStore open(Path folder) {
     LocalDisk.INSTANCE.createFolder(folder);
-    var space = FreeSpace.of(folder);
+    var space = FileSystemSpaceProbe.of(folder);
     var reserve = Math.min(RESERVE_BYTES, space.totalBytes() / DISK_RESERVE_DIVISOR);
     return open(folder, LevelDb.nativeWorksIn(folder), space::usableBytes, reserve);
   }
@@ -98,7 +98,7 @@ public final class LevelDbStore implements KeyValueStore {
       Path folder, boolean nativeWorks, LongSupplier usableBytes, long reserveBytes) {
     var disk = LocalDisk.INSTANCE;
     var free = usableBytes.getAsLong();
-    if (free < reserveBytes / OPENING_SHARE_OF_RESERVE) {
+    if (free < reserveBytes / OPEN_RESERVE_DIVISOR) {
       throw new StorageException(new StorageFailure.DiskFull(folder, free));
     }
     if (!nativeWorks && disk.exists(folder.resolve(NATIVE)) && !disk.exists(folder.resolve(JAVA))) {
@@ -137,7 +137,7 @@ public final class LevelDbStore implements KeyValueStore {
       store.scan(new byte[0], (_, _) -> {}); // verifies every checksum
     }
     disk.forceFolder(copy);
-    WriteOnceFiles.publish(copy, folder.resolve(JAVA));
+    ImmutableFileOperations.publish(copy, folder.resolve(JAVA));
     LOG.info("Converted {} for the pure-Java LevelDB: this machine lacks the native one", folder);
   }
 

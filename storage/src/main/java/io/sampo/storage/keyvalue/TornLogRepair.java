@@ -48,7 +48,7 @@ final class TornLogRepair {
     return true;
   }
 
-  /** Returns the end offset of the leading run of complete batches. */
+  /** Returns the offset up to which the LevelDB log consists of complete batches. */
   private int endOfWhole() {
     int end = 0;
     boolean inBatch = false;

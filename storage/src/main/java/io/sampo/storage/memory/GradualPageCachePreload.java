@@ -11,7 +11,10 @@ import java.util.function.LongSupplier;
  * therefore never evict each other. Thread-safe.
  */
 public final class GradualPageCachePreload {
-  /** Calls of {@link #demand} before preloading starts, and between checks of free memory. */
+  /**
+   * Number of file accesses ({@link #demand} calls) after which preloading starts. Free memory is
+   * rechecked at the same interval.
+   */
   static final int DEMANDS_PER_CHECK = 256;
 
   /** The bytes read per step. Linux may truncate a larger request to its read-ahead window. */
@@ -44,7 +47,7 @@ public final class GradualPageCachePreload {
       return false;
     }
     var step = file.asSlice(loadedBytes, Math.min(STEP_BYTES, missing));
-    MappedPages.prefetch(file, step);
+    MappedFilePrefetcher.prefetch(file, step);
     loadedBytes += step.byteSize();
     return true;
   }

@@ -67,15 +67,18 @@ public final class MemoryBudget {
   private final AtomicLong rejections = new AtomicLong();
 
   /** The reserved bytes per purpose. Also the lock that guards waiters and reservations. */
-  private final MemoryLedger ledger;
+  private final MemoryBudgetUsageTracker ledger;
 
-  /** Memory waiters, oldest reservation first. The server's admission limit bounds the list. */
+  /**
+   * The requests that are waiting for memory, oldest reservation first. The server's limit on
+   * concurrent requests bounds this list.
+   */
   private final List<Waiter> waiters = new ArrayList<>();
 
   public MemoryBudget(long limitBytes, Duration maxWait) {
     this.limitBytes = limitBytes;
     this.maxWait = maxWait;
-    this.ledger = new MemoryLedger(limitBytes);
+    this.ledger = new MemoryBudgetUsageTracker(limitBytes);
   }
 
   /**
@@ -158,7 +161,7 @@ public final class MemoryBudget {
   /** Returns true if this memory request must queue behind the older waiter. */
   private static boolean holdsBack(Waiter older, Share share, long bytes) {
     return older.share.use == share.use
-        && !(share.use == Use.REQUEST && MemoryLedger.isSmall(share.heldBytes + bytes));
+        && !(share.use == Use.REQUEST && MemoryBudgetUsageTracker.isSmall(share.heldBytes + bytes));
   }
 
   private @Nullable Void expire(Waiter waiter) {
@@ -195,7 +198,9 @@ public final class MemoryBudget {
     outcomes.forEach(this::complete);
   }
 
-  /** Returns the memory waiter to reject to avoid a deadlock, or {@code null} if none. */
+  /**
+   * Picks the waiting request to reject in order to avoid a memory deadlock; {@code null} if none.
+   */
   private @Nullable Waiter victim() {
     var requests = waiters.stream().filter(waiter -> waiter.share.use == Use.REQUEST).toList();
     var blocking = requests.stream().filter(Waiter::blocks).toList();

@@ -26,7 +26,7 @@ public final class PageCacheControl {
     if (mapped.byteSize() > 0) {
       MemorySyscalls.unlock(mapped);
       MemorySyscalls.advise(mapped, MemorySyscalls.RANDOM);
-      if (LibcFunction.IS_LINUX) { // after a preload, each fault would still read 2 MiB
+      if (LibcFunction.IS_LINUX) { // with huge pages, each page fault would read 2 MiB
         MemorySyscalls.advise(mapped, NO_HUGE_PAGES);
       }
     }
@@ -44,8 +44,8 @@ public final class PageCacheControl {
   public static void warm(MemorySegment mapped, BooleanSupplier cancelled) {
     for (long at = 0; at < mapped.byteSize() && !cancelled.getAsBoolean(); at += PART) {
       var part = mapped.asSlice(at, Math.min(PART, mapped.byteSize() - at));
-      if (part.byteSize() >= LargePages.SIZE) {
-        LargePages.fetch(part);
+      if (part.byteSize() >= HugePageAllocator.SIZE) {
+        HugePageAllocator.fetch(part);
       }
       part.load();
     }
@@ -59,8 +59,8 @@ public final class PageCacheControl {
         && !MemorySyscalls.lock(mapped)
         && WARNED.compareAndSet(false, true)) {
       LOG.warn(
-          "`memory: pinned` asks for {} MB that stay in memory, and the system allows less: they"
-              + " are read in, and may be evicted. Raise the limit of locked memory (ulimit -l)",
+          "Cannot lock {} MB in RAM for `memory: pinned`. The data"
+              + " is preloaded but may be evicted. Raise the limit of locked memory (ulimit -l)",
           (mapped.byteSize() + (1 << 20) - 1) >> 20);
     }
   }

@@ -1,6 +1,5 @@
 package io.sampo.storage.model;
 
-/** One action in an alias update request. */
 public sealed interface AliasAction {
   /** Points the alias at a collection, replacing any previous target. */
   record Create(String collection, String alias) implements AliasAction {}
@@ -8,6 +7,5 @@ public sealed interface AliasAction {
   /** Removes an alias; one that does not exist is ignored. */
   record Delete(String alias) implements AliasAction {}
 
-  /** Renames an alias. */
   record Rename(String oldAlias, String newAlias) implements AliasAction {}
 }

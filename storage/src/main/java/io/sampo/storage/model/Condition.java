@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One condition of a filter. */
 public sealed interface Condition {
 
   /** A condition on the payload values at {@code key}. At least one clause is set. */

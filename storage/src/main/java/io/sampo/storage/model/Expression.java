@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /** An expression in a formula (score-boosting) query. */
 public sealed interface Expression {
-  /** A numeric literal. */
   record Constant(float value) implements Expression {}
 
   /** A variable: a payload path, {@code $score} or {@code $score[i]}. */
@@ -23,7 +22,6 @@ public sealed interface Expression {
   /** A datetime field of the payload, evaluated as epoch seconds. */
   record DatetimeKey(JsonPath key) implements Expression {}
 
-  /** A call of a unary function. */
   record Apply(Function function, Expression argument) implements Expression {}
 
   /** A decay function of the distance between {@code x} and {@code target}. */
@@ -35,26 +33,20 @@ public sealed interface Expression {
       @Nullable Float midpoint)
       implements Expression {}
 
-  /** The product of the factors. */
   record Mult(List<Expression> factors) implements Expression {}
 
-  /** The sum of the terms. */
   record Sum(List<Expression> terms) implements Expression {}
 
-  /** The largest operand. */
   record Max(List<Expression> operands) implements Expression {}
 
-  /** The smallest operand. */
   record Min(List<Expression> operands) implements Expression {}
 
   /** A division, with an optional result for division by zero. */
   record Div(Expression left, Expression right, @Nullable Float byZeroDefault)
       implements Expression {}
 
-  /** The base raised to the exponent. */
   record Pow(Expression base, Expression exponent) implements Expression {}
 
-  /** The unary functions. */
   enum Function {
     NEG,
     ABS,

@@ -5,10 +5,8 @@ public sealed interface FacetValue extends Comparable<FacetValue> {
   /** A keyword, or a UUID as text. */
   record Text(String value) implements FacetValue {}
 
-  /** An integer facet value. */
   record Int(long value) implements FacetValue {}
 
-  /** A boolean facet value. */
   record Bool(boolean value) implements FacetValue {}
 
   /** Orders texts before integers before booleans, then by value. */

@@ -13,10 +13,12 @@ public interface MissingShards {
 
   boolean contains(ShardId shard);
 
-  /** Returns the ids of the shards in ascending order. */
+  /** Returns the ids of the shards that the read skipped as unavailable, in ascending order. */
   List<Integer> ids();
 
-  /** Returns a new collector if the value of {@link #ALLOW_HEADER} allows partial results. */
+  /**
+   * Returns a collector for skipped shards if the header allows partial results, else {@code null}.
+   */
   static @Nullable MissingShards ifAllowed(@Nullable String header) {
     if (header == null || header.equalsIgnoreCase("false")) {
       return null;
@@ -28,7 +30,6 @@ public interface MissingShards {
         new Rejection.BadInput("the header " + ALLOW_HEADER + " must be `true` or `false`"));
   }
 
-  /** Returns an empty collector for one request. */
   static MissingShards create() {
     var ids = new ConcurrentSkipListSet<Integer>();
     return new MissingShards() {

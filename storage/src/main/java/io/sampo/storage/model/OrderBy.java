@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 /** An ordering by a payload field, which must have a range index. */
 public record OrderBy(JsonPath key, Direction direction, @Nullable OrderValue startFrom) {
-  /** The sort direction. */
   public enum Direction {
     ASC,
     DESC

@@ -5,6 +5,5 @@ public sealed interface OrderValue {
   /** An integer, or a datetime in epoch microseconds. */
   record Int(long value) implements OrderValue {}
 
-  /** A floating-point sort value. */
   record Real(double value) implements OrderValue {}
 }

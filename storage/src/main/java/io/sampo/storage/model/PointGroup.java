@@ -16,10 +16,8 @@ public record PointGroup(Id id, List<ScoredPoint> hits, @Nullable PointRecord lo
 
   /** The payload value that identifies a group. */
   public sealed interface Id {
-    /** A string group id. */
     record Text(String value) implements Id {}
 
-    /** An integer group id. */
     record Int(long value) implements Id {}
 
     /** An unsigned integer above the signed 64-bit range. */

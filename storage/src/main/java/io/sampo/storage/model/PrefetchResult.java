@@ -4,11 +4,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of one point in one prefetch.
+ * Tells whether a prefetch (sub-query) returned a point, and with what score.
  *
  * @param isHit true if the prefetch returned the point
- * @param score {@code null} for a miss, and for a prefetch that does not score
- * @param inner the point's results in the prefetch's own prefetches
+ * @param score {@code null} if the point was not returned or the prefetch computes no scores
+ * @param inner the point's results in the nested prefetches
  */
 public record PrefetchResult(boolean isHit, @Nullable Float score, List<PrefetchResult> inner) {
   public static final PrefetchResult MISS = new PrefetchResult(false, null, List.of());

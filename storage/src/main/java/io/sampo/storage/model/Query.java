@@ -13,10 +13,16 @@ public sealed interface Query {
   record Recommend(List<VectorInput> positive, List<VectorInput> negative, Strategy strategy)
       implements Query {}
 
-  /** Discovery: close to the target and on the positive side of every context pair. */
+  /**
+   * Discovery search: finds points near the target that are closer to the positive than to the
+   * negative example of each context pair.
+   */
   record Discover(VectorInput target, List<ContextPair> context) implements Query {}
 
-  /** Context search: on the positive side of every pair. */
+  /**
+   * Context search: finds points that are closer to the positive than to the negative example of
+   * each pair.
+   */
   record Context(List<ContextPair> pairs) implements Query {}
 
   /** Ordering by a payload field. */
@@ -42,7 +48,6 @@ public sealed interface Query {
    */
   record Text(String text, @Nullable Float k, @Nullable Float b) implements Query {}
 
-  /** Random sampling. */
   record Sample() implements Query {}
 
   /**

@@ -19,7 +19,6 @@ public record QueryRequest(
     @Nullable ShardKeySelector shardKey,
     boolean withPrefetchScores) {
 
-  /** Creates a request that returns no prefetch scores. */
   public QueryRequest(
       List<Prefetch> prefetch,
       @Nullable Query query,

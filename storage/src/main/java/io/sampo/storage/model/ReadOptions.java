@@ -21,7 +21,7 @@ public record ReadOptions(
     @Nullable Duration timeout,
     @Nullable String affinity,
     @Nullable Set<String> readable,
-    @Nullable UsageAccount usage,
+    @Nullable HardwareUsageCounter usage,
     Reservation memory,
     @Nullable LocalShard local,
     @Nullable MissingShards missing) {
@@ -30,12 +30,10 @@ public record ReadOptions(
 
   public static final ReadOptions DEFAULT = new ReadOptions(null, null);
 
-  /** Creates options with access to all collections and no affinity. */
   public ReadOptions(@Nullable Consistency consistency, @Nullable Duration timeout) {
     this(consistency, timeout, null, null);
   }
 
-  /** Creates options without usage accounting or a memory limit. */
   public ReadOptions(
       @Nullable Consistency consistency,
       @Nullable Duration timeout,
@@ -45,14 +43,14 @@ public record ReadOptions(
   }
 
   /** Returns a copy that charges I/O to {@code account}, or this if it is {@code null}. */
-  public ReadOptions chargedTo(@Nullable UsageAccount account) {
+  public ReadOptions chargedTo(@Nullable HardwareUsageCounter account) {
     return account == null
         ? this
         : new ReadOptions(
             consistency, timeout, affinity, readable, account.open(), memory, local, missing);
   }
 
-  /** Returns a copy that reserves memory from {@code reservation}. */
+  /** Returns these options with the reservation to which the read charges its memory use. */
   public ReadOptions reserving(Reservation reservation) {
     return new ReadOptions(
         consistency, timeout, affinity, readable, usage, reservation, local, missing);
@@ -63,7 +61,10 @@ public record ReadOptions(
     return new ReadOptions(consistency, timeout, affinity, readable, usage, memory, shard, missing);
   }
 
-  /** Returns a copy that skips unavailable shards, or fails on them if the argument is null. */
+  /**
+   * Returns options for a read that skips unavailable shards and records them in {@code collector}.
+   * If that is null, an unavailable shard fails the read.
+   */
   public ReadOptions partial(@Nullable MissingShards collector) {
     return Objects.equals(collector, missing)
         ? this

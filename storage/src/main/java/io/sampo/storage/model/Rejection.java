@@ -72,7 +72,6 @@ public sealed interface Rejection {
     }
   }
 
-  /** The requested resource does not exist. */
   record NotFound(String what) implements Rejection {
     @Override
     public String text() {
@@ -137,7 +136,7 @@ public sealed interface Rejection {
     }
   }
 
-  /** The node's memory budget is in use; the same request may succeed after a short delay. */
+  /** The node is temporarily short of memory; the same request may succeed after a short delay. */
   record Overloaded(String what) implements Rejection {
     @Override
     public String text() {
@@ -153,7 +152,6 @@ public sealed interface Rejection {
     }
   }
 
-  /** An internal server error occurred. */
   record Internal(String what) implements Rejection {
     @Override
     public String text() {

@@ -10,10 +10,10 @@ import java.util.Map;
  * @param vectors the present vectors as stored, so already normalized for cosine
  */
 public record ReplicatedPoint(
-    PointId id, PointStamps stamps, Payload payload, Map<String, VectorValue> vectors) {
+    PointId id, PointWriteTimestamps stamps, Payload payload, Map<String, VectorValue> vectors) {
 
   /** Returns a point state with write timestamps but no payload or vectors. */
-  public static ReplicatedPoint of(PointId id, PointStamps stamps) {
+  public static ReplicatedPoint of(PointId id, PointWriteTimestamps stamps) {
     return new ReplicatedPoint(id, stamps, Payload.EMPTY, Map.of());
   }
 }

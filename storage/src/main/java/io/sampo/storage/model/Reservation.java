@@ -34,7 +34,6 @@ public interface Reservation extends AutoCloseable {
   /** Releases bytes, at most as many as are reserved. */
   void shrink(long bytes);
 
-  /** Returns the number of reserved bytes. */
   long bytes();
 
   /** Releases all bytes and closes the reservation. Idempotent. */

@@ -21,7 +21,6 @@ public record ScoredPoint(
     @Nullable OrderValue orderValue,
     @Nullable List<PrefetchResult> prefetch) {
 
-  /** Creates a hit without prefetch results. */
   public ScoredPoint(
       PointId id,
       long version,

@@ -14,7 +14,6 @@ public record SearchParams(
 
   public static final SearchParams DEFAULT = new SearchParams(null, false, false, null, null, null);
 
-  /** Creates parameters that keep all dimensions of a sparse query. */
   public SearchParams(
       @Nullable Long hnswEf,
       boolean exact,

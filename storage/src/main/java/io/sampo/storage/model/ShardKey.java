@@ -10,7 +10,6 @@ public sealed interface ShardKey {
     };
   }
 
-  /** A string key. */
   record Name(String value) implements ShardKey {}
 
   /** An unsigned integer key. */

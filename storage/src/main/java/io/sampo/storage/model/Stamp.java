@@ -14,7 +14,10 @@ public record Stamp(PeerId peer, int clock, long tick, long hlt) {
   /** A timestamp earlier than that of any write. */
   public static final Stamp BEGINNING = new Stamp(new PeerId(0), 0, 0, Long.MIN_VALUE);
 
-  /** The peer id in timestamps that mark a point as moved to another shard. It wins all ties. */
+  /**
+   * The reserved peer id of timestamps that mark a point as moved to another shard. It is the
+   * largest id, so such a timestamp wins over any other with the same time.
+   */
   private static final PeerId MOVE_MARKER_PEER = new PeerId(Long.MAX_VALUE);
 
   /** Returns true if this write timestamp is later than {@code other}; peer ids break ties. */
@@ -32,7 +35,10 @@ public record Stamp(PeerId peer, int clock, long tick, long hlt) {
     return tick == 0;
   }
 
-  /** Returns a timestamp just after this one, which marks a point as moved to another shard. */
+  /**
+   * Returns the timestamp for deleting a point that has moved to another shard. It has the same
+   * time as this one, and a reserved peer id that wins the tie.
+   */
   public Stamp mark() {
     return new Stamp(MOVE_MARKER_PEER, 0, 0, hlt);
   }

@@ -18,7 +18,6 @@ public sealed interface UpdateRequest {
       @Nullable ShardKeySelector shardKey)
       implements UpdateRequest {}
 
-  /** Deletes points. */
   record Delete(PointSelector points, @Nullable ShardKeySelector shardKey)
       implements UpdateRequest {}
 

@@ -4,7 +4,6 @@ import java.util.Arrays;
 
 /** A vector as exchanged with clients. The arrays are shared and must not be modified. */
 public sealed interface VectorValue {
-  /** A dense vector. */
   record Dense(float[] values) implements VectorValue {
     @Override
     public boolean equals(Object other) {

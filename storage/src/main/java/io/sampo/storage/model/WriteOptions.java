@@ -11,17 +11,22 @@ import org.jspecify.annotations.Nullable;
  * @param usage the account to charge for I/O, or {@code null}
  */
 public record WriteOptions(
-    boolean await, Ordering ordering, @Nullable Duration timeout, @Nullable UsageAccount usage) {
+    boolean await,
+    Ordering ordering,
+    @Nullable Duration timeout,
+    @Nullable HardwareUsageCounter usage) {
   /** Options that wait for visibility, with weak ordering and the default timeout. */
   public static final WriteOptions WAIT = new WriteOptions(true, Ordering.WEAK, null);
 
-  /** Creates options without usage accounting. */
   public WriteOptions(boolean await, Ordering ordering, @Nullable Duration timeout) {
     this(await, ordering, timeout, null);
   }
 
-  /** Returns a copy that charges I/O to {@code account}, if it is set and the client waits. */
-  public WriteOptions chargedTo(@Nullable UsageAccount account) {
+  /**
+   * Returns a copy that records I/O usage in {@code account}. Has no effect if the account is null
+   * or the client does not wait for the write.
+   */
+  public WriteOptions chargedTo(@Nullable HardwareUsageCounter account) {
     return account == null || !await
         ? this
         : new WriteOptions(true, ordering, timeout, account.open());

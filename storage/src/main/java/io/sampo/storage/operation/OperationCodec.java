@@ -16,8 +16,8 @@ import java.util.function.Consumer;
  * byte order of the given buffers is ignored and unchanged.
  */
 public final class OperationCodec {
-  /** The encode buffer's headroom is the operation's estimated size divided by this value. */
-  private static final int SPARE_SHARE = 8;
+  /** The encode buffer is 1/8 larger than the operation's estimated size. */
+  private static final int HEADROOM_DIVISOR = 8;
 
   private static final int MIN_SPARE_BYTES = 256;
 
@@ -37,7 +37,7 @@ public final class OperationCodec {
   /** Encodes an operation into a new array. */
   public static byte[] toBytes(UpdateOperation operation, Stamp stamp, long operationNumber) {
     return bytes(
-        OperationSize.estimateBytes(operation),
+        OperationSizeEstimator.estimateBytes(operation),
         out -> write(operation, stamp, operationNumber, out));
   }
 
@@ -47,7 +47,7 @@ public final class OperationCodec {
    * @param guess the estimated size
    */
   public static byte[] bytes(long guess, Consumer<ByteBuffer> write) {
-    int size = Math.toIntExact(guess + guess / SPARE_SHARE + MIN_SPARE_BYTES);
+    int size = Math.toIntExact(guess + guess / HEADROOM_DIVISOR + MIN_SPARE_BYTES);
     while (true) {
       var buffer = ByteBuffer.allocate(size);
       try {

@@ -15,9 +15,7 @@ public final class OperationFormatException extends RuntimeException {
     return problem;
   }
 
-  /** The reason why decoding failed. */
   public sealed interface Problem {
-    /** The format version is unknown. */
     record UnknownVersion(int version) implements Problem {}
 
     /** A type or enum code is unknown. */

@@ -6,8 +6,8 @@ import io.sampo.storage.model.PayloadKeyEdit;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.PointStamps;
 import io.sampo.storage.model.PointVectors;
+import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
@@ -97,7 +97,7 @@ final class OperationReader {
   private ReplicatedPoint state() {
     var id = id();
     var stamps =
-        new PointStamps(
+        new PointWriteTimestamps(
             stamp(),
             flag(),
             nullable(this::stamp),

@@ -22,7 +22,7 @@ public final class OperationSplitter {
   }
 
   private static Stream<UpdateOperation> chunks(UpdateOperation operation, long maxBytes) {
-    if (OperationSize.estimateBytes(operation) <= maxBytes) {
+    if (OperationSizeEstimator.estimateBytes(operation) <= maxBytes) {
       return Stream.of(operation);
     }
     return switch (operation) {

@@ -44,7 +44,9 @@ final class OperationWireCodes {
   /** The marker byte in an encoded payload index schema that says BM25 scoring is enabled. */
   static final int SCORED = 2;
 
-  /** The marker byte of a payload index with one entry per array element; its path follows. */
+  /**
+   * The marker byte of a nested payload index in an encoded schema. The array's path follows it.
+   */
   static final int NESTED = 3;
 
   static final int NEW_DENSE = 0;

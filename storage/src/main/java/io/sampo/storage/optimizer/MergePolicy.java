@@ -29,7 +29,7 @@ public final class MergePolicy {
 
   /** Returns the most useful merge, if one is due. */
   public static Optional<MergeTask> next(
-      List<SegmentMergeStats> segments, MergeThresholds thresholds) {
+      List<MergeCandidateStats> segments, MergeThresholds thresholds) {
     return vacuum(segments, thresholds)
         .or(() -> payloads(segments, thresholds))
         .or(() -> index(segments, thresholds))
@@ -41,7 +41,8 @@ public final class MergePolicy {
    * Predicts all due merges in order. The list is an estimate, because the output of one merge can
    * change which merge is chosen next.
    */
-  public static List<MergeTask> all(List<SegmentMergeStats> segments, MergeThresholds thresholds) {
+  public static List<MergeTask> all(
+      List<MergeCandidateStats> segments, MergeThresholds thresholds) {
     var left = new ArrayList<>(segments);
     var all = new ArrayList<MergeTask>();
     for (var next = next(left, thresholds); next.isPresent(); next = next(left, thresholds)) {
@@ -53,14 +54,14 @@ public final class MergePolicy {
   }
 
   private static Optional<MergeTask> vacuum(
-      List<SegmentMergeStats> segments, MergeThresholds thresholds) {
+      List<MergeCandidateStats> segments, MergeThresholds thresholds) {
     return segments.stream()
         .filter(segment -> isVacuumDue(segment, thresholds))
-        .max(Comparator.comparingDouble(SegmentMergeStats::deadShare))
+        .max(Comparator.comparingDouble(MergeCandidateStats::deadShare))
         .map(segment -> new MergeTask(MergeTask.Reason.VACUUM, List.of(segment.number())));
   }
 
-  private static boolean isVacuumDue(SegmentMergeStats segment, MergeThresholds thresholds) {
+  private static boolean isVacuumDue(MergeCandidateStats segment, MergeThresholds thresholds) {
     boolean savesSpace = segment.deadBytes() >= MIN_RECLAIMED_BYTES;
     if (savesSpace && segment.deadByteShare() > thresholds.deadShare()) {
       return true;
@@ -72,7 +73,7 @@ public final class MergePolicy {
 
   /** Plans to compact a segment's payload updates, unless a due merge will do that anyway. */
   private static Optional<MergeTask> payloads(
-      List<SegmentMergeStats> segments, MergeThresholds thresholds) {
+      List<MergeCandidateStats> segments, MergeThresholds thresholds) {
     long indexingBytes = thresholds.indexingBytes();
     return segments.stream()
         .filter(segment -> hasManyUpdates(segment, thresholds) && !segment.outdated())
@@ -81,7 +82,7 @@ public final class MergePolicy {
         .map(segment -> new MergeTask(MergeTask.Reason.PAYLOADS, List.of(segment.number())));
   }
 
-  private static boolean hasManyUpdates(SegmentMergeStats segment, MergeThresholds thresholds) {
+  private static boolean hasManyUpdates(MergeCandidateStats segment, MergeThresholds thresholds) {
     var updates = segment.updates();
     double share = thresholds.deadShare();
     boolean savesSpace = updates.bytes() >= MIN_RECLAIMED_BYTES;
@@ -95,12 +96,12 @@ public final class MergePolicy {
   }
 
   /**
-   * Merges all unindexed segments into one graph, along with indexed segments that are not much
-   * larger. Searches then have few graphs, and a row is rewritten only when its segment has grown
-   * by half.
+   * Plans a merge that builds one graph for all unindexed segments. Indexed segments are included
+   * unless they are much larger. This keeps the number of graphs low, while a row is rewritten only
+   * when its segment grows by half.
    */
   private static Optional<MergeTask> index(
-      List<SegmentMergeStats> segments, MergeThresholds thresholds) {
+      List<MergeCandidateStats> segments, MergeThresholds thresholds) {
     if (thresholds.indexingBytes() == 0
         || segments.stream().noneMatch(s -> s.unindexedBytes() >= thresholds.indexingBytes())) {
       return Optional.empty();
@@ -125,23 +126,23 @@ public final class MergePolicy {
   }
 
   /** Plans a rebuild of the largest segment whose HNSW graph has outdated settings. */
-  private static Optional<MergeTask> rebuild(List<SegmentMergeStats> segments) {
+  private static Optional<MergeTask> rebuild(List<MergeCandidateStats> segments) {
     return segments.stream()
-        .filter(SegmentMergeStats::outdated)
-        .max(Comparator.comparingLong(SegmentMergeStats::liveBytes))
+        .filter(MergeCandidateStats::outdated)
+        .max(Comparator.comparingLong(MergeCandidateStats::liveBytes))
         .map(segment -> new MergeTask(MergeTask.Reason.SETTINGS, List.of(segment.number())));
   }
 
-  private static List<SegmentMergeStats> bySize(
-      List<SegmentMergeStats> segments, Predicate<SegmentMergeStats> which) {
+  private static List<MergeCandidateStats> bySize(
+      List<MergeCandidateStats> segments, Predicate<MergeCandidateStats> which) {
     return segments.stream()
         .filter(which)
-        .sorted(Comparator.comparingLong(SegmentMergeStats::liveBytes))
+        .sorted(Comparator.comparingLong(MergeCandidateStats::liveBytes))
         .toList();
   }
 
   private static Optional<MergeTask> merge(
-      List<SegmentMergeStats> segments, MergeThresholds thresholds) {
+      List<MergeCandidateStats> segments, MergeThresholds thresholds) {
     var surplus = segments.size() - thresholds.targetSegments();
     if (surplus <= 0) {
       return Optional.empty();

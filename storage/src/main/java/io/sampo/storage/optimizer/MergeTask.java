@@ -8,7 +8,6 @@ public record MergeTask(Reason why, List<Integer> segments) {
     segments = List.copyOf(segments);
   }
 
-  /** The reason for a merge. */
   public enum Reason {
     /** Too many rows or bytes are deleted. */
     VACUUM,

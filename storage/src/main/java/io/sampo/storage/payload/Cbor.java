@@ -12,7 +12,6 @@ import static io.sampo.storage.payload.CborWriter.SHORT_AT;
 public final class Cbor {
   private Cbor() {}
 
-  /** Returns the type of the CBOR value at offset {@code at}. */
   public static CborReader.Type type(byte[] bytes, int at) {
     int head = bytes[at] & 0xFF;
     return switch (head >>> 5) {
@@ -94,7 +93,6 @@ public final class Cbor {
     return value >= 0 ? value : (double) ((value >>> 1) | (value & 1)) * 2;
   }
 
-  /** Reads the CBOR string at offset {@code at}. */
   public static String string(byte[] bytes, int at) {
     return new CborReader(bytes, at).string();
   }

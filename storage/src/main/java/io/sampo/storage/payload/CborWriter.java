@@ -90,7 +90,6 @@ public final class CborWriter {
     size = end;
   }
 
-  /** Writes the name of the next object member. */
   public void key(String name) {
     text(name);
   }
@@ -115,7 +114,6 @@ public final class CborWriter {
     }
   }
 
-  /** Writes an unsigned 64-bit integer. */
   public void unsigned(long value) {
     count();
     reserve(HEAD_BYTES);

@@ -14,8 +14,8 @@ public final class GeoPredicates {
 
   private static final int MAX_SMALL_POLYGON_VERTICES = 512;
 
-  private static final PathReader LON = new PathReader(JsonPath.of("lon"));
-  private static final PathReader LAT = new PathReader(JsonPath.of("lat"));
+  private static final PayloadPathEvaluator LON = new PayloadPathEvaluator(JsonPath.of("lon"));
+  private static final PayloadPathEvaluator LAT = new PayloadPathEvaluator(JsonPath.of("lat"));
 
   private GeoPredicates() {}
 
@@ -98,7 +98,7 @@ public final class GeoPredicates {
     return Math.abs(lon) <= 180 && Math.abs(lat) <= 90 && test.test(lon, lat);
   }
 
-  private static double member(PathReader path, byte[] bytes, int at) {
+  private static double member(PayloadPathEvaluator path, byte[] bytes, int at) {
     int value = path.first(bytes, at);
     return value < 0 ? Double.NaN : Cbor.number(bytes, value);
   }

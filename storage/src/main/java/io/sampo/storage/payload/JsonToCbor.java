@@ -16,7 +16,9 @@ final class JsonToCbor {
   private final JsonParser parser;
   private final CborWriter writer = new CborWriter();
 
-  /** Hashes of the member names seen, as a stack over all open objects. */
+  /**
+   * Hashes of the keys read so far in all unfinished JSON objects, for detecting duplicate keys.
+   */
   private int[] nameHashes = new int[32];
 
   /** True if some object may have duplicate member names. */

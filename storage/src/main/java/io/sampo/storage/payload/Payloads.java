@@ -95,7 +95,6 @@ public final class Payloads {
     return text.toString();
   }
 
-  /** Encodes Java values as a payload. */
   public static Payload encode(Map<String, @Nullable Object> values) {
     if (values.isEmpty()) {
       return Payload.EMPTY;
@@ -105,7 +104,6 @@ public final class Payloads {
     return writer.toPayload();
   }
 
-  /** Decodes a payload into a new map. */
   public static Map<String, @Nullable Object> decode(Payload payload) {
     return new CborReader(payload).map();
   }
@@ -138,7 +136,6 @@ public final class Payloads {
     };
   }
 
-  /** Writes a Java value as JSON. */
   public static void valueToJson(@Nullable Object value, JsonGenerator generator)
       throws IOException {
     switch (value) {
@@ -224,7 +221,10 @@ public final class Payloads {
     }
   }
 
-  /** Copies a scalar and returns -1, or opens a container and returns its size. */
+  /**
+   * Starts converting the next CBOR value to JSON. For a scalar, writes it and returns -1. For an
+   * object or array, writes the opening bracket and returns the number of entries.
+   */
   private static int copyHead(CborReader from, JsonGenerator to, boolean utf8) throws IOException {
     switch (from.type()) {
       case NULL -> {

@@ -16,7 +16,6 @@ public interface QdrantJson {
   /** Parses {@link QdrantCollection#config}. Absent settings get the built-in defaults. */
   CollectionConfig config(Map<String, @Nullable Object> config);
 
-  /** Parses the {@code field_schema} of a payload index. */
   FieldSchema index(Object schema);
 
   /** Parses a filter, in which a UUID may also be an array of 16 bytes. */

@@ -2,24 +2,26 @@ package io.sampo.storage.qdrant;
 
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.qdrant.source.SourceFolder;
-import io.sampo.storage.qdrant.source.UnreadableException;
+import io.sampo.storage.qdrant.source.UnreadableQdrantDataException;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import org.jspecify.annotations.Nullable;
 
-/** One shard of a {@link QdrantCollection}. Valid until its {@link QdrantData} is closed. */
+/**
+ * One shard of a {@link QdrantCollection}. Valid until its {@link QdrantStorageReader} is closed.
+ */
 public final class QdrantShard {
   private final int id;
   private final @Nullable ShardKey key;
   private final SourceFolder folder;
-  private final StoredSchema schema;
-  private final ReadContext context;
+  private final QdrantCollectionSchema schema;
+  private final QdrantReaderDependencies context;
 
   QdrantShard(
       int id,
       @Nullable ShardKey key,
       SourceFolder folder,
-      StoredSchema schema,
-      ReadContext context) {
+      QdrantCollectionSchema schema,
+      QdrantReaderDependencies context) {
     this.id = id;
     this.key = key;
     this.folder = folder;
@@ -40,7 +42,8 @@ public final class QdrantShard {
    * Opens the shard's points for reading. Blocks while it reads the WAL and sorts the point ids,
    * which takes 64 bytes of temporary disk space per id.
    */
-  public ShardPoints open() throws BadSnapshotException {
-    return UnreadableException.checked(() -> new ShardPoints(folder, schema, context));
+  public QdrantShardPointReader open() throws BadSnapshotException {
+    return UnreadableQdrantDataException.checked(
+        () -> new QdrantShardPointReader(folder, schema, context));
   }
 }

@@ -6,8 +6,8 @@ import java.lang.foreign.MemorySegment;
 /** The hot loops for encoding and scoring binary-quantized vectors. Stateless and thread-safe. */
 public interface BinaryQuantizedKernels {
   /**
-   * Estimates a query's similarity to a block of 32 binary-quantized vectors, into {@link
-   * BinaryQuantizedQuery#estimates}.
+   * Estimates a query's similarity to each of the 32 binary-quantized vectors in a block, and
+   * stores the results in {@link BinaryQuantizedQuery#estimates}.
    *
    * @param middle the query's similarity to the vector that they were quantized relative to
    * @return a bit mask of the estimates above {@code floor}
@@ -36,7 +36,10 @@ public interface BinaryQuantizedKernels {
   void encode(
       float[] middle, float[] vector, MemorySegment block, long offset, int place, float[] sums);
 
-  /** Runs one Hadamard stage: replaces each pair {@code half} apart by its sum and difference. */
+  /**
+   * Runs one stage of a Hadamard transform. Each pair of values whose indexes differ by {@code
+   * half} is replaced by its sum and its difference.
+   */
   void butterfly(float[] numbers, int count, int half);
 
   /** Returns the fastest implementation for this machine. All give identical estimates. */
@@ -44,12 +47,18 @@ public interface BinaryQuantizedKernels {
     return Holder.BEST;
   }
 
-  /** Returns the fastest scan kernels. Call it per scan, as JIT warm-up changes the choice. */
+  /**
+   * Returns the kernels that are currently fastest for scans. Call this for every scan, because the
+   * SIMD kernels become the fastest only after JIT compilation.
+   */
   static BinaryQuantizedKernels forScan() {
     return Holder.WARMING.isOver() ? Holder.BEST : Holder.WARMING;
   }
 
-  /** Returns the currently fastest kernels for a graph search; JIT warm-up changes the choice. */
+  /**
+   * Returns the kernels that are currently fastest for graph searches. The result changes once the
+   * SIMD kernels are JIT-compiled.
+   */
   static BinaryQuantizedKernels forWalk() {
     return Holder.WARMING.estimatesFast() ? Holder.BEST : Holder.WARMING;
   }
@@ -59,8 +68,8 @@ public interface BinaryQuantizedKernels {
         VectorApiAvailability.isUsableForConversions()
             ? new VectorApiSignKernels()
             : new NonSimdBinaryKernels();
-    private static final JitWarmupBinaryKernels WARMING =
-        new JitWarmupBinaryKernels(BEST, System::nanoTime);
+    private static final JitAwareBinaryQuantizedKernels WARMING =
+        new JitAwareBinaryQuantizedKernels(BEST, System::nanoTime);
 
     private Holder() {}
   }

@@ -1,37 +1,39 @@
 package io.sampo.storage.quantization;
 
 /**
- * A query prepared for scoring binary-quantized vectors: per four dimensions, a lookup table of the
- * 16 possible signed sums, at six bits each. Reusable; not thread-safe.
+ * A query vector, prepared for scoring against binary-quantized vectors. For each group of four
+ * dimensions, a lookup table holds the 6-bit dot products with all 16 sign patterns. Reusable; not
+ * thread-safe.
  */
 public final class BinaryQuantizedQuery {
   /** Largest lookup table entry, so that the sum of four fits in a byte. */
   static final int MAX_ENTRY = 63;
 
-  final QuantizationTransform space;
+  final PreQuantizationVectorTransform space;
   final float[] rotated;
   final byte[] tables;
-  final short[] sums = new short[BinaryQuantizedBlock.BLOCK];
+  final short[] sums = new short[BinaryQuantizedBlockEncoder.BLOCK];
 
   /**
    * Score accumulators for 32 vectors, used when the dimension is so high that 16-bit sums would
    * overflow.
    */
-  final float[] longSums = new float[BinaryQuantizedBlock.BLOCK];
+  final float[] longSums = new float[BinaryQuantizedBlockEncoder.BLOCK];
 
-  final float[] estimates = new float[BinaryQuantizedBlock.BLOCK];
+  final float[] estimates = new float[BinaryQuantizedBlockEncoder.BLOCK];
   private final float[] spare;
   private byte[] signs = new byte[0];
 
-  /** The scale and offset that convert a sum of table entries to a dot product. */
+  /** With the offset below, this scale converts a sum of lookup table entries to a dot product. */
   float step;
 
   float offset;
 
   /**
-   * The query's coefficient for the per-vector offset term in RaBitQ score estimates: 1 for Euclid,
-   * otherwise the query's length relative to the longest vector. Any value is unbiased; this one
-   * makes the error independent of the query's scale.
+   * The factor applied to each vector's additive correction term in a RaBitQ score estimate. It is
+   * 1 for Euclid, and otherwise the query's length divided by that of the longest vector. Any
+   * factor gives an unbiased estimate, but this one makes the error independent of the query's
+   * scale.
    */
   float weight;
 
@@ -41,7 +43,7 @@ public final class BinaryQuantizedQuery {
   private float centroidSimilarity;
   private float centroidDistance;
 
-  public BinaryQuantizedQuery(QuantizationTransform space) {
+  public BinaryQuantizedQuery(PreQuantizationVectorTransform space) {
     this.space = space;
     rotated = new float[space.size()];
     spare = new float[space.size()];

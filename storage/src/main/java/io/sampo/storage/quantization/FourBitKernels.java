@@ -22,8 +22,8 @@ interface FourBitKernels {
   int dot(short[] query, MemorySegment levels, long offset, int size);
 
   /**
-   * Unpacks a stored 4-bit vector into the {@linkplain #arrange query layout}, with the odd numbers
-   * -15 to 15 as its values. Padding lanes get arbitrary values.
+   * Unpacks a stored 4-bit vector into the {@linkplain #arrange layout of a query}. Each value
+   * becomes an odd number from -15 to 15. The padding gets arbitrary values.
    */
   void unpack(MemorySegment levels, long offset, int size, short[] arranged);
 
@@ -36,9 +36,10 @@ interface FourBitKernels {
   }
 
   /**
-   * Converts a query (within ±127) to the kernels' layout: four padded planes, one per nibble of a
-   * 16-bit word. Plane {@code k} is multiplied with the unmasked {@code word >>> 4k}, so each plane
-   * includes a term that cancels the higher nibbles in the previous plane's product.
+   * Rearranges a query, whose values are within ±127, for the 4-bit dot product. The result has
+   * four padded sections, one for each nibble of a stored 16-bit word. The kernels multiply section
+   * {@code k} by {@code word >>> 4k} without masking off the higher nibbles. The next section
+   * contains a correction that cancels their contribution.
    */
   static void arrange(short[] query, short[] arranged) {
     int plane = arranged.length / LEVELS_PER_WORD;

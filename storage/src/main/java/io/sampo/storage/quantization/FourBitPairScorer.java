@@ -37,8 +37,11 @@ public final class FourBitPairScorer {
     terms = new float[slots];
   }
 
-  /** Returns, for each row, the part of a pair's similarity that depends on that row alone. */
-  public static float[] rowTerms(VectorRows vectors, QuantizationTransform space) {
+  /**
+   * Precomputes each row's similarity to the centroid, minus a constant. A similarity estimate for
+   * two rows adds these values to the dot product of their quantized residuals.
+   */
+  public static float[] rowTerms(VectorRows vectors, PreQuantizationVectorTransform space) {
     double shared = space.isEuclid() ? 0 : space.middleSquared() / 2;
     var terms = new float[vectors.count()];
     for (int row = 0; row < terms.length; row++) {
@@ -55,7 +58,8 @@ public final class FourBitPairScorer {
     FourBitKernels.best().unpack(rows.memory(), levels(row), size, queries[slot]);
     excess[slot] =
         FourBitKernels.MAX_LEVEL * (2 * dot(ones, row) - FourBitKernels.MAX_LEVEL * size);
-    // For Euclid, the stored scales of both rows include the factor 2.
+    // For Euclid, halve the scale. Both rows' scales include a factor of 2 that is needed only
+    // once.
     scales[slot] = rows.space().isEuclid() ? scale(row) / 2 : scale(row);
     terms[slot] = rowTerms[row];
   }

@@ -16,18 +16,23 @@ public final class NonSimdBinaryKernels implements BinaryQuantizedKernels {
     var tables = query.tables;
     var signs = query.signs();
     MemorySegment.copy(
-        block, ValueLayout.JAVA_BYTE, offset + BinaryQuantizedBlock.BITS, signs, 0, signs.length);
+        block,
+        ValueLayout.JAVA_BYTE,
+        offset + BinaryQuantizedBlockEncoder.BITS,
+        signs,
+        0,
+        signs.length);
     int above = 0;
-    for (int place = 0; place < BinaryQuantizedBlock.BLOCK; place++) {
+    for (int place = 0; place < BinaryQuantizedBlockEncoder.BLOCK; place++) {
       int sum = 0;
-      int lane = BinaryQuantizedBlock.lane(place);
+      int lane = BinaryQuantizedBlockEncoder.lane(place);
       var shift = place < 16 ? 0 : 4;
       for (int table = 0; table < tables.length; table += 16) {
         sum += tables[table + ((signs[table + lane] >> shift) & 15)];
       }
       float signed = sum * query.step + query.offset;
       var estimate =
-          block.get(FLOAT, offset + BinaryQuantizedBlock.TIMES + 4L * place) * signed
+          block.get(FLOAT, offset + BinaryQuantizedBlockEncoder.TIMES + 4L * place) * signed
               + (block.get(FLOAT, offset + 4L * place) * query.weight + middle);
       query.estimates[place] = estimate;
       if (estimate > floor) {
@@ -46,7 +51,7 @@ public final class NonSimdBinaryKernels implements BinaryQuantizedKernels {
       float[] bounds,
       int to) {
     float highest = Float.NEGATIVE_INFINITY;
-    for (int place = 0; place < BinaryQuantizedBlock.BLOCK; place++) {
+    for (int place = 0; place < BinaryQuantizedBlockEncoder.BLOCK; place++) {
       var error = errors.get(FLOAT, offset + 4L * place);
       bounds[to + place] = error * slack + query.estimates[place];
       highest = Math.max(highest, bounds[to + place]);
@@ -62,7 +67,7 @@ public final class NonSimdBinaryKernels implements BinaryQuantizedKernels {
     float product = 0;
     float signed = 0;
     var shift = place < 16 ? 0 : 4;
-    var at = offset + BinaryQuantizedBlock.lane(place);
+    var at = offset + BinaryQuantizedBlockEncoder.lane(place);
     for (int i = 0; i < middle.length; i += 4, at += 16) {
       int signs = 0;
       for (int j = i; j < i + 4; j++) {
@@ -73,7 +78,7 @@ public final class NonSimdBinaryKernels implements BinaryQuantizedKernels {
         signed += gap >= 0 ? middle[j] : -middle[j];
         signs |= gap >= 0 ? 1 << (j - i) : 0;
       }
-      BinaryQuantizedBlock.set(block, at, shift, signs);
+      BinaryQuantizedBlockEncoder.set(block, at, shift, signs);
     }
     sums[0] = squares;
     sums[1] = absolutes;

@@ -9,7 +9,10 @@ import java.util.Arrays;
 public final class QuantizedQuery {
   private static final int MAX_LEVEL = 127;
 
-  /** Queries against 1-bit vectors are rounded to integers within ±7, which adds 3% error. */
+  /**
+   * Largest magnitude of a query's quantized values when it is scored against 1-bit vectors.
+   * Rounding the query to this range adds 3% error.
+   */
   private static final int MAX_PLANE_LEVEL = 7;
 
   /**
@@ -28,20 +31,21 @@ public final class QuantizedQuery {
   private static final float MIN_SPREAD = 8;
 
   /**
-   * Minimum score spread of the top hits, in quantization standard errors, if rows have error
-   * bounds. The threshold is low because such a search can rescore several times as many candidates
-   * as it returns.
+   * Minimum spread of the top hits' scores, in standard errors, for a quantized ranking that will
+   * be rescored. It applies to rows with error bounds. The value is low because such a search can
+   * rescore several times as many candidates as it returns.
    */
   private static final float MIN_RESCORED_SPREAD = 1.5f;
 
   /**
-   * Quantized ranking is unreliable for hits closer to the query than this many standard errors.
+   * Minimum gap between a perfect score and the worst hit's score, as a multiple of the error
+   * caused by quantizing the query. With a smaller gap, 8-bit scores cannot rank the hits reliably.
    */
   private static final float MIN_DISTANCE = 20;
 
   /**
-   * Below 8 bits per dimension, quantized ranking is unreliable if the top hits are this many times
-   * closer to the query than the centroid is.
+   * Maximum ratio between the query's distance to the centroid and its distance to the top hits.
+   * Above it, vectors with fewer than 8 bits per dimension cannot rank the hits reliably.
    */
   private static final float MAX_CROWDING = 5;
 
@@ -53,7 +57,9 @@ public final class QuantizedQuery {
   private final short[] numbers;
   private final long[] planes;
 
-  /** The query in the layout of {@link FourBitKernels}; empty for other widths. */
+  /**
+   * The query, rearranged for {@link FourBitKernels}; empty unless the stored vectors are 4-bit.
+   */
   private final short[] arranged;
 
   private float centroidSimilarity;
@@ -110,7 +116,7 @@ public final class QuantizedQuery {
     }
   }
 
-  /** Returns the Euclidean quantization error of the current query. */
+  /** Returns the Euclidean distance between the query and its quantized form. */
   float error(BinaryQuantizedQuery query) {
     double squares = 0;
     for (int i = 0; i < numbers.length; i++) {

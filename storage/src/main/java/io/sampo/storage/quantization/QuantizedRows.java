@@ -12,10 +12,14 @@ import java.lang.foreign.MemorySegment;
  * @param bits bits per dimension: 1, 2, 4 or 8
  */
 public record QuantizedRows(
-    MemorySegment memory, long first, long strideBytes, QuantizationTransform space, int bits) {
+    MemorySegment memory,
+    long first,
+    long strideBytes,
+    PreQuantizationVectorTransform space,
+    int bits) {
 
   /** Wraps densely packed rows. */
-  public QuantizedRows(MemorySegment memory, QuantizationTransform space, int bits) {
+  public QuantizedRows(MemorySegment memory, PreQuantizationVectorTransform space, int bits) {
     this(memory, 0, strideBytes(space.size(), bits), space, bits);
   }
 
@@ -36,17 +40,17 @@ public record QuantizedRows(
 
   /** Wraps rows that are each followed by error bounds. */
   public static QuantizedRows withErrorBounds(
-      MemorySegment memory, QuantizationTransform space, int bits) {
-    return new QuantizedRows(memory, 0, limitedBytes(space.size(), bits), space, bits);
+      MemorySegment memory, PreQuantizationVectorTransform space, int bits) {
+    return new QuantizedRows(memory, 0, bytesWithErrorBounds(space.size(), bits), space, bits);
   }
 
   /** Returns the bytes of one quantized vector followed by its quantization error bounds. */
-  public static long limitedBytes(int size, int bits) {
-    return strideBytes(size, bits) + QuantizedVectorEncoder.GAPS;
+  public static long bytesWithErrorBounds(int size, int bits) {
+    return strideBytes(size, bits) + QuantizedVectorEncoder.ERROR_BOUNDS_BYTES;
   }
 
   boolean areLimited() {
-    return strideBytes == limitedBytes(space.size(), bits);
+    return strideBytes == bytesWithErrorBounds(space.size(), bits);
   }
 
   /** Returns the byte offset of a row's quantization error bounds. */

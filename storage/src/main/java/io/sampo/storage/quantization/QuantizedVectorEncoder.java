@@ -25,17 +25,17 @@ final class QuantizedVectorEncoder {
   static final int LEVELS = 8;
 
   /** Size of the error bounds that {@link #putErrorBounds} writes. */
-  static final int GAPS = 8;
+  static final int ERROR_BOUNDS_BYTES = 8;
 
   static final ValueLayout.OfFloat FLOAT =
       ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private final int bits;
-  private final QuantizationTransform space;
+  private final PreQuantizationVectorTransform space;
   private final float[] centroid;
   private final int[] levels;
 
-  QuantizedVectorEncoder(int bits, QuantizationTransform space) {
+  QuantizedVectorEncoder(int bits, PreQuantizationVectorTransform space) {
     this.bits = bits;
     this.space = space;
     centroid = space.encodedCentroid();
@@ -56,7 +56,10 @@ final class QuantizedVectorEncoder {
     };
   }
 
-  /** Encodes a rotated vector and returns the scale factor of its levels. */
+  /**
+   * Quantizes a rotated vector into {@code memory}, and returns the factor that scales the stored
+   * integers in score estimates.
+   */
   float put(MemorySegment memory, long offset, float[] vector) {
     float squares = 0;
     for (int i = 0; i < centroid.length; i++) {

@@ -34,8 +34,8 @@ public record QuantizedVectorFile(AppendFile file, QuantizedRows rows) {
       int count,
       IntFunction<float[]> vectors,
       Runnable cancellation) {
-    var sample = VectorSample.evenlySpaced(count, vectors);
-    var space = QuantizationTransform.fitting(distance, sample, sample.maxLength());
+    var sample = QuantizationTrainingSample.evenlySpaced(count, vectors);
+    var space = PreQuantizationVectorTransform.fitting(distance, sample, sample.maxLength());
     var header = new WriteBuffer(headerBytes(space.centroid().length));
     header.putInts(new int[] {bits, space.isCentred() ? 1 : 0});
     header.putFloats(new float[] {space.maxLength()});
@@ -73,7 +73,7 @@ public record QuantizedVectorFile(AppendFile file, QuantizedRows rows) {
     float maxLength = header.getFloat();
     var centroid = new float[dimension];
     header.asFloatBuffer().get(centroid);
-    var space = new QuantizationTransform(distance, centroid, centered, maxLength);
+    var space = new PreQuantizationVectorTransform(distance, centroid, centered, maxLength);
     var rows =
         new QuantizedRows(
             file.whole(), headerBytes, QuantizedRows.strideBytes(space.size(), bits), space, bits);

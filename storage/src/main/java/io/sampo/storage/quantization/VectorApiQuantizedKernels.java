@@ -32,7 +32,7 @@ final class VectorApiQuantizedKernels implements QuantizedKernels {
   @Override
   public int twoBits(short[] numbers, MemorySegment levels, long offset) {
     int sum = 0;
-    // A 128-bit register holds half of a group, so there is one pass for each half.
+    // Process each 16-byte group in one pass, or in two if registers have only 128 bits.
     for (int lane = 0; lane != GROUP; lane += SHORT_LANES) {
       sum += twos(numbers, lane, levels, offset);
     }

@@ -43,18 +43,18 @@ public final class VectorApiSignKernels implements BinaryQuantizedKernels {
       BinaryQuantizedQuery query, MemorySegment block, long offset, float middle, float floor) {
     var isLong = query.tables.length > MAX_TABLES;
     if (isLong) {
-      sumLong(query, block, offset + BinaryQuantizedBlock.BITS);
+      sumLong(query, block, offset + BinaryQuantizedBlockEncoder.BITS);
     } else {
       sum(
           query.tables,
           0,
           query.tables.length,
           block,
-          offset + BinaryQuantizedBlock.BITS,
+          offset + BinaryQuantizedBlockEncoder.BITS,
           query.sums);
     }
     var above = 0;
-    for (int place = 0; place != BinaryQuantizedBlock.BLOCK; place += LANES) {
+    for (int place = 0; place != BinaryQuantizedBlockEncoder.BLOCK; place += LANES) {
       var sums =
           isLong
               ? FloatVector.fromArray(FLOATS, query.longSums, place)
@@ -64,7 +64,8 @@ public final class VectorApiSignKernels implements BinaryQuantizedKernels {
       var signed = sums.mul(query.step).add(query.offset);
       var at = offset + 4L * place;
       var estimate =
-          FloatVector.fromMemorySegment(FLOATS, block, at + BinaryQuantizedBlock.TIMES, ORDER)
+          FloatVector.fromMemorySegment(
+                  FLOATS, block, at + BinaryQuantizedBlockEncoder.TIMES, ORDER)
               .mul(signed)
               .add(
                   FloatVector.fromMemorySegment(FLOATS, block, at, ORDER)
@@ -85,7 +86,7 @@ public final class VectorApiSignKernels implements BinaryQuantizedKernels {
       float[] bounds,
       int to) {
     var highest = IntVector.broadcast(INTS, Integer.MIN_VALUE);
-    for (int place = 0; place != BinaryQuantizedBlock.BLOCK; place += LANES) {
+    for (int place = 0; place != BinaryQuantizedBlockEncoder.BLOCK; place += LANES) {
       var bound =
           FloatVector.fromMemorySegment(FLOATS, errors, offset + 4L * place, ORDER)
               .mul(slack)
@@ -116,7 +117,7 @@ public final class VectorApiSignKernels implements BinaryQuantizedKernels {
     for (int from = 0; from < query.tables.length; from += MAX_TABLES) {
       int to = Math.min(from + MAX_TABLES, query.tables.length);
       sum(query.tables, from, to, block, offset + from, query.sums);
-      for (int place = 0; place < BinaryQuantizedBlock.BLOCK; place++) {
+      for (int place = 0; place < BinaryQuantizedBlockEncoder.BLOCK; place++) {
         query.longSums[place] += query.sums[place];
       }
     }
@@ -183,7 +184,7 @@ public final class VectorApiSignKernels implements BinaryQuantizedKernels {
     var absolutes = zero;
     var product = zero;
     var signed = zero;
-    var at = offset + BinaryQuantizedBlock.lane(place);
+    var at = offset + BinaryQuantizedBlockEncoder.lane(place);
     var shift = place < 16 ? 0 : 4;
     for (int i = 0; i != middle.length; i += LANES) {
       var centre = FloatVector.fromArray(FLOATS, middle, i);
@@ -195,7 +196,7 @@ public final class VectorApiSignKernels implements BinaryQuantizedKernels {
       signed = signed.add(centre.neg().blend(centre, positive));
       var signs = positive.toLong();
       for (int four = 0; four < LANES; four += 4, at += 16) {
-        BinaryQuantizedBlock.set(block, at, shift, (int) ((signs >> four) & 15));
+        BinaryQuantizedBlockEncoder.set(block, at, shift, (int) ((signs >> four) & 15));
       }
     }
     sums[0] = squares.reduceLanes(VectorOperators.ADD);

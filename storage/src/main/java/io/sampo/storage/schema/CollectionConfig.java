@@ -18,7 +18,6 @@ public record CollectionConfig(
     @Nullable Map<String, @Nullable Object> metadata,
     @Nullable RescoringStrategy rescoring) {
 
-  /** Creates a configuration with automatic rescoring. */
   public CollectionConfig(
       CollectionParams params,
       HnswConfig hnsw,

@@ -15,7 +15,6 @@ public record CollectionDiff(
     @Nullable Map<String, @Nullable Object> metadata,
     @Nullable RescoringStrategy rescoring) {
 
-  /** Creates a change that keeps the rescoring strategy. */
   public CollectionDiff(
       @Nullable Map<String, VectorDiff> vectors,
       @Nullable Map<String, SparseVectorParams> sparseVectors,
@@ -46,7 +45,6 @@ public record CollectionDiff(
       @Nullable Memory payloadMemory,
       @Nullable Memory idTracker) {}
 
-  /** A change of the quantization settings. */
   public sealed interface QuantizationDiff {
     /** Turns quantization off. */
     record Disabled() implements QuantizationDiff {}

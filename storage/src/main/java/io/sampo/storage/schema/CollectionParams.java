@@ -46,7 +46,6 @@ public record CollectionParams(
         createdMicros);
   }
 
-  /** Creates parameters without the fields that Qdrant 1.20 added. */
   public CollectionParams(
       VectorsConfig vectors,
       Map<String, SparseVectorParams> sparseVectors,

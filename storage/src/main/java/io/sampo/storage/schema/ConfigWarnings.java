@@ -9,7 +9,6 @@ import java.util.Optional;
 public final class ConfigWarnings {
   private ConfigWarnings() {}
 
-  /** Returns the warnings of a collection. */
   public static List<String> of(CollectionConfig config) {
     var warnings = new ArrayList<String>();
     config

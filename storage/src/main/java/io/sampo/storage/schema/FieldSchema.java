@@ -17,7 +17,6 @@ public record FieldSchema(FieldType type, boolean withParams, Params params) {
     return params.text() == null ? TextParams.UNSET : params.text();
   }
 
-  /** The type of the indexed values. */
   public enum FieldType {
     KEYWORD,
     INTEGER,
@@ -29,7 +28,6 @@ public record FieldSchema(FieldType type, boolean withParams, Params params) {
     UUID
   }
 
-  /** Returns a schema of this type without parameters. */
   public static FieldSchema of(FieldType type) {
     return new FieldSchema(type, false, Params.UNSET);
   }
@@ -103,7 +101,6 @@ public record FieldSchema(FieldType type, boolean withParams, Params params) {
   /** A stemmer setting: {@code snowball} with a language, or {@code none}. */
   public record Stemmer(String type, @Nullable String language) {}
 
-  /** The tokenizer of a text index. */
   public enum Tokenizer {
     PREFIX,
     WHITESPACE,

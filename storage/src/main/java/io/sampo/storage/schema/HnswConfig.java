@@ -1,6 +1,6 @@
 package io.sampo.storage.schema;
 
-import static io.sampo.storage.schema.SettingOverrides.later;
+import static io.sampo.storage.schema.OptionalSettingMerger.later;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,6 @@ public record HnswConfig(
   /** Minimum dimension at which {@code inline_storage} takes effect without quantization. */
   public static final int MIN_INLINE_DIMENSION = 64;
 
-  /** Creates settings with the build algorithm and the indexing effort preset left unset. */
   public HnswConfig(
       @Nullable Long m,
       @Nullable Long efConstruct,
@@ -74,8 +73,8 @@ public record HnswConfig(
   }
 
   /**
-   * Returns true if {@code ef_construct} equals the value of the current indexing effort preset. In
-   * that case, choosing another preset also changes {@code ef_construct}.
+   * Returns true if {@code ef_construct} still has the value that the {@code indexing_effort}
+   * preset gives it. Choosing another preset then changes the value too.
    */
   boolean followsEffort() {
     return efConstruct != null

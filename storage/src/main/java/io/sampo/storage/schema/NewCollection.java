@@ -28,7 +28,6 @@ public record NewCollection(
     sparseVectors = Collections.unmodifiableMap(new LinkedHashMap<>(sparseVectors));
   }
 
-  /** Creates a request without {@code idTracker} and {@code rescoring}. */
   public NewCollection(
       VectorsConfig vectors,
       Map<String, SparseVectorParams> sparseVectors,

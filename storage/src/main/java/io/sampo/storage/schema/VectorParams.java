@@ -23,7 +23,6 @@ public record VectorParams(
 
   public static final int MAX_SIZE = 65_536;
 
-  /** Returns the settings of a float32 vector with all options unset. */
   public static VectorParams of(int size, Distance distance) {
     return new VectorParams(size, distance, null, null, null, null, null, false);
   }

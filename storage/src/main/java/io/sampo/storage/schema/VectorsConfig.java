@@ -20,7 +20,6 @@ public record VectorsConfig(boolean single, Map<String, VectorParams> byName) {
     byName = Collections.unmodifiableMap(new LinkedHashMap<>(byName));
   }
 
-  /** Returns a configuration with a single unnamed vector. */
   public static VectorsConfig unnamed(VectorParams params) {
     return new VectorsConfig(true, Map.of(UNNAMED, params));
   }

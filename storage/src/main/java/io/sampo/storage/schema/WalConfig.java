@@ -1,6 +1,6 @@
 package io.sampo.storage.schema;
 
-import static io.sampo.storage.schema.SettingOverrides.later;
+import static io.sampo.storage.schema.OptionalSettingMerger.later;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
-import io.sampo.storage.quantization.BinaryQuantizedBlock;
+import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
 import io.sampo.storage.quantization.BinaryQuantizedKernels;
 import io.sampo.storage.quantization.BinaryQuantizedQuery;
-import io.sampo.storage.quantization.BinaryQuantizedTable;
-import io.sampo.storage.segment.SearchCost;
+import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
+import io.sampo.storage.segment.SearchCostModel;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.vector.DenseVectors;
@@ -19,14 +19,20 @@ import java.util.Arrays;
  */
 public final class BinaryQuantizedScan implements SegmentSearchStrategy {
   /** Rows per parallel task, a multiple of the 32-row code block. */
-  private static final int PART = 2048 * BinaryQuantizedBlock.BLOCK;
+  private static final int PART = 2048 * BinaryQuantizedBlockEncoder.BLOCK;
 
-  /** Rows to score exactly first, which raises the pruning threshold for the rest. */
+  /**
+   * Number of most promising rows that are scored exactly first. Their scores let the scan skip
+   * most other rows.
+   */
   private static final int FIRST_PASS_ROWS = 32;
 
-  private static final int CHECK_EVERY = 1024 * BinaryQuantizedBlock.BLOCK;
+  private static final int CHECK_EVERY = 1024 * BinaryQuantizedBlockEncoder.BLOCK;
 
-  /** Per-thread score bounds, reused because they would be a search's largest allocation. */
+  /**
+   * A per-thread buffer for the upper bounds of row scores. It is reused because it would otherwise
+   * be the largest allocation of a search.
+   */
   private static final ThreadLocal<float[]> BOUNDS = ThreadLocal.withInitial(() -> new float[0]);
 
   private final NearestQuery query;
@@ -35,7 +41,7 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
   private final int slot;
   private final FilterPlan plan;
   private final DenseVectors store;
-  private final BinaryQuantizedTable table;
+  private final BinaryQuantizedVectorTable table;
   private final long blocks;
   private final float errors;
   private final boolean isComplete;
@@ -56,7 +62,7 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
       int slot,
       DenseVectors store,
       FilterPlan plan,
-      BinaryQuantizedTable table,
+      BinaryQuantizedVectorTable table,
       long blocks,
       float errors) {
     this.query = query;
@@ -84,18 +90,18 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
 
   @Override
   public long costNanos() {
-    return SearchCost.codes(blocks, store.effortBytes());
+    return SearchCostModel.codes(blocks, store.scoringCostBytes());
   }
 
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
-    var matching = new MatchingRows(view, plan, tally);
+    var matching = new FilterMatchingRows(view, plan, tally);
     var signs = new BinaryQuantizedQuery(table.space());
     signs.set(query.dense());
     var promising = new TopRowsByEstimatedScore(Math.max(FIRST_PASS_ROWS, query.search().limit()));
-    int first = from - from % BinaryQuantizedBlock.BLOCK;
-    var highest = new float[Math.ceilDiv(to - first, BinaryQuantizedBlock.BLOCK)];
-    var bounds = bounds(highest.length * BinaryQuantizedBlock.BLOCK);
+    int first = from - from % BinaryQuantizedBlockEncoder.BLOCK;
+    var highest = new float[Math.ceilDiv(to - first, BinaryQuantizedBlockEncoder.BLOCK)];
+    var bounds = bounds(highest.length * BinaryQuantizedBlockEncoder.BLOCK);
     Arrays.fill(highest, Float.NEGATIVE_INFINITY);
     estimate(from, to, matching, signs, bounds, highest, promising);
     // Score the best estimates first, so that the threshold prunes most other rows.
@@ -107,8 +113,8 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
       bounds[place] = Float.NEGATIVE_INFINITY;
     }
     for (int block = 0; block < highest.length; block++) {
-      for (int i = block * BinaryQuantizedBlock.BLOCK;
-          highest[block] > hits.floor() && i < (block + 1) * BinaryQuantizedBlock.BLOCK;
+      for (int i = block * BinaryQuantizedBlockEncoder.BLOCK;
+          highest[block] > hits.floor() && i < (block + 1) * BinaryQuantizedBlockEncoder.BLOCK;
           i++) {
         int row = first + i;
         if (bounds[i] > hits.floor() && row >= from && row < to && isWanted(matching, row)) {
@@ -120,7 +126,7 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
 
   /** Returns a buffer for {@code rows} bounds. It may hold values from earlier searches. */
   private static float[] bounds(int rows) {
-    if (rows > PART + BinaryQuantizedBlock.BLOCK) {
+    if (rows > PART + BinaryQuantizedBlockEncoder.BLOCK) {
       return new float[rows];
     }
     if (BOUNDS.get().length < rows) {
@@ -132,15 +138,15 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
   private void estimate(
       int from,
       int to,
-      MatchingRows matching,
+      FilterMatchingRows matching,
       BinaryQuantizedQuery signs,
       float[] bounds,
       float[] highest,
       TopRowsByEstimatedScore promising) {
     var middle = signs.centroidSimilarity();
     var slack = errors * signs.centroidDistance();
-    long errorsAt = BinaryQuantizedBlock.bytes(table.space().size());
-    int first = from - from % BinaryQuantizedBlock.BLOCK;
+    long errorsAt = BinaryQuantizedBlockEncoder.bytes(table.space().size());
+    int first = from - from % BinaryQuantizedBlockEncoder.BLOCK;
     int checked = from;
     int row = matching.nextCandidate(from);
     while (row < to) {
@@ -148,10 +154,10 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
         query.deadline().check();
         checked = row + CHECK_EVERY;
       }
-      int start = row - row % BinaryQuantizedBlock.BLOCK;
+      int start = row - row % BinaryQuantizedBlockEncoder.BLOCK;
       long at = table.offset(start);
       int above = codes.estimate(signs, table.memory(), at, middle, promising.floor());
-      highest[(start - first) / BinaryQuantizedBlock.BLOCK] =
+      highest[(start - first) / BinaryQuantizedBlockEncoder.BLOCK] =
           codes.bound(signs, table.memory(), at + errorsAt, slack, bounds, start - first);
       for (; above != 0; above &= above - 1) {
         int place = Integer.numberOfTrailingZeros(above);
@@ -163,11 +169,11 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
           promising.offer(signs.estimates()[place], other);
         }
       }
-      row = matching.nextCandidate(start + BinaryQuantizedBlock.BLOCK);
+      row = matching.nextCandidate(start + BinaryQuantizedBlockEncoder.BLOCK);
     }
   }
 
-  private boolean isWanted(MatchingRows matching, int row) {
+  private boolean isWanted(FilterMatchingRows matching, int row) {
     return matching.matches(row) && (isComplete || view.segment().rows().hasVector(row, slot));
   }
 

@@ -7,12 +7,12 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.schema.FieldSchema;
-import io.sampo.storage.segment.IndexPart;
+import io.sampo.storage.segment.BaseOrDeltaPayloadIndex;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.HeapSizes;
-import io.sampo.storage.shard.TextSearch;
+import io.sampo.storage.shard.ResultHeapSizeEstimator;
+import io.sampo.storage.shard.ShardTextSearchRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -25,7 +25,7 @@ final class Bm25Search {
   private static final int CHECK_EVERY = 1 << 10;
 
   private final List<SegmentView> views;
-  private final TextSearch search;
+  private final ShardTextSearchRequest search;
   private final Deadline deadline;
   private final UsageCounter tally;
 
@@ -36,7 +36,11 @@ final class Bm25Search {
   private long[] textsWith = {};
   private int steps;
 
-  Bm25Search(List<SegmentView> views, TextSearch search, Deadline deadline, UsageCounter tally) {
+  Bm25Search(
+      List<SegmentView> views,
+      ShardTextSearchRequest search,
+      Deadline deadline,
+      UsageCounter tally) {
     this.views = views;
     this.search = search;
     this.deadline = deadline;
@@ -47,12 +51,13 @@ final class Bm25Search {
    * The postings of the query terms in one part of a segment's text index. {@code segment} is the
    * segment's position in the searched list.
    */
-  private record Source(int segment, IndexPart part, TermPostings postings) {}
+  private record Source(int segment, BaseOrDeltaPayloadIndex part, TermPostings postings) {}
 
   List<ScoredPoint> run() {
     var sources = new ArrayList<Source>();
     for (int i = 0; i < views.size(); i++) {
-      for (var part : IndexPart.forRead(views.get(i), search.field(), deadline, tally)) {
+      for (var part :
+          BaseOrDeltaPayloadIndex.forRead(views.get(i), search.field(), deadline, tally)) {
         sources.add(new Source(i, part, words(part)));
       }
     }
@@ -66,7 +71,7 @@ final class Bm25Search {
       score(source, hits);
     }
     hits.sort();
-    deadline.memory().grow(hits.size() * HeapSizes.RANKED_HIT_BYTES);
+    deadline.memory().grow(hits.size() * ResultHeapSizeEstimator.RANKED_HIT_BYTES);
     var points = new ArrayList<ScoredPoint>(hits.size());
     for (int i = 0; i < hits.size(); i++) {
       var view = hits.view(i);
@@ -80,7 +85,7 @@ final class Bm25Search {
   }
 
   /** Returns the postings of the query terms. Rejects a field without a scoring text index. */
-  private TermPostings words(IndexPart part) {
+  private TermPostings words(BaseOrDeltaPayloadIndex part) {
     var ranked = part.indexes().ranked(search.field(), search.text());
     if (ranked != null) {
       return ranked;
@@ -104,11 +109,11 @@ final class Bm25Search {
     }
   }
 
-  private MatchingRows matching(SegmentView view, Filter filter) {
-    return new MatchingRows(view, FilterPlan.of(filter, view, deadline), tally);
+  private FilterMatchingRows matching(SegmentView view, Filter filter) {
+    return new FilterMatchingRows(view, FilterPlan.of(filter, view, deadline), tally);
   }
 
-  private void count(IndexPart part, TermPostings rows) {
+  private void count(BaseOrDeltaPayloadIndex part, TermPostings rows) {
     IntPredicate corpus = matching(part.view(), search.corpus())::matches;
     int documents = rows.documents(part.bound());
     for (int document = 0; document < documents; document++) {
@@ -164,12 +169,12 @@ final class Bm25Search {
    */
   private static final class BestOfRow {
     private final int segment;
-    private final MatchingRows matching;
+    private final FilterMatchingRows matching;
     private final TopHits hits;
     private int row = -1;
     private float score;
 
-    BestOfRow(int segment, MatchingRows matching, TopHits hits) {
+    BestOfRow(int segment, FilterMatchingRows matching, TopHits hits) {
       this.segment = segment;
       this.matching = matching;
       this.hits = hits;

@@ -1,7 +1,7 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
-import io.sampo.storage.segment.SearchCost;
+import io.sampo.storage.segment.SearchCostModel;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.vector.DenseVectors;
@@ -79,7 +79,7 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
 
   @Override
   public long costNanos() {
-    return SearchCost.rows(size(), store.effortBytes(), selected == null);
+    return SearchCostModel.rows(size(), store.scoringCostBytes(), selected == null);
   }
 
   @Override
@@ -93,7 +93,7 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
   }
 
   private void scanRows(int from, int to, TopHits hits, float[] scores, UsageCounter tally) {
-    var matching = new MatchingRows(view, plan, tally);
+    var matching = new FilterMatchingRows(view, plan, tally);
     var complete = view.segment().vectors(slot).allHave(view.bound());
     var chosen = new int[BLOCK];
     // Matching rows are often clustered, so skip the gaps between candidates.
@@ -142,13 +142,13 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
    * Returns true if the filter should run before scoring. Until the hit heap is full every row must
    * be filtered anyway, so scoring only the matches saves work.
    */
-  private boolean isFilterFirst(MatchingRows matching, TopHits hits) {
+  private boolean isFilterFirst(FilterMatchingRows matching, TopHits hits) {
     return matching.isCostly() && hits.floor() == Float.NEGATIVE_INFINITY;
   }
 
   private void scanCandidates(
       int[] rows, int from, int to, TopHits hits, float[] scores, UsageCounter tally) {
-    var matching = new MatchingRows(view, plan, tally);
+    var matching = new FilterMatchingRows(view, plan, tally);
     var inChunk = new int[BLOCK];
     int next = from;
     while (next < to && rows[next] < view.bound()) {

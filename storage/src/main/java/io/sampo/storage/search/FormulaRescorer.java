@@ -3,7 +3,7 @@ package io.sampo.storage.search;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.filter.RowPredicate;
 import io.sampo.storage.formula.Formula;
-import io.sampo.storage.formula.FormulaInputs;
+import io.sampo.storage.formula.FormulaVariableProvider;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.ScoredPoint;
@@ -12,8 +12,8 @@ import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.HeapSizes;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ResultHeapSizeEstimator;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Rescores candidate points with a score-boosting formula. Not thread-safe. */
 final class FormulaRescorer {
-  private final ShardRead.EvaluateFormula request;
+  private final ShardReadRequest.EvaluateFormula request;
   private final Formula formula;
   private final UsageCounter tally;
 
-  FormulaRescorer(ShardRead.EvaluateFormula request, UsageCounter tally) {
+  FormulaRescorer(ShardReadRequest.EvaluateFormula request, UsageCounter tally) {
     this.request = request;
     this.tally = tally;
     formula = Formula.of(request.formula(), request.defaults());
@@ -34,7 +34,7 @@ final class FormulaRescorer {
 
   /** Returns the top-scoring candidates, skipping those that the shard does not have. */
   List<ScoredPoint> of(List<SegmentView> views, Deadline deadline) {
-    deadline.memory().grow(request.candidates().size() * HeapSizes.RANKED_HIT_BYTES);
+    deadline.memory().grow(request.candidates().size() * ResultHeapSizeEstimator.RANKED_HIT_BYTES);
     var rows = new Row[views.size()];
     var points = new ArrayList<ScoredPoint>();
     var threshold = request.scoreThreshold();
@@ -64,7 +64,7 @@ final class FormulaRescorer {
   }
 
   /** The current row of one segment. Its payload is read lazily, at most once. */
-  private final class Row implements FormulaInputs {
+  private final class Row implements FormulaVariableProvider {
     private final SegmentView view;
     private final RowPredicate[] conditions;
     private final Map<JsonPath, FieldSchema> indexes;

@@ -34,17 +34,17 @@ public final class GraphSearch implements SegmentSearchStrategy {
    *     null}
    */
   record WalkParams(
-      SearchEf breadth,
+      HnswSearchBeamWidth searchEf,
       int wanted,
-      GraphScoring steering,
+      GraphScoringMode scoringMode,
       boolean skips,
       @Nullable RoaringBitmap group) {
     int ef() {
-      return breadth.ef();
+      return searchEf.ef();
     }
 
     WalkParams widest() {
-      return new WalkParams(breadth.widest(), wanted, steering, skips, group);
+      return new WalkParams(searchEf.widest(), wanted, scoringMode, skips, group);
     }
   }
 
@@ -72,7 +72,7 @@ public final class GraphSearch implements SegmentSearchStrategy {
   }
 
   boolean isTooNarrow(TopHits best) {
-    return params.breadth().isTooNarrow(best.countOf(segment), best.size());
+    return params.searchEf().isTooNarrow(best.countOf(segment), best.size());
   }
 
   GraphSearch widest() {
@@ -99,16 +99,17 @@ public final class GraphSearch implements SegmentSearchStrategy {
 
   @Override
   public long costNanos() {
-    return params.steering().costNanos(query, graph, params.ef());
+    return params.scoringMode().costNanos(query, graph, params.ef());
   }
 
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
     query.deadline().check();
     int wanted = params.wanted();
-    var scope = scope(new MatchingRows(view, plan, tally));
+    var scope = scope(new FilterMatchingRows(view, plan, tally));
     var found = new Found(Math.min(wanted, graph.linked()));
-    tally.vectorsCompared(params.steering().walk(query, graph, params.ef(), scope, wanted, found));
+    tally.vectorsCompared(
+        params.scoringMode().walk(query, graph, params.ef(), scope, wanted, found));
     if (found.count < Math.min(wanted, view.live())) {
       fallback.search(0, fallback.size(), hits, tally);
       return;
@@ -120,7 +121,7 @@ public final class GraphSearch implements SegmentSearchStrategy {
     }
   }
 
-  private GraphSearchFilter scope(MatchingRows matching) {
+  private GraphSearchFilter scope(FilterMatchingRows matching) {
     var group = params.group();
     boolean isWhole =
         view.live() == view.bound()

@@ -9,7 +9,7 @@ import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.SparseFieldStorage;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.vector.SparseRows;
+import io.sampo.storage.vector.SparseVectorRows;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -71,12 +71,12 @@ final class IdfWeighting {
       SegmentView view, int slot, SparseFieldStorage sparse, Filter corpus, Deadline deadline) {
     var rows = new RoaringBitmap();
     try (UsageCounter tally = view.segment().place().usage().tally()) {
-      new MatchingRows(view, FilterPlan.of(corpus, view, deadline), tally)
+      new FilterMatchingRows(view, FilterPlan.of(corpus, view, deadline), tally)
           .forEach(
               deadline,
               row -> {
                 if (view.segment().rows().hasVector(row, slot)
-                    && SparseRows.size(sparse.memory(row)) > 0) {
+                    && SparseVectorRows.size(sparse.memory(row)) > 0) {
                   rows.add(row);
                 }
               });

@@ -4,7 +4,7 @@ import io.sampo.storage.quantization.QuantizedQuery;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.segment.MultivectorFieldStorage;
 import io.sampo.storage.segment.RowScorer;
-import io.sampo.storage.segment.SearchCost;
+import io.sampo.storage.segment.SearchCostModel;
 import io.sampo.storage.segment.VectorField;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
@@ -29,7 +29,7 @@ record MaxSimScoring(
     return new MaxSimScoring(
         () -> vectors.scorer(query.vector()),
         vectors::memory,
-        vectors.nanosOfOne(query.vector()),
+        vectors.rowScoringNanos(query.vector()),
         vectors.averageBytes());
   }
 
@@ -45,7 +45,7 @@ record MaxSimScoring(
           long start = rows.offset(vectors.first(row));
           return rows.memory().asSlice(start, rows.offset(vectors.first(row + 1)) - start);
         },
-        SearchCost.rows(parts.length * vectorsPerRow, rows.strideBytes(), true),
+        SearchCostModel.rows(parts.length * vectorsPerRow, rows.strideBytes(), true),
         vectorsPerRow * rows.strideBytes());
   }
 

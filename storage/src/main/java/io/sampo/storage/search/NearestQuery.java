@@ -7,7 +7,7 @@ import io.sampo.storage.schema.Distance;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +17,15 @@ import org.jspecify.annotations.Nullable;
  * @param minScore the minimum internal score of a hit
  */
 public record NearestQuery(
-    VectorField field, VectorSearch search, VectorValue vector, float minScore, Deadline deadline) {
+    VectorField field,
+    ShardVectorSearchRequest search,
+    VectorValue vector,
+    float minScore,
+    Deadline deadline) {
 
   /** Validates the search against the field and preprocesses its vector. */
-  public static NearestQuery of(VectorField field, VectorSearch search, Deadline deadline) {
+  public static NearestQuery of(
+      VectorField field, ShardVectorSearchRequest search, Deadline deadline) {
     field.checkQueried(search.query());
     if (search.params().idfCorpus() != null && !field.hasInverseFrequency()) {
       throw new RejectedException(

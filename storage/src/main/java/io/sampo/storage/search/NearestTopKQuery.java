@@ -2,7 +2,7 @@ package io.sampo.storage.search;
 
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.vector.ScoreConversion;
+import io.sampo.storage.vector.SimilarityToScoreConverter;
 import java.util.List;
 
 /** A nearest-neighbor query for a single vector. */
@@ -34,12 +34,13 @@ record NearestTopKQuery(NearestQuery query) implements TopKQuery {
 
   @Override
   public float displayed(float score) {
-    return ScoreConversion.displayed(query.distance(), score);
+    return SimilarityToScoreConverter.displayed(query.distance(), score);
   }
 
   @Override
   public boolean accepts(float displayed) {
     var threshold = query.search().scoreThreshold();
-    return threshold == null || ScoreConversion.beats(query.distance(), displayed, threshold);
+    return threshold == null
+        || SimilarityToScoreConverter.beats(query.distance(), displayed, threshold);
   }
 }

@@ -8,7 +8,7 @@ import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.segment.IndexPart;
+import io.sampo.storage.segment.BaseOrDeltaPayloadIndex;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.shard.Deadline;
@@ -43,8 +43,8 @@ final class OrderedScroll {
     var ascending = order.direction() == OrderBy.Direction.ASC;
     values = ascending ? OrderedScroll::compare : (a, b) -> compare(b, a);
     for (var view : views) {
-      var matching = new MatchingRows(view, FilterPlan.of(filter, view, deadline), tally);
-      for (var part : IndexPart.forRead(view, order.key(), deadline, tally)) {
+      var matching = new FilterMatchingRows(view, FilterPlan.of(filter, view, deadline), tally);
+      for (var part : BaseOrDeltaPayloadIndex.forRead(view, order.key(), deadline, tally)) {
         var rows =
             part.indexes().ordered(order.key(), order.direction(), order.startFrom(), part.bound());
         if (rows == null) {
@@ -132,11 +132,11 @@ final class OrderedScroll {
 
   /** Iterates over the matching rows of one payload index in value order. */
   private final class Cursor {
-    private final IndexPart part;
+    private final BaseOrDeltaPayloadIndex part;
     private final RangeIndexCursor rows;
-    private final MatchingRows matching;
+    private final FilterMatchingRows matching;
 
-    Cursor(IndexPart part, RangeIndexCursor rows, MatchingRows matching) {
+    Cursor(BaseOrDeltaPayloadIndex part, RangeIndexCursor rows, FilterMatchingRows matching) {
       this.part = part;
       this.rows = rows;
       this.matching = matching;

@@ -3,7 +3,7 @@ package io.sampo.storage.search;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter;
-import io.sampo.storage.shard.HeapSizes;
+import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -38,7 +38,7 @@ final class ParallelTopKSearch {
           try {
             query.deadline().check();
             var searchers = query.searchers(views);
-            var parts = SearchTask.of(searchers);
+            var parts = SegmentSearchTask.of(searchers);
             if (parts.isEmpty()) {
               response.complete(List.of());
               return;
@@ -57,8 +57,8 @@ final class ParallelTopKSearch {
   }
 
   /**
-   * Estimates the nanoseconds of work that other threads can take over: the total cost minus that
-   * of the longest segment search that cannot be split.
+   * Estimates how much search work, in nanoseconds, can be handed to other threads. This is the
+   * total cost minus the cost of the longest task that cannot be split.
    */
   private static long sharedNanos(List<SegmentSearchStrategy> searchers) {
     long all = 0;
@@ -77,7 +77,7 @@ final class ParallelTopKSearch {
    */
   private final class Workers {
     private final List<SegmentSearchStrategy> searchers;
-    private final List<SearchTask> parts;
+    private final List<SegmentSearchTask> parts;
     private final CompletableFuture<List<ScoredPoint>> response;
     private final AtomicInteger next = new AtomicInteger();
     private final AtomicInteger unfinished;
@@ -85,7 +85,7 @@ final class ParallelTopKSearch {
 
     Workers(
         List<SegmentSearchStrategy> searchers,
-        List<SearchTask> parts,
+        List<SegmentSearchTask> parts,
         CompletableFuture<List<ScoredPoint>> response) {
       this.searchers = searchers;
       this.parts = parts;
@@ -128,7 +128,7 @@ final class ParallelTopKSearch {
   }
 
   private List<ScoredPoint> respond(TopHits hits) {
-    query.deadline().memory().grow(hits.size() * HeapSizes.RANKED_HIT_BYTES);
+    query.deadline().memory().grow(hits.size() * ResultHeapSizeEstimator.RANKED_HIT_BYTES);
     var points = new ArrayList<ScoredPoint>(hits.size());
     hits.sort();
     for (int i = 0; i < hits.size(); i++) {

@@ -13,7 +13,7 @@ import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorSchema;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.HeapSizes;
+import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +58,7 @@ final class PointReader {
   private record Content(@Nullable Payload payload, @Nullable Map<String, VectorValue> vectors) {}
 
   PointRecord record(SegmentView view, int row, @Nullable OrderValue order) {
-    deadline.memory().grow(HeapSizes.RANKED_HIT_BYTES);
+    deadline.memory().grow(ResultHeapSizeEstimator.RANKED_HIT_BYTES);
     var content = content(view, row);
     return new PointRecord(view.id(row), content.payload(), content.vectors(), null, order);
   }
@@ -84,7 +84,7 @@ final class PointReader {
     long reserved = vectorBytes + (selectsWholePayload ? payloadBytes : 2 * payloadBytes);
     deadline.memory().grow(reserved);
     var content = new Content(payload(view, row), vectors(view, row));
-    long bytes = HeapSizes.of(content.payload(), content.vectors());
+    long bytes = ResultHeapSizeEstimator.of(content.payload(), content.vectors());
     remainingBytes -= bytes;
     long retained = remainingBytes < 0 ? 0 : bytes;
     if (retained > reserved) {

@@ -1,9 +1,9 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
-import io.sampo.storage.index.graph.ExactScanPruningVectors;
+import io.sampo.storage.index.graph.QuantizedScanPrefilter;
 import io.sampo.storage.segment.DenseFieldStorage;
-import io.sampo.storage.segment.SearchCost;
+import io.sampo.storage.segment.SearchCostModel;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import org.roaringbitmap.PeekableIntIterator;
@@ -11,7 +11,7 @@ import org.roaringbitmap.RoaringBitmap;
 
 /**
  * An exact scan that skips rows whose score upper bound, computed from compact {@link
- * ExactScanPruningVectors}, cannot beat the current worst hit.
+ * QuantizedScanPrefilter}, cannot beat the current worst hit.
  */
 final class PrunedExactScan implements SegmentSearchStrategy {
   private static final int BLOCK = 64;
@@ -25,7 +25,7 @@ final class PrunedExactScan implements SegmentSearchStrategy {
   private final int slot;
   private final FilterPlan plan;
   private final DenseFieldStorage dense;
-  private final ExactScanPruningVectors pruningVectors;
+  private final QuantizedScanPrefilter pruningVectors;
 
   PrunedExactScan(
       NearestQuery query,
@@ -34,7 +34,7 @@ final class PrunedExactScan implements SegmentSearchStrategy {
       int slot,
       FilterPlan plan,
       DenseFieldStorage dense,
-      ExactScanPruningVectors pruningVectors) {
+      QuantizedScanPrefilter pruningVectors) {
     this.query = query;
     this.view = view;
     this.segment = segment;
@@ -56,16 +56,16 @@ final class PrunedExactScan implements SegmentSearchStrategy {
 
   @Override
   public long costNanos() {
-    return SearchCost.outlines(
+    return SearchCostModel.scanPrefilter(
         Math.min(plan.estimate().max(), view.bound()),
         query.search().limit(),
         pruningVectors.strideBytes(),
-        dense.rows().effortBytes());
+        dense.rows().scoringCostBytes());
   }
 
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
-    var matching = new MatchingRows(view, plan, tally);
+    var matching = new FilterMatchingRows(view, plan, tally);
     var test = pruningVectors.test(query.dense());
     var scorer = dense.scorer(query.vector());
     var candidates = matching.candidates();

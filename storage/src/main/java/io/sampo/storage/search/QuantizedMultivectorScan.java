@@ -2,10 +2,10 @@ package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.quantization.BinaryQuantizedBlock;
+import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
 import io.sampo.storage.quantization.BinaryQuantizedKernels;
 import io.sampo.storage.quantization.BinaryQuantizedQuery;
-import io.sampo.storage.quantization.BinaryQuantizedTable;
+import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
 import io.sampo.storage.segment.MultivectorFieldStorage;
 import io.sampo.storage.segment.RowScorer;
 import io.sampo.storage.segment.SegmentView;
@@ -14,14 +14,17 @@ import io.sampo.storage.segment.VectorField;
 import java.util.Arrays;
 
 /**
- * Bounds each multivector's MaxSim score from the 1-bit codes of its vectors, then exactly scores
- * the rows that could be top hits.
+ * Scans multivectors in two steps. It first computes an upper bound on each row's MaxSim score from
+ * binary-quantized vectors. It then computes exact scores for the rows that could be top hits.
  */
 final class QuantizedMultivectorScan implements SegmentSearchStrategy {
   /** Error margin in standard errors. One estimate in 160 exceeds it and may be missed. */
   private static final float ERROR_MARGIN = 2.5f;
 
-  /** Rows to score exactly first, which raises the pruning threshold for the rest. */
+  /**
+   * Number of most promising rows that are scored exactly first. Their scores let the scan skip
+   * most other rows.
+   */
   private static final int FIRST_PASS_ROWS = 32;
 
   /** Nanoseconds to estimate the scores of one block of 32 binary-quantized vectors. */
@@ -76,7 +79,7 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
     double blocks =
         Math.ceil(
             vectors.first(view.bound())
-                / (double) BinaryQuantizedBlock.BLOCK
+                / (double) BinaryQuantizedBlockEncoder.BLOCK
                 / view.bound()
                 * points);
     return (long) (blocks * VectorField.multi(query.vector()).rows() * BLOCK_NANOS)
@@ -85,7 +88,7 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
 
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
-    var matching = new MatchingRows(view, plan, tally);
+    var matching = new FilterMatchingRows(view, plan, tally);
     var bounds = new Bounds(vectors.codes(view.bound()));
     var highest = new float[to - from];
     Arrays.fill(highest, Float.NEGATIVE_INFINITY);
@@ -135,7 +138,7 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
   /** Computes upper bounds on MaxSim scores from 1-bit codes. Not thread-safe. */
   private final class Bounds {
     private final BinaryQuantizedKernels kernels = BinaryQuantizedKernels.forScan();
-    private final BinaryQuantizedTable table;
+    private final BinaryQuantizedVectorTable table;
     private final BinaryQuantizedQuery[] parts;
     private final float[] centroidSimilarities;
     private final float[] slacks;
@@ -143,18 +146,21 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
     /** The similarity bounds of the current block, per query vector. */
     private final float[][] bounds;
 
-    /** The highest bound within the current point, per query vector. */
+    /**
+     * For each query vector, the highest upper bound on its similarity to the current point's
+     * vectors.
+     */
     private final float[] highest;
 
     private int block = -1;
 
-    Bounds(BinaryQuantizedTable table) {
+    Bounds(BinaryQuantizedVectorTable table) {
       this.table = table;
       VectorValue.Multi multi = VectorField.multi(query.vector());
       parts = new BinaryQuantizedQuery[multi.rows()];
       centroidSimilarities = new float[parts.length];
       slacks = new float[parts.length];
-      bounds = new float[parts.length][BinaryQuantizedBlock.BLOCK];
+      bounds = new float[parts.length][BinaryQuantizedBlockEncoder.BLOCK];
       highest = new float[parts.length];
       // Independent errors partly cancel: their sum grows with the square root of their count.
       float errors = ERROR_MARGIN / (float) Math.sqrt(parts.length);
@@ -167,13 +173,15 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
       }
     }
 
-    /** Returns the score bound of the point that consists of vectors {@code [first, end)}. */
+    /**
+     * Returns an upper bound on the MaxSim score of the point with vectors {@code [first, end)}.
+     */
     float of(int first, int end) {
       Arrays.fill(highest, Float.NEGATIVE_INFINITY);
       for (int vector = first; vector < end; ) {
-        load(vector / BinaryQuantizedBlock.BLOCK);
-        int start = vector % BinaryQuantizedBlock.BLOCK;
-        int stop = Math.min(BinaryQuantizedBlock.BLOCK, start + end - vector);
+        load(vector / BinaryQuantizedBlockEncoder.BLOCK);
+        int start = vector % BinaryQuantizedBlockEncoder.BLOCK;
+        int stop = Math.min(BinaryQuantizedBlockEncoder.BLOCK, start + end - vector);
         for (int part = 0; part < parts.length; part++) {
           for (int place = start; place < stop; place++) {
             highest[part] = Math.max(highest[part], bounds[part][place]);
@@ -193,8 +201,8 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
         return;
       }
       block = wanted;
-      long at = table.offset(block * BinaryQuantizedBlock.BLOCK);
-      long errorsAt = at + BinaryQuantizedBlock.bytes(table.space().size());
+      long at = table.offset(block * BinaryQuantizedBlockEncoder.BLOCK);
+      long errorsAt = at + BinaryQuantizedBlockEncoder.bytes(table.space().size());
       for (int part = 0; part < parts.length; part++) {
         kernels.estimate(
             parts[part], table.memory(), at, centroidSimilarities[part], Float.POSITIVE_INFINITY);

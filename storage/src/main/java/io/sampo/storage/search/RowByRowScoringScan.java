@@ -91,7 +91,7 @@ final class RowByRowScoringScan implements SegmentSearchStrategy {
 
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
-    var matching = new MatchingRows(view, plan, tally);
+    var matching = new FilterMatchingRows(view, plan, tally);
     var rows = view.segment().rows();
     var scorer = newScorer.get();
     long compared = 0;

@@ -4,15 +4,15 @@ import io.sampo.storage.filter.Cardinality;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.QuantizedQueryScorer;
-import io.sampo.storage.quantization.BinaryQuantizedBlock;
+import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.schema.RescoringStrategy;
 import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.GraphIndexedFieldStorage;
 import io.sampo.storage.segment.MultivectorFieldStorage;
-import io.sampo.storage.segment.PayloadValueGrouper;
 import io.sampo.storage.segment.QuantizationPolicy;
-import io.sampo.storage.segment.SearchCost;
+import io.sampo.storage.segment.RowsByPayloadValueGrouper;
+import io.sampo.storage.segment.SearchCostModel;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.SparseFieldStorage;
 import java.util.ArrayList;
@@ -82,7 +82,7 @@ public final class SearchPlan {
     boolean isApproximate =
         plans.stream().anyMatch(plan -> plan.view.segment().vectors(plan.slot).graph() != null);
     var searchers = new ArrayList<SegmentSearchStrategy>();
-    var cold = new ArrayList<ColdSegmentsScan.Target>();
+    var cold = new ArrayList<ColdSegmentQuantizedScan.Target>();
     for (var plan : plans) {
       plan.share = plan.expected() / all;
       plan.isApproximate = isApproximate;
@@ -97,12 +97,13 @@ public final class SearchPlan {
             ? RescoringStrategy.AUTO
             : views.getFirst().indexing().rescoring(query.field());
     if (rescoring == RescoringStrategy.BY_SEGMENT) {
-      cold.forEach(one -> searchers.addFirst(new ColdSegmentsScan(query, views, List.of(one))));
+      cold.forEach(
+          one -> searchers.addFirst(new ColdSegmentQuantizedScan(query, views, List.of(one))));
     } else if (!cold.isEmpty()) {
-      searchers.addFirst(new ColdSegmentsScan(query, views, cold));
+      searchers.addFirst(new ColdSegmentQuantizedScan(query, views, cold));
     }
     return rescoring == RescoringStrategy.BY_SHARD
-        ? ShardRescoring.pool(query, views, searchers)
+        ? CrossSegmentRescoringSearch.pool(query, views, searchers)
         : searchers;
   }
 
@@ -134,7 +135,7 @@ public final class SearchPlan {
   private @Nullable SegmentSearchStrategy choose(MultivectorFieldStorage multi) {
     var rows =
         new RowByRowScoringScan(
-            query, view, segment, slot, filter, multi.nanosOfOne(query.vector()));
+            query, view, segment, slot, filter, multi.rowScoringNanos(query.vector()));
     if (query.search().params().exact()) {
       return rows;
     }
@@ -149,7 +150,7 @@ public final class SearchPlan {
     if (quantized != null && !QuantizationPolicy.areIgnored(query.search().params())) {
       return choose(multi, quantized);
     }
-    var scoring = new GraphScoring.Multivectors(MaxSimScoring.exact(query, multi));
+    var scoring = new GraphScoringMode.Multivectors(MaxSimScoring.exact(query, multi));
     return cheapest(multi, query.search().limit(), scoring, scan(rows, multi));
   }
 
@@ -172,16 +173,17 @@ public final class SearchPlan {
             scoring.nanosPerRow(),
             scoring.bytesPerRow(),
             scoring.scorers());
-    var estimating = cheapest(multi, wanted, new GraphScoring.Multivectors(scoring), scan);
+    var estimating = cheapest(multi, wanted, new GraphScoringMode.Multivectors(scoring), scan);
     return isRescored
-        ? new Rescoring(estimating, wanted, multi, query.vector(), segment)
+        ? new OversampleAndRescoreSearch(estimating, wanted, multi, query.vector(), segment)
         : estimating;
   }
 
   /** Chooses between the inverted index and a scan of filter candidates. */
   private SegmentSearchStrategy choose(SparseFieldStorage sparse) {
-    var postings = new PostingScan(query, view, segment, sparse, filter);
-    var rows = new RowByRowScoringScan(query, view, segment, slot, filter, SearchCost.SPARSE_ROW);
+    var postings = new SparsePostingListScan(query, view, segment, sparse, filter);
+    var rows =
+        new RowByRowScoringScan(query, view, segment, slot, filter, SearchCostModel.SPARSE_ROW);
     if (sparse.isApproximate() && query.search().params().exact()) {
       return rows;
     }
@@ -205,16 +207,16 @@ public final class SearchPlan {
     var compact = graph == null || QuantizationPolicy.areIgnored(params) ? null : graph.compact();
     int limit = query.search().limit();
     if (compact == null) {
-      return cheapest(dense, limit, new GraphScoring.Vectors(), scan(rows, dense, matching));
+      return cheapest(dense, limit, new GraphScoringMode.Vectors(), scan(rows, dense, matching));
     }
     boolean isRescored = QuantizationPolicy.areRescored(compact.bits(), params);
     int wanted =
         Math.min(
             view.bound(), QuantizationPolicy.oversampled(isRescored ? widened() : limit, params));
     var estimating =
-        cheapest(dense, wanted, new GraphScoring.Quantized(), scan(dense, compact, wanted));
+        cheapest(dense, wanted, new GraphScoringMode.Quantized(), scan(dense, compact, wanted));
     return isRescored
-        ? new Rescoring(estimating, wanted, dense, query.vector(), segment)
+        ? new OversampleAndRescoreSearch(estimating, wanted, dense, query.vector(), segment)
         : estimating;
   }
 
@@ -223,7 +225,8 @@ public final class SearchPlan {
    * in the page cache. Returns empty if the scan does not apply. For example, a filter that reads
    * payloads would be too slow, because the scan tests thousands of rows.
    */
-  private Optional<ColdSegmentsScan.Target> coldTarget(SegmentSearchStrategy fallback, int limit) {
+  private Optional<ColdSegmentQuantizedScan.Target> coldTarget(
+      SegmentSearchStrategy fallback, int limit) {
     var params = query.search().params();
     if (params.exact()
         || !(filter.matchesAll() || filter.exact())
@@ -241,10 +244,10 @@ public final class SearchPlan {
         Math.max(
             params.hnswEf() == null ? graph.settings().ef() : params.hnswEf(),
             Math.max(MIN_COLD_OVERSAMPLING * limit, QuantizationPolicy.oversampled(limit, params)));
-    return width > SearchEf.MAX_EF
+    return width > HnswSearchBeamWidth.MAX_EF
         ? Optional.empty()
         : Optional.of(
-            new ColdSegmentsScan.Target(
+            new ColdSegmentQuantizedScan.Target(
                 segment, slot, dense, graph.table(), filter, (int) width, fallback));
   }
 
@@ -255,11 +258,11 @@ public final class SearchPlan {
 
   private SegmentSearchStrategy exact(ExactDenseScan rows, DenseFieldStorage dense) {
     var graph = dense.graph();
-    var outlines = graph == null ? null : graph.outlines();
-    if (outlines == null) {
+    var scanPrefilter = graph == null ? null : graph.scanPrefilter();
+    if (scanPrefilter == null) {
       return rows;
     }
-    var scan = new PrunedExactScan(query, view, segment, slot, filter, dense, outlines);
+    var scan = new PrunedExactScan(query, view, segment, slot, filter, dense, scanPrefilter);
     return scan.costNanos() < rows.costNanos() ? scan : rows;
   }
 
@@ -274,13 +277,18 @@ public final class SearchPlan {
             segment,
             slot,
             filter,
-            SearchCost.rows(1, bytes, false),
+            SearchCostModel.rows(1, bytes, false),
             bytes,
             () -> codes.get()::score);
 
     var exact =
         new RowByRowScoringScan(
-            query, view, segment, slot, filter, SearchCost.rows(1, dense.averageBytes(), false));
+            query,
+            view,
+            segment,
+            slot,
+            filter,
+            SearchCostModel.rows(1, dense.averageBytes(), false));
     return new QuantizedScanWithFallback(estimating, exact, codes, wanted, segment);
   }
 
@@ -292,7 +300,7 @@ public final class SearchPlan {
       DenseFieldStorage dense, RoaringBitmap few, QuantizedRows own) {
     var codes = new LazyQuantizedQuery(own, query.dense());
     var estimating =
-        new FilterCandidateScan(
+        new PrefilteredVectorScan(
             query,
             view,
             segment,
@@ -302,7 +310,7 @@ public final class SearchPlan {
             own.rowBytes(),
             () -> new QuantizedQueryScorer(own, codes.get())::scores);
     var exact =
-        new FilterCandidateScan(
+        new PrefilteredVectorScan(
             query,
             view,
             segment,
@@ -318,14 +326,14 @@ public final class SearchPlan {
   private SegmentSearchStrategy cheapest(
       GraphIndexedFieldStorage vectors,
       int wanted,
-      GraphScoring steering,
+      GraphScoringMode scoringMode,
       SegmentSearchStrategy scan) {
     long vectorBytes = Math.min(filter.estimate().max(), view.live()) * vectors.averageBytes();
     if (vectorBytes < view.indexing().fullScanBytes(query.field())) {
       return scan;
     }
-    var graphSearch = graphSearch(vectors.graph(), wanted, steering, scan);
-    var within = graphSearch(vectors.groups(), wanted, steering, scan);
+    var graphSearch = graphSearch(vectors.graph(), wanted, scoringMode, scan);
+    var within = graphSearch(vectors.groups(), wanted, scoringMode, scan);
     if (within != null && (graphSearch == null || within.costNanos() < graphSearch.costNanos())) {
       graphSearch = within;
     }
@@ -340,9 +348,12 @@ public final class SearchPlan {
    * ef is too large.
    */
   private @Nullable GraphSearch graphSearch(
-      @Nullable GraphIndex graph, int wanted, GraphScoring steering, SegmentSearchStrategy scan) {
+      @Nullable GraphIndex graph,
+      int wanted,
+      GraphScoringMode scoringMode,
+      SegmentSearchStrategy scan) {
     int key = graph == null ? 0 : graph.settings().group();
-    var group = key == 0 ? null : PayloadValueGrouper.of(query.search().filter(), view, key);
+    var group = key == 0 ? null : RowsByPayloadValueGrouper.of(query.search().filter(), view, key);
     if (graph == null
         || !graph.isReliable()
         || (key != 0 && (group == null || graph.linked() == 0))) {
@@ -354,13 +365,13 @@ public final class SearchPlan {
     boolean skips = accepted < 1 && skips(accepted);
     // Increase ef to find as many matches as an unfiltered search would, because the search also
     // visits rows that the filter rejects.
-    var breadth =
-        SearchEf.of(given == null ? graph.settings().ef() : given, wanted, share)
+    var searchEf =
+        HnswSearchBeamWidth.of(given == null ? graph.settings().ef() : given, wanted, share)
             .among(skips ? 1 : accepted, graph.linked());
-    if (breadth.unscaledEf() > SearchEf.MAX_EF) {
+    if (searchEf.unscaledEf() > HnswSearchBeamWidth.MAX_EF) {
       return null;
     }
-    var way = new GraphSearch.WalkParams(breadth, wanted, steering, skips, group);
+    var way = new GraphSearch.WalkParams(searchEf, wanted, scoringMode, skips, group);
     return new GraphSearch(query, view, segment, filter, graph, way, scan);
   }
 
@@ -390,28 +401,30 @@ public final class SearchPlan {
   private SegmentSearchStrategy scan(
       ExactDenseScan rows, DenseFieldStorage dense, Cardinality matching) {
     var graph = dense.graph();
-    if (!BinaryQuantizedBlock.supports(query.distance())
+    if (!BinaryQuantizedBlockEncoder.supports(query.distance())
         || (graph == null && view.bound() < MIN_ROWS_FOR_CODES)) {
       return rows;
     }
     long blocks =
         Math.min(
-            view.bound() / BinaryQuantizedBlock.BLOCK,
+            view.bound() / BinaryQuantizedBlockEncoder.BLOCK,
             filter.candidates() == null ? Long.MAX_VALUE : matching.max());
-    long least = Math.min(rows.costNanos(), SearchCost.codes(blocks, dense.rows().effortBytes()));
+    long least =
+        Math.min(rows.costNanos(), SearchCostModel.codes(blocks, dense.rows().scoringCostBytes()));
     var few = filter.candidates();
-    var own = graph == null ? null : graph.ownCodes();
+    var own = graph == null ? null : graph.rankingVectors();
     if (own != null && few != null) {
       var estimates = scan(dense, few, own);
       if (estimates.costNanos() < least) {
-        return new Rescoring(estimates, widened(own), dense, query.vector(), segment);
+        return new OversampleAndRescoreSearch(
+            estimates, widened(own), dense, query.vector(), segment);
       }
     }
     if (rows.costNanos() == least) {
       return rows;
     }
-    // Each search quantizes only some more vectors, so that none waits long. With a selective
-    // filter, the time budget for quantizing is the cost of the exact scan.
+    // Quantize the segment a little at a time, so that no search waits long. With a selective
+    // filter, spend at most as much time as the exact scan would take.
     long worthNanos = few != null && !filter.matchesAll() ? rows.costNanos() : Long.MAX_VALUE;
     if (graph == null && !dense.codes().catchUp(view.bound(), worthNanos, query.deadline())) {
       return rows;
@@ -431,13 +444,13 @@ public final class SearchPlan {
 
   /** Returns the cheapest scan, exact or quantized, of a multivector field. */
   private SegmentSearchStrategy scan(RowByRowScoringScan rows, MultivectorFieldStorage multi) {
-    if (!BinaryQuantizedBlock.supports(query.distance())
+    if (!BinaryQuantizedBlockEncoder.supports(query.distance())
         || multi.first(view.bound()) < MIN_ROWS_FOR_CODES) {
       return rows;
     }
     var codes =
         new QuantizedMultivectorScan(
-            query, view, segment, multi, filter, multi.nanosOfOne(query.vector()));
+            query, view, segment, multi, filter, multi.rowScoringNanos(query.vector()));
     return codes.costNanos() < rows.costNanos() ? codes : rows;
   }
 }

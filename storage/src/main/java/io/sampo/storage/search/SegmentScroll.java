@@ -3,7 +3,7 @@ package io.sampo.storage.search;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.segment.RowsById;
+import io.sampo.storage.segment.RowsSortedByPointId;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.shard.Deadline;
@@ -61,7 +61,7 @@ final class SegmentScroll {
 
   private Cursor cursor(SegmentView view, Filter filter, @Nullable PointId from, int limit) {
     var plan = FilterPlan.of(filter, view, deadline);
-    var matching = new MatchingRows(view, plan, tally);
+    var matching = new FilterMatchingRows(view, plan, tally);
     var candidates = matching.candidates();
     if (candidates != null && areFew(candidates.getLongCardinality(), view.bound(), limit)) {
       return new Cursor(view, lowest(view, matching, from, limit));
@@ -72,8 +72,8 @@ final class SegmentScroll {
   }
 
   /**
-   * Returns true if examining all filter candidates for each page is cheaper than an id-order scan,
-   * which visits {@code rows / candidates} rows per match.
+   * Returns true if the filter has so few candidate rows that checking all of them for each page is
+   * cheapest. The alternative, a scan in id order, visits {@code rows / candidates} rows per match.
    */
   private static boolean areFew(long candidates, int rows, int limit) {
     return candidates <= SELECTIVE * rows
@@ -81,7 +81,7 @@ final class SegmentScroll {
   }
 
   private List<Integer> lowest(
-      SegmentView view, MatchingRows matching, @Nullable PointId from, int limit) {
+      SegmentView view, FilterMatchingRows matching, @Nullable PointId from, int limit) {
     var rows = view.segment().rows();
     Comparator<Integer> byId = (a, b) -> rows.compareIds(a, rows, b);
     var best = new PriorityQueue<>(byId.reversed());
@@ -126,8 +126,8 @@ final class SegmentScroll {
 
     private final SegmentView view;
     private final @Nullable List<Integer> listed;
-    private final @Nullable MatchingRows matching;
-    private final RowsById.@Nullable Sorted order;
+    private final @Nullable FilterMatchingRows matching;
+    private final RowsSortedByPointId.@Nullable Sorted order;
     private int place;
     private int row;
 
@@ -138,7 +138,11 @@ final class SegmentScroll {
       order = null;
     }
 
-    Cursor(SegmentView view, MatchingRows matching, RowsById.Sorted order, int place) {
+    Cursor(
+        SegmentView view,
+        FilterMatchingRows matching,
+        RowsSortedByPointId.Sorted order,
+        int place) {
       this.view = view;
       listed = null;
       this.matching = matching;

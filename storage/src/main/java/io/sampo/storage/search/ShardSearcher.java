@@ -4,7 +4,7 @@ import io.sampo.storage.digest.Digest;
 import io.sampo.storage.digest.DigestBuilder;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.memory.AllocationCharger;
+import io.sampo.storage.memory.AllocationTracker;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
@@ -23,12 +23,12 @@ import io.sampo.storage.segment.ShardIoUsageMeter;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorSchema;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.LocalShardView;
-import io.sampo.storage.shard.ReadWatermark;
-import io.sampo.storage.shard.SearchByExampleVectors;
-import io.sampo.storage.shard.ShardRead;
-import io.sampo.storage.shard.TextSearch;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.LocalShardReader;
+import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ShardRecommendRequest;
+import io.sampo.storage.shard.ShardTextSearchRequest;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
+import io.sampo.storage.shard.WriteVisibilityWatermark;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -61,7 +61,7 @@ public record ShardSearcher(
     EngineSettings settings,
     ShardIoUsageMeter usage,
     Consumer<StorageException> failures)
-    implements LocalShardView {
+    implements LocalShardReader {
   /** Heap bytes per collected point id: the object plus the references to it. */
   private static final int BYTES_PER_LISTED_ID = 40;
 
@@ -72,19 +72,19 @@ public record ShardSearcher(
   }
 
   @Override
-  public <A> CompletionStage<A> read(ShardRead<A> request, Deadline deadline) {
+  public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
     return switch (request) {
-      case ShardRead.SingleThreaded<A> direct ->
+      case ShardReadRequest.SingleThreaded<A> direct ->
           CompletableFuture.supplyAsync(() -> readSync(direct, deadline), settings.search());
-      case ShardRead.Search search ->
+      case ShardReadRequest.Search search ->
           charged(deadline).search(search, deadline).thenApply(request::respond);
-      case ShardRead.ByExamples(var search) ->
+      case ShardReadRequest.ByExamples(var search) ->
           charged(deadline).search(search, deadline).thenApply(request::respond);
     };
   }
 
   @Override
-  public <A> A readSync(ShardRead.SingleThreaded<A> request, Deadline deadline) {
+  public <A> A readSync(ShardReadRequest.SingleThreaded<A> request, Deadline deadline) {
     deadline.check();
     return charged(deadline).respond(request, deadline);
   }
@@ -105,32 +105,32 @@ public record ShardSearcher(
             failures);
   }
 
-  private <A> A respond(ShardRead.SingleThreaded<A> request, Deadline deadline) {
+  private <A> A respond(ShardReadRequest.SingleThreaded<A> request, Deadline deadline) {
     return request.respond(
         switch (request) {
-          case ShardRead.Retrieve(var ids, var payload, var vectors) ->
+          case ShardReadRequest.Retrieve(var ids, var payload, var vectors) ->
               retrieve(ids, payload, vectors, deadline);
-          case ShardRead.Scroll(var from, var limit, var filter, var payload, var vectors) ->
+          case ShardReadRequest.Scroll(var from, var limit, var filter, var payload, var vectors) ->
               scroll(from, limit, filter, payload, vectors, deadline);
-          case ShardRead.OrderedScrollRead(
+          case ShardReadRequest.OrderedScrollRead(
                   var order,
                   var limit,
                   var filter,
                   var payload,
                   var vectors) ->
               ordered(order, limit, filter, payload, vectors, deadline);
-          case ShardRead.Sample(var seed, var filter, var limit) ->
+          case ShardReadRequest.Sample(var seed, var filter, var limit) ->
               sample(seed, filter, limit, deadline);
-          case ShardRead.SearchText(var search) -> ranked(search, deadline);
-          case ShardRead.EvaluateFormula evaluate -> evaluate(evaluate, deadline);
-          case ShardRead.Facet(var key, var filter, var limit) ->
+          case ShardReadRequest.SearchText(var search) -> ranked(search, deadline);
+          case ShardReadRequest.EvaluateFormula evaluate -> evaluate(evaluate, deadline);
+          case ShardReadRequest.Facet(var key, var filter, var limit) ->
               facet(key, filter, limit, deadline);
-          case ShardRead.Count(var filter, var exact) -> count(filter, exact, deadline);
-          case ShardRead.MatchingIds(var filter) -> resolve(filter, deadline);
-          case ShardRead.ReadPointStates(var after, var limit, var among) ->
+          case ShardReadRequest.Count(var filter, var exact) -> count(filter, exact, deadline);
+          case ShardReadRequest.MatchingIds(var filter) -> resolve(filter, deadline);
+          case ShardReadRequest.ReadPointStates(var after, var limit, var among) ->
               states(after, limit, among, deadline);
-          case ShardRead.ComputeDigest() -> digest(deadline);
-          case ShardRead.LoadContent(var hits, var payload, var vectors) ->
+          case ShardReadRequest.ComputeDigest() -> digest(deadline);
+          case ShardReadRequest.LoadContent(var hits, var payload, var vectors) ->
               complete(hits, payload, vectors, deadline);
         });
   }
@@ -144,7 +144,7 @@ public record ShardSearcher(
   }
 
   @Override
-  public ReadWatermark visibility() {
+  public WriteVisibilityWatermark visibility() {
     long visible = operation;
     for (int i = 0; i < seen.size(); i++) {
       var view = seen.get(i);
@@ -152,10 +152,11 @@ public record ShardSearcher(
         visible = Math.min(visible, view.segment().rows().operation(view.bound()) - 1);
       }
     }
-    return new ReadWatermark(operation, visible);
+    return new WriteVisibilityWatermark(operation, visible);
   }
 
-  private CompletionStage<List<ScoredPoint>> search(ShardRead.Search search, Deadline deadline) {
+  private CompletionStage<List<ScoredPoint>> search(
+      ShardReadRequest.Search search, Deadline deadline) {
     var hits = search(search.search(), deadline);
     return search.isBare()
         ? hits
@@ -220,17 +221,17 @@ public record ShardSearcher(
 
   private List<ScoredPoint> sample(long seed, Filter filter, int limit, Deadline deadline) {
     try (var tally = usage.tally()) {
-      return new RandomSample(seed, limit).of(seen, filter, deadline, tally);
+      return new RandomPointSampler(seed, limit).of(seen, filter, deadline, tally);
     }
   }
 
-  private List<ScoredPoint> ranked(TextSearch search, Deadline deadline) {
+  private List<ScoredPoint> ranked(ShardTextSearchRequest search, Deadline deadline) {
     try (var tally = usage.tally()) {
       return new Bm25Search(seen, search, deadline, tally).run();
     }
   }
 
-  private List<ScoredPoint> evaluate(ShardRead.EvaluateFormula asked, Deadline deadline) {
+  private List<ScoredPoint> evaluate(ShardReadRequest.EvaluateFormula asked, Deadline deadline) {
     try (var tally = usage.tally()) {
       return new FormulaRescorer(asked, tally).of(seen, deadline);
     }
@@ -238,7 +239,7 @@ public record ShardSearcher(
 
   private List<FacetHit> facet(JsonPath key, Filter filter, int limit, Deadline deadline) {
     try (var tally = usage.tally()) {
-      return new FacetCount(key, filter).of(seen, limit, deadline, tally);
+      return new FacetCounter(key, filter).of(seen, limit, deadline, tally);
     }
   }
 
@@ -250,7 +251,7 @@ public record ShardSearcher(
         if (plan.matchesAll()) {
           count += view.live();
         } else if (exact) {
-          count += new MatchingRows(view, plan, tally).toBitmap(deadline).getCardinality();
+          count += new FilterMatchingRows(view, plan, tally).toBitmap(deadline).getCardinality();
         } else {
           count += Math.clamp(plan.estimate().expected(), 0, view.live());
         }
@@ -261,10 +262,10 @@ public record ShardSearcher(
 
   public List<PointId> resolve(Filter filter, Deadline deadline) {
     var ids = new ArrayList<PointId>();
-    var meter = new AllocationCharger(deadline.memory());
+    var meter = new AllocationTracker(deadline.memory());
     try (var tally = usage.tally()) {
       for (var view : segments) {
-        new MatchingRows(view, FilterPlan.of(filter, view, deadline), tally)
+        new FilterMatchingRows(view, FilterPlan.of(filter, view, deadline), tally)
             .forEach(
                 deadline,
                 row -> {
@@ -311,7 +312,7 @@ public record ShardSearcher(
     var builder = new DigestBuilder();
     try (var tally = usage.tally()) {
       for (var view : segments) {
-        new MatchingRows(view, FilterPlan.of(Filter.ALL, view, deadline), tally)
+        new FilterMatchingRows(view, FilterPlan.of(Filter.ALL, view, deadline), tally)
             .forEach(
                 deadline,
                 row -> {
@@ -326,14 +327,15 @@ public record ShardSearcher(
     return builder.digest();
   }
 
-  public CompletionStage<List<ScoredPoint>> search(VectorSearch search, Deadline deadline) {
+  public CompletionStage<List<ScoredPoint>> search(
+      ShardVectorSearchRequest search, Deadline deadline) {
     return search(
         search.using(), field -> new NearestTopKQuery(NearestQuery.of(field, search, deadline)));
   }
 
   private CompletionStage<List<ScoredPoint>> search(
-      SearchByExampleVectors search, Deadline deadline) {
-    return search(search.using(), field -> TopKByExamplesQuery.of(field, search, deadline));
+      ShardRecommendRequest search, Deadline deadline) {
+    return search(search.using(), field -> RecommendTopKQuery.of(field, search, deadline));
   }
 
   private CompletionStage<List<ScoredPoint>> search(

@@ -20,7 +20,8 @@ final class DeletedBytesCounter {
   private static long rowBytes(Segment segment, int row) {
     var rows = segment.rows();
     int slots = segment.layout().slots().size();
-    long bytes = RowFile.strideBytes(slots) + PayloadFile.storedBytes(rows.payloadLength(row));
+    long bytes =
+        RowMetadataFile.strideBytes(slots) + PayloadFile.storedBytes(rows.payloadLength(row));
     for (int slot = 0; slot < slots; slot++) {
       var vectors = segment.vectors(slot);
       // A dense vector occupies its slot in the file even if the row has no value.

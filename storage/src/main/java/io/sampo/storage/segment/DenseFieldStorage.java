@@ -1,7 +1,7 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.index.graph.GraphBuildParallelLoop;
-import io.sampo.storage.index.graph.MergeSourceGraph;
+import io.sampo.storage.index.graph.SegmentMergeInputGraph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.VectorValue;
@@ -98,7 +98,7 @@ public final class DenseFieldStorage extends GraphIndexedFieldStorage {
   }
 
   /** Returns a scorer that scores several rows at a time. The segment must be sealed. */
-  public BlockScorer blockScorer(float[] query) {
+  public VectorBatchScorer blockScorer(float[] query) {
     var vectors = sealed();
     return (chosen, count, scores) -> vectors.scores(query, chosen, count, scores);
   }
@@ -123,7 +123,7 @@ public final class DenseFieldStorage extends GraphIndexedFieldStorage {
       SegmentIo place,
       VectorIndexPolicy indexing,
       int[] rowsWithVector,
-      List<MergeSourceGraph> known,
+      List<SegmentMergeInputGraph> known,
       GraphBuildParallelLoop workers) {
     graphs.build(place, indexing, sealed(), bytes(), rowsWithVector, known, workers);
   }

@@ -1,7 +1,7 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.PointStamps;
+import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.VectorValue;
 import java.nio.ByteBuffer;
@@ -21,13 +21,13 @@ import java.util.Map;
 /// | 1 | 1 if the payload as a whole has its own stamp |
 /// | 0 or 28 | that stamp: peer, clock, tick, hybrid logical time |
 /// | 4 | number of payload keys; each has a 4-byte length, UTF-8 name and stamp |
-/// | 4 | number of vectors; each has a 4-byte field number, stamp and {@link TombstoneVectorCodec} entry |
+/// | 4 | number of vectors; each has a 4-byte field number, stamp and {@link DeletedPointVectorCodec} entry |
 ///
 /// Vectors are identified by field number, so that stamps of a dropped vector do not apply to a
 /// later one of the same name.
 ///
 /// @param vectors the retained vectors of a deleted point, by name
-public record FieldWriteTimestamps(PointStamps stamps, Map<String, VectorValue> vectors) {
+public record FieldWriteTimestamps(PointWriteTimestamps stamps, Map<String, VectorValue> vectors) {
   private static final int STAMP_BYTES = 28;
   private static final byte[] NONE = {};
 
@@ -37,7 +37,7 @@ public record FieldWriteTimestamps(PointStamps stamps, Map<String, VectorValue> 
    * @param hidden the vectors of a deleted point, which are stored here instead of in vector files
    */
   public static byte[] encode(
-      PointStamps stamps, Map<String, VectorValue> hidden, VectorSchema schema) {
+      PointWriteTimestamps stamps, Map<String, VectorValue> hidden, VectorSchema schema) {
     if (stamps.isPlain()) {
       return NONE;
     }
@@ -52,7 +52,8 @@ public record FieldWriteTimestamps(PointStamps stamps, Map<String, VectorValue> 
     for (var field : schema.fields()) {
       if (stamps.vectors().containsKey(field.name())) {
         fields.add(field);
-        size += Integer.BYTES + STAMP_BYTES + TombstoneVectorCodec.bytes(hidden.get(field.name()));
+        size +=
+            Integer.BYTES + STAMP_BYTES + DeletedPointVectorCodec.bytes(hidden.get(field.name()));
       }
     }
     var out = ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
@@ -61,7 +62,7 @@ public record FieldWriteTimestamps(PointStamps stamps, Map<String, VectorValue> 
   }
 
   private static void write(
-      PointStamps stamps,
+      PointWriteTimestamps stamps,
       List<byte[]> names,
       List<VectorField> fields,
       Map<String, VectorValue> hidden,
@@ -82,7 +83,7 @@ public record FieldWriteTimestamps(PointStamps stamps, Map<String, VectorValue> 
     for (var field : fields) {
       out.putInt(field.number());
       put(stamps.ofVector(field.name()), out);
-      TombstoneVectorCodec.put(hidden.get(field.name()), out);
+      DeletedPointVectorCodec.put(hidden.get(field.name()), out);
     }
   }
 
@@ -102,16 +103,16 @@ public record FieldWriteTimestamps(PointStamps stamps, Map<String, VectorValue> 
    * upsert or delete.
    */
   public static FieldWriteTimestamps decode(
-      Stamp existence, boolean alive, byte[] cells, VectorSchema schema) {
-    if (cells.length == 0) {
+      Stamp existence, boolean alive, byte[] fieldTimestamps, VectorSchema schema) {
+    if (fieldTimestamps.length == 0) {
       return new FieldWriteTimestamps(
-          new PointStamps(existence, alive, null, Map.of(), Map.of()), Map.of());
+          new PointWriteTimestamps(existence, alive, null, Map.of(), Map.of()), Map.of());
     }
-    var in = ByteBuffer.wrap(cells).order(ByteOrder.LITTLE_ENDIAN);
+    var in = ByteBuffer.wrap(fieldTimestamps).order(ByteOrder.LITTLE_ENDIAN);
     var whole = in.get() == 0 ? null : stamp(in);
     var keys = new HashMap<String, Stamp>();
     for (int i = in.getInt(); i > 0; i--) {
-      var name = new byte[TombstoneVectorCodec.fitting(in.getInt(), 1, in)];
+      var name = new byte[DeletedPointVectorCodec.fitting(in.getInt(), 1, in)];
       in.get(name);
       keys.put(new String(name, StandardCharsets.UTF_8), stamp(in));
     }
@@ -120,7 +121,7 @@ public record FieldWriteTimestamps(PointStamps stamps, Map<String, VectorValue> 
     for (int i = in.getInt(); i > 0; i--) {
       var field = schema.find(in.getInt());
       var stamp = stamp(in);
-      var vector = TombstoneVectorCodec.get(in);
+      var vector = DeletedPointVectorCodec.get(in);
       if (field != null) {
         vectors.put(field.name(), stamp);
         if (vector != null) {
@@ -129,6 +130,6 @@ public record FieldWriteTimestamps(PointStamps stamps, Map<String, VectorValue> 
       }
     }
     return new FieldWriteTimestamps(
-        new PointStamps(existence, alive, whole, keys, vectors), hidden);
+        new PointWriteTimestamps(existence, alive, whole, keys, vectors), hidden);
   }
 }

@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 /** A segment's storage for a dense or multivector field, which gets a graph once sealed. */
 public abstract sealed class GraphIndexedFieldStorage extends VectorFieldStorage
     permits DenseFieldStorage, MultivectorFieldStorage {
-  public final VectorFieldGraphs graphs;
+  public final VectorFieldGraphIndexes graphs;
 
   GraphIndexedFieldStorage(VectorField field) {
     super(field);
-    graphs = new VectorFieldGraphs(field);
+    graphs = new VectorFieldGraphIndexes(field);
   }
 
   @Override

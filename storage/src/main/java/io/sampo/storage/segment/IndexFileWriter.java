@@ -1,6 +1,6 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.index.column.SectionWriter;
+import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import java.lang.foreign.Arena;
@@ -26,7 +26,7 @@ record IndexFileWriter(SegmentIo place, BooleanSupplier cancelled) {
   private static final long MAX_ANONYMOUS_BYTES = 4L << 20;
 
   /** Writes a file and makes it durable, so that any later manifest can list it. */
-  AppendFile write(String name, Consumer<SectionWriter> content) {
+  AppendFile write(String name, Consumer<IndexFileSectionWriter> content) {
     return write(
         name,
         content,
@@ -37,7 +37,7 @@ record IndexFileWriter(SegmentIo place, BooleanSupplier cancelled) {
   }
 
   /** Writes a temporary file, whose space is freed when the mapping is garbage collected. */
-  MemorySegment spill(Consumer<SectionWriter> content) {
+  MemorySegment spill(Consumer<IndexFileSectionWriter> content) {
     return write(SPILL, content, file -> place.disk().delete(file.path())).whole();
   }
 
@@ -48,12 +48,12 @@ record IndexFileWriter(SegmentIo place, BooleanSupplier cancelled) {
   }
 
   private AppendFile write(
-      String name, Consumer<SectionWriter> content, Consumer<AppendFile> whenSealed) {
+      String name, Consumer<IndexFileSectionWriter> content, Consumer<AppendFile> whenSealed) {
     var path = place.file(name);
     try (var arena = Arena.ofConfined();
         var file = AppendFile.create(place.disk(), path, CHUNK_BYTES)) {
       content.accept(
-          new SectionWriter(
+          new IndexFileSectionWriter(
               bytes -> {
                 checkCancelled();
                 file.append(bytes);

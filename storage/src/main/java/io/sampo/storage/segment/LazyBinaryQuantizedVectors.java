@@ -1,8 +1,8 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.quantization.BinaryQuantizedTable;
-import io.sampo.storage.quantization.QuantizationTransform;
-import io.sampo.storage.quantization.VectorSample;
+import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
+import io.sampo.storage.quantization.PreQuantizationVectorTransform;
+import io.sampo.storage.quantization.QuantizationTrainingSample;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.shard.Deadline;
 import java.lang.foreign.Arena;
@@ -21,8 +21,8 @@ public final class LazyBinaryQuantizedVectors {
   private static final int MIN_BATCH = 64;
 
   /**
-   * A search may spend its timeout divided by this value on quantizing, 60 ms by default. The limit
-   * matters before JIT compilation, when quantizing is many times slower.
+   * Limits the time that a search spends quantizing vectors to 1/1000 of its timeout, 60 ms by
+   * default. The limit matters before JIT compilation, when quantizing is many times slower.
    */
   private static final int TIMEOUT_DIVISOR = 1000;
 
@@ -31,7 +31,7 @@ public final class LazyBinaryQuantizedVectors {
   private final IntFunction<float[]> vectors;
   private volatile @Nullable Known known;
 
-  private record Known(BinaryQuantizedTable table, int count) {}
+  private record Known(BinaryQuantizedVectorTable table, int count) {}
 
   /** Creates an empty cache; {@code vectors} returns the preprocessed vector at an index. */
   LazyBinaryQuantizedVectors(int dimension, Distance distance, IntFunction<float[]> vectors) {
@@ -44,7 +44,7 @@ public final class LazyBinaryQuantizedVectors {
    * Returns a table of binary-quantized vectors that covers at least the first {@code bound}
    * vectors. {@code bound} must be at least 1.
    */
-  public BinaryQuantizedTable upTo(int bound) {
+  public BinaryQuantizedVectorTable upTo(int bound) {
     var codes = known;
     return codes != null && codes.count() >= bound
         ? codes.table()
@@ -74,7 +74,7 @@ public final class LazyBinaryQuantizedVectors {
       return old;
     }
     var table = old == null ? first(bound) : room(old, bound);
-    var writer = new BinaryQuantizedTable.Writer(table);
+    var writer = new BinaryQuantizedVectorTable.Writer(table);
     int from = old == null ? 0 : old.count();
     int to = from + Math.min(most, bound - from);
     int row = from;
@@ -87,23 +87,25 @@ public final class LazyBinaryQuantizedVectors {
     return extended;
   }
 
-  private BinaryQuantizedTable first(int bound) {
-    var sample = VectorSample.evenlySpaced(bound, vectors);
-    var space = QuantizationTransform.fitting(distance, sample, sample.maxLength());
-    return new BinaryQuantizedTable(allocate(bound, space), space);
+  private BinaryQuantizedVectorTable first(int bound) {
+    var sample = QuantizationTrainingSample.evenlySpaced(bound, vectors);
+    var space = PreQuantizationVectorTransform.fitting(distance, sample, sample.maxLength());
+    return new BinaryQuantizedVectorTable(allocate(bound, space), space);
   }
 
-  private static MemorySegment allocate(int rows, QuantizationTransform space) {
-    return Arena.ofAuto().allocate(BinaryQuantizedTable.bytes(rows, space.size()), Long.BYTES);
+  private static MemorySegment allocate(int rows, PreQuantizationVectorTransform space) {
+    return Arena.ofAuto()
+        .allocate(BinaryQuantizedVectorTable.bytes(rows, space.size()), Long.BYTES);
   }
 
-  private static BinaryQuantizedTable room(Known old, int bound) {
+  private static BinaryQuantizedVectorTable room(Known old, int bound) {
     var table = old.table();
-    if (BinaryQuantizedTable.bytes(bound, table.space().size()) <= table.memory().byteSize()) {
+    if (BinaryQuantizedVectorTable.bytes(bound, table.space().size())
+        <= table.memory().byteSize()) {
       return table;
     }
     var larger = allocate(Math.max(bound + bound / 2, 2 * old.count()), table.space());
     MemorySegment.copy(table.memory(), 0, larger, 0, table.memory().byteSize());
-    return new BinaryQuantizedTable(larger, table.space());
+    return new BinaryQuantizedVectorTable(larger, table.space());
   }
 }

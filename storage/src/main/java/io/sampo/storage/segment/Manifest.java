@@ -33,12 +33,15 @@ public record Manifest(
     tombstones = List.copyOf(tombstones);
   }
 
-  /** Returns the position of {@link #operation} in the replica's WAL. */
+  /** Returns the WAL position of the last operation that the flushed files contain. */
   public long logged() {
     return operation - shift;
   }
 
-  /** Returns a copy for a snapshot, without the local WAL-to-operation-number offset. */
+  /**
+   * Returns a copy of this manifest for a snapshot. It omits the offset between WAL positions and
+   * operation numbers, which applies only to this replica.
+   */
   public Manifest frozen() {
     return new Manifest(
         operation, 0, replicaState, nextSegment, schema, indexes, segments, tombstones);

@@ -61,7 +61,9 @@ public final class ManifestCodec {
     return file.toByteArray();
   }
 
-  /** Returns the JSON prefix that precedes {@code body} and holds its checksum. */
+  /**
+   * Returns the start of the JSON object that wraps a manifest, including the manifest's checksum.
+   */
   private static byte[] before(byte[] body) {
     return (BEFORE_CHECKSUM + checksum(body) + BEFORE_BODY).getBytes(StandardCharsets.US_ASCII);
   }

@@ -63,7 +63,7 @@ public final class ManifestValidator {
           subject + "has " + field.size() + " dimensions");
       var current = schema.find(field.number());
       require(
-          current == null || isStoredAlike(current.definition(), field.definition()),
+          current == null || hasSameFileLayout(current.definition(), field.definition()),
           subject + "has two different definitions");
     }
   }
@@ -72,7 +72,7 @@ public final class ManifestValidator {
    * Returns true if both vector definitions have the same file layout. All sparse vectors share one
    * layout.
    */
-  public static boolean isStoredAlike(NewVector one, NewVector other) {
+  public static boolean hasSameFileLayout(NewVector one, NewVector other) {
     return one instanceof NewVector.Sparse ? other instanceof NewVector.Sparse : one.equals(other);
   }
 

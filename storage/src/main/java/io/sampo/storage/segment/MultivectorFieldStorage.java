@@ -1,19 +1,19 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.index.graph.GraphBuildParallelLoop;
-import io.sampo.storage.index.graph.MergeSourceGraph;
+import io.sampo.storage.index.graph.SegmentMergeInputGraph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.quantization.BinaryQuantizedTable;
+import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.quantization.QuantizedVectorFile;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
+import io.sampo.storage.vector.DenseVectorEncoding;
 import io.sampo.storage.vector.MaxSim;
-import io.sampo.storage.vector.MeanVector;
-import io.sampo.storage.vector.RowEncoding;
+import io.sampo.storage.vector.MultivectorMeanPooling;
 import io.sampo.storage.vector.VariableLengthRows;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.MemorySegment;
@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores one named multivector of a segment, each point's vectors contiguously. The graph is built
- * on the points' {@linkplain MeanVector mean vectors}.
+ * on the points' {@linkplain MultivectorMeanPooling mean vectors}.
  */
 public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
   /** Number of mean vectors buffered per file write. */
   private static final int BATCH = 64;
 
   private final VariableLengthRows store;
-  private final RowEncoding encoding;
+  private final DenseVectorEncoding encoding;
   private final long strideBytes;
   private final LazyBinaryQuantizedVectors codes;
 
@@ -68,7 +68,7 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
    * Returns the binary-quantized vectors of the first {@code bound} rows. These rows must contain
    * at least one vector.
    */
-  public BinaryQuantizedTable codes(int bound) {
+  public BinaryQuantizedVectorTable codes(int bound) {
     return codes.upTo(first(bound));
   }
 
@@ -128,9 +128,10 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
   }
 
   /** Estimates the cost of scoring one row against the query, in nanoseconds. */
-  public long nanosOfOne(VectorValue query) {
-    long effortBytes = averageBytes() / strideBytes * encoding.effortBytes(field().size());
-    return SearchCost.rows(VectorField.multi(query).rows(), effortBytes, true);
+  public long rowScoringNanos(VectorValue query) {
+    long scoringCostBytes =
+        averageBytes() / strideBytes * encoding.scoringCostBytes(field().size());
+    return SearchCostModel.rows(VectorField.multi(query).rows(), scoringCostBytes, true);
   }
 
   @Override
@@ -167,7 +168,7 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
       SegmentIo place,
       VectorIndexPolicy indexing,
       int[] rows,
-      List<MergeSourceGraph> known,
+      List<SegmentMergeInputGraph> known,
       GraphBuildParallelLoop workers) {
     if (indexing.graphFor(field(), bytes()) != null) {
       var file =
@@ -227,7 +228,8 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
   }
 
   private VectorRows rows(AppendFile file) {
-    return new VectorRows(file.whole(), field().size(), MeanVector.distance(field().distance()));
+    return new VectorRows(
+        file.whole(), field().size(), MultivectorMeanPooling.distance(field().distance()));
   }
 
   private void writeMeans(AppendFile file, GraphBuildParallelLoop workers) {
@@ -250,6 +252,6 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
     for (int i = 0; i * dimension < flat.length; i++) {
       System.arraycopy(vector(first + i), 0, flat, i * dimension, dimension);
     }
-    return MeanVector.of(flat, dimension, field().distance());
+    return MultivectorMeanPooling.of(flat, dimension, field().distance());
   }
 }

@@ -35,9 +35,11 @@ public record PayloadFile(AppendFile file) {
             : AppendFile.openSealed(disk, path, CHUNK, extent));
   }
 
-  /** Returns the bytes of a payload plus its per-field write timestamps ({@code cells}). */
-  static int length(Payload payload, byte[] cells) {
-    return payload.isEmpty() && cells.length == 0 ? 0 : payload.cbor().length + cells.length;
+  /** Returns the size in bytes of a payload plus its encoded per-field write timestamps. */
+  static int length(Payload payload, byte[] fieldTimestamps) {
+    return payload.isEmpty() && fieldTimestamps.length == 0
+        ? 0
+        : payload.cbor().length + fieldTimestamps.length;
   }
 
   /** Returns the on-disk size of a record of this length, including its header. */
@@ -48,22 +50,22 @@ public record PayloadFile(AppendFile file) {
   /**
    * Appends a payload record to a write batch.
    *
-   * @param cells the encoded per-field write timestamps, or an empty array
+   * @param fieldTimestamps the encoded per-field write timestamps, or an empty array
    */
-  static void put(WriteBuffer batch, Payload payload, byte[] cells) {
-    var length = length(payload, cells);
+  static void put(WriteBuffer batch, Payload payload, byte[] fieldTimestamps) {
+    var length = length(payload, fieldTimestamps);
     if (length == 0) {
       return;
     }
     var bytes = payload.cbor();
     var crc = new CRC32C();
     crc.update(bytes, 0, bytes.length);
-    crc.update(cells, 0, cells.length);
+    crc.update(fieldTimestamps, 0, fieldTimestamps.length);
     batch.putInt(length);
     batch.putInt((int) crc.getValue());
     batch.putBytes(bytes);
-    if (cells.length > 0) {
-      batch.putBytes(cells);
+    if (fieldTimestamps.length > 0) {
+      batch.putBytes(fieldTimestamps);
     }
   }
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
 
-/// The files of a segment's {@link PayloadUpdates}: the new payloads, 4-byte hashes of the
+/// The files of a segment's {@link PayloadUpdateStore}: the new payloads, 4-byte hashes of the
 /// top-level keys that have changed, and one little-endian record per update. One writer thread,
 /// any number of readers.
 ///
@@ -119,14 +119,14 @@ record PayloadUpdateLog(AppendFile records, PayloadFile payloads, AppendFile key
     private final WriteBuffer newKeys = new WriteBuffer(INITIAL_BYTES);
 
     void add(int row, int previous, long operation, Segment.Content content, int replacedLength) {
-      int length = PayloadFile.length(content.payload(), content.cells());
+      int length = PayloadFile.length(content.payload(), content.fieldTimestamps());
       newRecords.putInt(row);
       newRecords.putInt(previous);
       newRecords.putLong(operation);
       newRecords.putLong(payloads.file().lengthBytes() + newPayloads.position());
-      newRecords.putInt(content.cells().length > 0 ? length | HAS_FIELD_STAMPS : length);
+      newRecords.putInt(content.fieldTimestamps().length > 0 ? length | HAS_FIELD_STAMPS : length);
       newRecords.putInt(replacedLength);
-      PayloadFile.put(newPayloads, content.payload(), content.cells());
+      PayloadFile.put(newPayloads, content.payload(), content.fieldTimestamps());
     }
 
     void addKey(int hash) {

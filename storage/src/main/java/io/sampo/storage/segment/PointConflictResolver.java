@@ -1,10 +1,10 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.model.Payload;
-import io.sampo.storage.model.PointStamps;
+import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.payload.PayloadEdit;
+import io.sampo.storage.payload.PayloadEditor;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,35 +14,38 @@ public final class PointConflictResolver {
   private PointConflictResolver() {}
 
   /** Reads a row's latest last-writer-wins timestamps. Writer thread only. */
-  public static PointStamps stamps(
+  public static PointWriteTimestamps stamps(
       Segment segment, int row, VectorSchema schema, UsageCounter tally) {
     var alive = !segment.layout().tombstones();
     var existence = segment.rows().stamp(row);
     var stored = segment.updates().current().of(row);
-    return stored.hasCells()
-        ? FieldWriteTimestamps.decode(existence, alive, stored.read(tally).cells(), schema).stamps()
-        : new PointStamps(existence, alive, null, Map.of(), Map.of());
+    return stored.hasFieldTimestamps()
+        ? FieldWriteTimestamps.decode(
+                existence, alive, stored.read(tally).fieldTimestamps(), schema)
+            .stamps()
+        : new PointWriteTimestamps(existence, alive, null, Map.of(), Map.of());
   }
 
   /** Reads the full state of a row: write timestamps, payload and vectors. */
   public static ReplicatedPoint read(
-      PayloadVersions payloads, int row, VectorSchema schema, UsageCounter tally) {
+      PointInTimePayloadReader payloads, int row, VectorSchema schema, UsageCounter tally) {
     var segment = payloads.segment();
     var content = payloads.of(row).read(tally);
     var alive = !segment.layout().tombstones();
-    var cells =
-        FieldWriteTimestamps.decode(segment.rows().stamp(row), alive, content.cells(), schema);
+    var fieldTimestamps =
+        FieldWriteTimestamps.decode(
+            segment.rows().stamp(row), alive, content.fieldTimestamps(), schema);
     return new ReplicatedPoint(
         segment.rows().id(row),
-        cells.stamps(),
+        fieldTimestamps.stamps(),
         content.payload(),
-        alive ? vectors(segment, row, schema, tally) : cells.vectors());
+        alive ? vectors(segment, row, schema, tally) : fieldTimestamps.vectors());
   }
 
   /** Reads all vectors of a row that is not a tombstone. */
   public static Map<String, VectorValue> vectors(
       Segment segment, int row, VectorSchema schema, UsageCounter tally) {
-    // Upserts use the same map class, which keeps the write path monomorphic for the JIT.
+    // Use Map.of for a single vector, as upserts do, so that the JIT sees only one map class.
     if (schema.fields().size() == 1) {
       var field = schema.fields().getFirst();
       var slot = segment.layout().slot(field);
@@ -66,7 +69,7 @@ public final class PointConflictResolver {
    * @param stamps the already merged write timestamps of both
    */
   public static ReplicatedPoint joined(
-      ReplicatedPoint known, ReplicatedPoint incoming, PointStamps stamps) {
+      ReplicatedPoint known, ReplicatedPoint incoming, PointWriteTimestamps stamps) {
     var vectors = new LinkedHashMap<>(known.vectors());
     vectors.keySet().removeIf(name -> takesVector(known.stamps(), incoming.stamps(), name));
     incoming
@@ -82,18 +85,20 @@ public final class PointConflictResolver {
   }
 
   /** Merges two payloads, taking the later write of each key. */
-  public static Payload payload(Payload known, PointStamps stamps, ReplicatedPoint incoming) {
+  public static Payload payload(
+      Payload known, PointWriteTimestamps stamps, ReplicatedPoint incoming) {
     if (known.isEmpty() && incoming.payload().isEmpty()) {
       return known;
     }
-    return PayloadEdit.join(
+    return PayloadEditor.join(
         known,
         incoming.payload(),
         name -> incoming.stamps().ofKey(name).isAfter(stamps.ofKey(name)));
   }
 
   /** Returns true if the incoming state has the later write of the named vector. */
-  public static boolean takesVector(PointStamps known, PointStamps incoming, String name) {
+  public static boolean takesVector(
+      PointWriteTimestamps known, PointWriteTimestamps incoming, String name) {
     return incoming.ofVector(name).isAfter(known.ofVector(name));
   }
 }

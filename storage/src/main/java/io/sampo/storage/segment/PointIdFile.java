@@ -1,11 +1,11 @@
 package io.sampo.storage.segment;
 
-import static io.sampo.storage.index.column.SectionReader.require;
+import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 
+import io.sampo.storage.index.column.IndexFileSectionReader;
+import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.index.column.Ints;
 import io.sampo.storage.index.column.Longs;
-import io.sampo.storage.index.column.SectionReader;
-import io.sampo.storage.index.column.SectionWriter;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
@@ -16,20 +16,20 @@ import java.util.stream.IntStream;
 
 /**
  * The id index of a sealed segment, in a mapped file. The ids themselves are in the {@link
- * RowFile}. Thread-safe.
+ * RowMetadataFile}. Thread-safe.
  *
  * @param slots a hash table, two thirds full; a slot holds an id's hash and its newest row plus one
  * @param olderRows per row, the previous row of its id plus one; empty if all ids are distinct
  * @param byId the rows in id order; empty if that is the row order
  */
-record PointIdFile(Path path, RowFile rows, Longs slots, Ints olderRows, MemorySegment byId)
+record PointIdFile(Path path, RowMetadataFile rows, Longs slots, Ints olderRows, MemorySegment byId)
     implements PointIdIndex {
   /** The magic number of an id index file: "SID1" in little-endian order. */
   private static final int FORMAT = 0x31444953;
 
   /** Opens an id index file, reading only the section directory at its end. */
-  static PointIdFile open(AppendFile file, RowFile rows) {
-    var in = new SectionReader(file.whole(), FORMAT);
+  static PointIdFile open(AppendFile file, RowMetadataFile rows) {
+    var in = new IndexFileSectionReader(file.whole(), FORMAT);
     var ids = new PointIdFile(file.path(), rows, in.nextLongs(), in.nextInts(), in.next());
     int count = rows.rows();
     require(
@@ -40,7 +40,8 @@ record PointIdFile(Path path, RowFile rows, Longs slots, Ints olderRows, MemoryS
     return ids;
   }
 
-  static void write(RowFile rows, RowsById.Sorted order, SectionWriter out) {
+  static void write(
+      RowMetadataFile rows, RowsSortedByPointId.Sorted order, IndexFileSectionWriter out) {
     int count = rows.rows();
     var table = out.scratch((long) capacity(count) * Long.BYTES);
     var slots = Longs.of(table);
@@ -74,7 +75,8 @@ record PointIdFile(Path path, RowFile rows, Longs slots, Ints olderRows, MemoryS
   }
 
   /** Returns the slot of an id, or the free slot where it belongs. */
-  private static int findSlot(Longs slots, RowFile rows, long high, long low, boolean uuid) {
+  private static int findSlot(
+      Longs slots, RowMetadataFile rows, long high, long low, boolean uuid) {
     int hash = PointIdToRowTable.hash(high, low, uuid);
     int slot = (int) ((Integer.toUnsignedLong(hash) * slots.size()) >>> Integer.SIZE);
     for (int probes = 0; probes < slots.size(); probes++) {
@@ -107,8 +109,8 @@ record PointIdFile(Path path, RowFile rows, Longs slots, Ints olderRows, MemoryS
     return older;
   }
 
-  RowsById.Sorted order() {
-    return new RowsById.Sorted(rows.rows(), byId.byteSize() == 0 ? null : byId);
+  RowsSortedByPointId.Sorted order() {
+    return new RowsSortedByPointId.Sorted(rows.rows(), byId.byteSize() == 0 ? null : byId);
   }
 
   /** Reads the whole file and checks that each id maps to exactly the rows that have that id. */

@@ -8,8 +8,8 @@ import java.lang.invoke.VarHandle;
 /**
  * Maps point ids to rows in a segment that has no {@link PointIdFile} yet. An off-heap, insert-only
  * hash table, at most two thirds full. Each 8-byte slot holds a 32-bit hash and the id's newest
- * row; the ids themselves are compared in the {@link RowFile}. Older rows of an id are chained from
- * the newest.
+ * row; the ids themselves are compared in the {@link RowMetadataFile}. Older rows of an id are
+ * chained from the newest.
  *
  * <p>One writer thread, any number of readers. A reader finds at least the rows that were added
  * before its view was published.
@@ -18,12 +18,12 @@ final class PointIdToRowTable implements PointIdIndex {
   private static final VarHandle PLACE = ValueLayout.JAVA_LONG.arrayElementVarHandle();
   private static final int MIN_CAPACITY = 1 << 8;
 
-  private final RowFile rows;
+  private final RowMetadataFile rows;
   private final IntColumn older = new IntColumn();
   private volatile MemorySegment places;
   private int used;
 
-  PointIdToRowTable(RowFile rows, int expectedRows) {
+  PointIdToRowTable(RowMetadataFile rows, int expectedRows) {
     this.rows = rows;
     var size = MIN_CAPACITY;
     while (size / 3 * 2 < expectedRows) {

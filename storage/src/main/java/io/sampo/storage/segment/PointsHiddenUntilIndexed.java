@@ -16,7 +16,10 @@ import org.roaringbitmap.RoaringBitmap;
  * the point's last non-deferred version, if any. Not thread-safe.
  */
 public final class PointsHiddenUntilIndexed {
-  /** The row that clients still see, for each point whose latest row is hidden until indexed. */
+  /**
+   * Maps each point whose latest version is hidden until indexed to the older row that clients see
+   * instead.
+   */
   private final Map<PointId, Location> former = new HashMap<>();
 
   /** Number of live rows that are hidden from clients until indexed. */
@@ -113,8 +116,8 @@ public final class PointsHiddenUntilIndexed {
   }
 
   /**
-   * Reveals the rows that were hidden until indexed, once a merge has replaced their segments. If a
-   * point has a newer version that is still hidden, clients see the merged one.
+   * Makes hidden, unindexed rows visible to clients after a merge has replaced their segments. If a
+   * point has an even newer version that is still hidden, clients see the merged version.
    */
   void replaced(List<Segment> old, Segment rewritten, WritableSegmentSet group) {
     for (var segment : old) {

@@ -1,6 +1,6 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.filter.RingHash;
+import io.sampo.storage.filter.PointIdShardingHash;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.PointId;
 import java.util.Arrays;
@@ -71,7 +71,7 @@ final class ReshardingRowFilterCache {
   private Known extended(Known before, int count) {
     var inside = before.inside().clone();
     for (int row = before.count(); row < count; row++) {
-      if (RingHash.isIn(RingHash.of(ids.apply(row)), before.ranges())) {
+      if (PointIdShardingHash.isIn(PointIdShardingHash.of(ids.apply(row)), before.ranges())) {
         inside.add(row);
       }
     }

@@ -1,8 +1,8 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.index.field.SegmentPayloadIndexes;
 import io.sampo.storage.index.graph.GraphBuildParallelLoop;
-import io.sampo.storage.index.graph.MergeSourceGraph;
+import io.sampo.storage.index.graph.SegmentMergeInputGraph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 /**
  * A set of point rows with their own files and indexes. Rows are immutable: one operation appends a
  * row, and a later one may supersede or delete it. The appendable segment receives rows through
- * {@link SegmentAppender}; a sealed segment only records deletions and {@link PayloadUpdates}.
+ * {@link SegmentAppender}; a sealed segment only records deletions and {@link PayloadUpdateStore}.
  *
  * <p>One writer thread. Any thread may read the rows below the bound of its view.
  */
@@ -32,18 +32,18 @@ public final class Segment {
   private final int number;
   private final SegmentIo place;
   private final Layout layout;
-  private final RowFile rows;
+  private final RowMetadataFile rows;
   private final PayloadFile payloads;
   private final List<VectorFieldStorage> vectors;
   private final DeletedRows deleted;
-  private final PayloadUpdates updates = new PayloadUpdates(this);
+  private final PayloadUpdateStore updates = new PayloadUpdateStore(this);
   private volatile PointIdIndex ids;
-  private final RowsById order;
+  private final RowsSortedByPointId order;
   private final ReshardingRowFilterCache ranges;
-  private volatile FieldIndexes indexes;
+  private volatile SegmentPayloadIndexes indexes;
   private final SegmentIndexFiles indexFiles = new SegmentIndexFiles(this);
-  private volatile boolean namesForced;
-  private final UnindexedRowVisibility seen = new UnindexedRowVisibility();
+  private volatile boolean isDirectorySynced;
+  private final UnindexedRowVisibilityTracker seen = new UnindexedRowVisibilityTracker();
   private final DeletedBytesCounter deadBytes = new DeletedBytesCounter();
   private volatile boolean sealed;
   private volatile Reservation memory = Reservation.UNLIMITED;
@@ -54,11 +54,11 @@ public final class Segment {
       int number,
       SegmentIo place,
       Layout layout,
-      RowFile rows,
+      RowMetadataFile rows,
       PayloadFile payloads,
       List<VectorFieldStorage> vectors,
       DeletedRows deleted,
-      FieldIndexes indexes,
+      SegmentPayloadIndexes indexes,
       boolean sorted,
       boolean sealed) {
     this.number = number;
@@ -72,19 +72,19 @@ public final class Segment {
     this.sealed = sealed;
     rowCount = rows.rows();
     ids = new PointIdToRowTable(rows, 0);
-    order = new RowsById(rows, sorted);
+    order = new RowsSortedByPointId(rows, sorted);
     ranges = new ReshardingRowFilterCache(rows::id);
   }
 
-  /** Creates an empty appendable segment. */
-  public static Segment create(int number, SegmentIo place, Layout layout, FieldIndexes indexes) {
+  public static Segment create(
+      int number, SegmentIo place, Layout layout, SegmentPayloadIndexes indexes) {
     var disk = place.disk();
     disk.createFolder(place.folder());
     return new Segment(
         number,
         place,
         layout,
-        RowFile.create(disk, place.file(SegmentFiles.ROWS), layout.slots().size()),
+        RowMetadataFile.create(disk, place.file(SegmentFiles.ROWS), layout.slots().size()),
         PayloadFile.create(disk, place.file(SegmentFiles.PAYLOADS)),
         layout.slots().stream().map(field -> VectorFieldStorage.create(place, field)).toList(),
         DeletedRows.create(disk, place.file(SegmentFiles.DELETED)),
@@ -102,7 +102,7 @@ public final class Segment {
     var files = entry.files();
     var growing = !entry.sealed();
     var rows =
-        RowFile.open(
+        RowMetadataFile.open(
             disk,
             place.file(SegmentFiles.ROWS),
             layout.slots().size(),
@@ -127,11 +127,11 @@ public final class Segment {
                 place.file(SegmentFiles.DELETED),
                 files.extent(SegmentFiles.DELETED),
                 rows.rows()),
-            FieldIndexes.empty(),
+            SegmentPayloadIndexes.empty(),
             entry.sorted(),
             entry.sealed());
 
-    opened.namesForced = true;
+    opened.isDirectorySynced = true;
     opened.openIds(files);
     opened.updates.open(files);
     for (int slot = 0; slot < layout.slots().size(); slot++) {
@@ -167,7 +167,7 @@ public final class Segment {
     return ((PointIdToRowTable) ids).put(row);
   }
 
-  /** Charges the segment's heap to the shard's reservation. Call before first use. */
+  /** Sets the memory reservation that accounts for this segment's heap. Call before first use. */
   public Segment reserving(Reservation reservation) {
     memory = reservation;
     footprintBytes.set(ShardHeapOverhead.ofSegment(layout.slots()));
@@ -182,9 +182,10 @@ public final class Segment {
 
   /** Opens each payload index in {@code wanted} that has a file. The others stay unloaded. */
   public void readIndexes(Map<JsonPath, FieldSchema> wanted, UsageCounter tally) {
-    indexes = FieldIndexes.empty(memory);
-    // Register all indexes first, as their order selects the field for the payload_m graph.
-    var pending = new FieldIndexes.Failure(new IllegalStateException("not loaded yet"), 0);
+    indexes = SegmentPayloadIndexes.empty(memory);
+    // Register all payload indexes before loading any. Their order determines which field the
+    // per-tenant (payload_m) graph groups rows by.
+    var pending = new SegmentPayloadIndexes.Failure(new IllegalStateException("not loaded yet"), 0);
     wanted.forEach((field, schema) -> indexes.unload(field, schema, pending));
     indexFiles.load(wanted, tally);
   }
@@ -201,7 +202,7 @@ public final class Segment {
     return layout;
   }
 
-  public RowFile rows() {
+  public RowMetadataFile rows() {
     return rows;
   }
 
@@ -209,7 +210,7 @@ public final class Segment {
     return deleted;
   }
 
-  public PayloadUpdates updates() {
+  public PayloadUpdateStore updates() {
     return updates;
   }
 
@@ -225,7 +226,7 @@ public final class Segment {
     return ids;
   }
 
-  public RowsById order() {
+  public RowsSortedByPointId order() {
     return order;
   }
 
@@ -233,7 +234,7 @@ public final class Segment {
     return ranges;
   }
 
-  public FieldIndexes indexes() {
+  public SegmentPayloadIndexes indexes() {
     return indexes;
   }
 
@@ -253,7 +254,7 @@ public final class Segment {
    */
   public void indexVectors(
       VectorIndexPolicy indexing,
-      Function<VectorField, List<MergeSourceGraph>> known,
+      Function<VectorField, List<SegmentMergeInputGraph>> known,
       GraphBuildParallelLoop workers) {
     for (int i = 0; i < vectors.size(); i++) {
       int slot = i;
@@ -293,7 +294,7 @@ public final class Segment {
   }
 
   /** Returns the tracker of rows hidden from clients until indexed. Writer thread only. */
-  public UnindexedRowVisibility seen() {
+  public UnindexedRowVisibilityTracker seen() {
     return seen;
   }
 
@@ -345,7 +346,7 @@ public final class Segment {
   }
 
   /** A row's payload and its encoded {@link FieldWriteTimestamps}, which may be empty. */
-  public record Content(Payload payload, byte[] cells) {
+  public record Content(Payload payload, byte[] fieldTimestamps) {
     static final byte[] NO_CELLS = {};
     static final Content EMPTY = new Content(Payload.EMPTY, NO_CELLS);
   }
@@ -356,7 +357,7 @@ public final class Segment {
         payloads,
         rows.payloadOffset(row),
         rows.payloadLength(row),
-        rows.hasCells(row),
+        rows.hasFieldTimestamps(row),
         rows.operation(row));
   }
 
@@ -391,10 +392,10 @@ public final class Segment {
   }
 
   /** Fsyncs the segment directory, on the first call only. Runs on the flush executor. */
-  public void forceNames() {
-    if (!namesForced) {
+  public void fsyncDirectoryOnce() {
+    if (!isDirectorySynced) {
       place.disk().forceFolder(place.folder());
-      namesForced = true;
+      isDirectorySynced = true;
     }
   }
 

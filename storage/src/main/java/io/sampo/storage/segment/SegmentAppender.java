@@ -59,7 +59,7 @@ public final class SegmentAppender {
   /** Sets the next row's vector in field {@code slot}; it must be preprocessed for storage. */
   public void vector(int slot, VectorValue kept) {
     vectors[slot].put(kept);
-    RowFile.setVector(flags, slot);
+    RowMetadataFile.setVector(flags, slot);
   }
 
   /** Copies a row's vectors from any segment into the current row, except those in {@code but}. */
@@ -69,7 +69,7 @@ public final class SegmentAppender {
       var fromSlot = from.layout().slot(field);
       if (fromSlot >= 0 && from.rows().hasVector(row, fromSlot) && !but.contains(field)) {
         tally.vectorsRead(vectors[slot].copy(from.vectors(fromSlot), row));
-        RowFile.setVector(flags, slot);
+        RowMetadataFile.setVector(flags, slot);
       }
     }
   }
@@ -77,11 +77,13 @@ public final class SegmentAppender {
   /**
    * Buffers a row. It gets the vectors that were set since the previous row was added.
    *
-   * @param cells the encoded per-field write timestamps; empty if {@code stamp} covers all fields
+   * @param fieldTimestamps the encoded per-field write timestamps; empty if {@code stamp} covers
+   *     all fields
    */
-  public void add(PointId id, long operation, Stamp stamp, Payload payload, byte[] cells) {
+  public void add(
+      PointId id, long operation, Stamp stamp, Payload payload, byte[] fieldTimestamps) {
     var offset = segment.payloads().file().lengthBytes() + payloads.position();
-    PayloadFile.put(payloads, payload, cells);
+    PayloadFile.put(payloads, payload, fieldTimestamps);
     segment
         .rows()
         .put(
@@ -90,8 +92,8 @@ public final class SegmentAppender {
             operation,
             stamp,
             offset,
-            PayloadFile.length(payload, cells),
-            cells.length > 0,
+            PayloadFile.length(payload, fieldTimestamps),
+            fieldTimestamps.length > 0,
             flags);
     pending.add(payload);
     for (var vector : vectors) {

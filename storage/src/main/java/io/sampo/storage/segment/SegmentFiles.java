@@ -58,7 +58,10 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
     return "quantized-" + field.number();
   }
 
-  /** Returns the file name for a multivector's per-row means, on which its graph is built. */
+  /**
+   * Returns the name of the file that holds each multivector's mean. The graph is built on the
+   * means.
+   */
   public static String means(VectorField field) {
     return "means-" + field.number();
   }
@@ -108,7 +111,6 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
     return extents.getOrDefault(name, FileLengthAndChecksums.EMPTY);
   }
 
-  /** Creates empty storage for a variable-length vector field. */
   static VariableLengthRows newVariableRows(SegmentIo place, VectorField field) {
     return VariableLengthRows.create(
         place.disk(),

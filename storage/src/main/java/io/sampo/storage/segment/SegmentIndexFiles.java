@@ -1,8 +1,8 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.index.column.SectionWriter;
+import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.index.field.FieldIndexFormat;
-import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.index.field.SegmentPayloadIndexes;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
@@ -39,7 +39,7 @@ public final class SegmentIndexFiles {
 
   private final Segment segment;
   private final ReentrantLock lock = new ReentrantLock();
-  private final IndexFileSet files = new IndexFileSet();
+  private final SegmentIndexFileTracker files = new SegmentIndexFileTracker();
 
   /** The file name of each mapped payload index. */
   private final Map<JsonPath, String> names = new ConcurrentHashMap<>();
@@ -138,7 +138,9 @@ public final class SegmentIndexFiles {
                     }));
   }
 
-  /** Creates or replaces a payload index. The caller checks {@link FieldIndexes#failure}. */
+  /**
+   * Creates or replaces a payload index. The caller checks {@link SegmentPayloadIndexes#failure}.
+   */
   public void create(JsonPath field, FieldSchema schema, MemoryBudget budget) {
     change(
         tally -> {
@@ -232,7 +234,7 @@ public final class SegmentIndexFiles {
       MemoryBudget budget,
       IndexFileWriter writer,
       UsageCounter tally) {
-    PayloadIndexFileBuild.Output output =
+    PayloadIndexFileBuilder.Output output =
         (field, schema, content) -> tally.indexesWritten(store(field, schema, content, writer));
     var fromPayloads = new LinkedHashMap<JsonPath, FieldSchema>();
     schemas.forEach(
@@ -249,7 +251,7 @@ public final class SegmentIndexFiles {
           }
         });
     if (!fromPayloads.isEmpty()) {
-      new PayloadIndexFileBuild(segment, writer, tally).run(fromPayloads, budget, output);
+      new PayloadIndexFileBuilder(segment, writer, tally).run(fromPayloads, budget, output);
     }
   }
 
@@ -258,7 +260,10 @@ public final class SegmentIndexFiles {
    * of bytes written.
    */
   private long store(
-      JsonPath field, FieldSchema schema, Consumer<SectionWriter> content, IndexFileWriter writer) {
+      JsonPath field,
+      FieldSchema schema,
+      Consumer<IndexFileSectionWriter> content,
+      IndexFileWriter writer) {
     try {
       var name = files.newName();
       var file = writer.write(name, content);
@@ -271,7 +276,7 @@ public final class SegmentIndexFiles {
         LOG.warn(
             "{}: the payload index of `{}` stays on the heap", segment.place().folder(), field, e);
       } else {
-        segment.indexes().unload(field, schema, new FieldIndexes.Failure(e, 0));
+        segment.indexes().unload(field, schema, new SegmentPayloadIndexes.Failure(e, 0));
         removeFile(field);
       }
       return 0;
@@ -325,8 +330,8 @@ public final class SegmentIndexFiles {
   }
 
   /**
-   * Returns an action that deletes the files removed so far, except for the {@code listed} ones.
-   * Run it once the manifest with that list is durable.
+   * Returns an action that deletes the obsolete index files, except those in {@code listed}. Run
+   * the action only after the manifest that contains {@code listed} is durable.
    */
   public Runnable cleanupAfter(SegmentFiles listed) {
     var unlisted =

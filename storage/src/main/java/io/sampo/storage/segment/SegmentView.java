@@ -1,7 +1,7 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.filter.FilterableSegment;
-import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.index.field.SegmentPayloadIndexes;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
@@ -27,7 +27,7 @@ public record SegmentView(
     int live,
     long operation,
     @Nullable RoaringBitmap former,
-    PayloadVersions payloads)
+    PointInTimePayloadReader payloads)
     implements FilterableSegment {
 
   /** Returns true if the row, which must be below {@code bound()}, is visible in this view. */
@@ -86,7 +86,7 @@ public record SegmentView(
   }
 
   @Override
-  public FieldIndexes indexes() {
+  public SegmentPayloadIndexes indexes() {
     return segment.indexes();
   }
 
@@ -110,6 +110,6 @@ public record SegmentView(
   public RoaringBitmap withUpdates(Condition condition, RoaringBitmap indexed, Deadline deadline) {
     return payloads.count() == 0
         ? indexed
-        : UpdatedPayloadFilter.correct(this, condition, indexed, deadline);
+        : PayloadUpdatesAsSegmentAdapter.correct(this, condition, indexed, deadline);
   }
 }

@@ -1,8 +1,8 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.model.UnreportedUsageAccount;
-import io.sampo.storage.model.UsageAccount;
-import io.sampo.storage.model.UsageAccount.Counter;
+import io.sampo.storage.model.HardwareUsageCounter;
+import io.sampo.storage.model.HardwareUsageCounter.Counter;
+import io.sampo.storage.model.NoOpHardwareUsageCounter;
 import io.sampo.storage.shard.ShardStats;
 import java.util.EnumMap;
 import java.util.Map;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShardIoUsageMeter {
   private final Map<Counter, LongAdder> sums;
-  private final @Nullable UsageAccount account;
+  private final @Nullable HardwareUsageCounter account;
 
   public ShardIoUsageMeter() {
     this(new EnumMap<>(Counter.class), null);
@@ -25,14 +25,14 @@ public final class ShardIoUsageMeter {
     }
   }
 
-  private ShardIoUsageMeter(Map<Counter, LongAdder> sums, @Nullable UsageAccount account) {
+  private ShardIoUsageMeter(Map<Counter, LongAdder> sums, @Nullable HardwareUsageCounter account) {
     this.sums = sums;
     this.account = account;
   }
 
   /** Returns a view of this meter that also charges a request's account. */
-  public ShardIoUsageMeter charging(UsageAccount request) {
-    return request == UnreportedUsageAccount.INSTANCE
+  public ShardIoUsageMeter charging(HardwareUsageCounter request) {
+    return request == NoOpHardwareUsageCounter.INSTANCE
         ? new ShardIoUsageMeter()
         : new ShardIoUsageMeter(sums, request);
   }

@@ -1,7 +1,7 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.index.graph.GraphBuildParallelLoop;
-import io.sampo.storage.index.graph.MergeSourceGraph;
+import io.sampo.storage.index.graph.SegmentMergeInputGraph;
 import io.sampo.storage.index.sparse.AppendableSparseIndex;
 import io.sampo.storage.index.sparse.InvertedIndex;
 import io.sampo.storage.index.sparse.PostingsFile;
@@ -13,7 +13,7 @@ import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.vector.SparseRows;
+import io.sampo.storage.vector.SparseVectorRows;
 import io.sampo.storage.vector.VariableLengthRows;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
@@ -30,8 +30,8 @@ public final class SparseFieldStorage extends VectorFieldStorage {
   private static final int RESERVATION_STEP_BYTES = 16 << 10;
 
   private final VariableLengthRows store;
-  private final SparseRows rows;
-  private final DeletedPostingCounts ended;
+  private final SparseVectorRows rows;
+  private final DeletedRowPostingCounter ended;
   private volatile Reservation memory = Reservation.UNLIMITED;
   private long reservedBytes;
 
@@ -49,8 +49,8 @@ public final class SparseFieldStorage extends VectorFieldStorage {
   private SparseFieldStorage(VectorField field, VariableLengthRows store) {
     super(field);
     this.store = store;
-    rows = new SparseRows(store);
-    ended = new DeletedPostingCounts(rows);
+    rows = new SparseVectorRows(store);
+    ended = new DeletedRowPostingCounter(rows);
   }
 
   static SparseFieldStorage create(SegmentIo place, VectorField field) {
@@ -68,7 +68,7 @@ public final class SparseFieldStorage extends VectorFieldStorage {
   }
 
   /** Returns the counts of postings that belong to deleted rows. */
-  public DeletedPostingCounts ended() {
+  public DeletedRowPostingCounter ended() {
     return ended;
   }
 
@@ -190,7 +190,7 @@ public final class SparseFieldStorage extends VectorFieldStorage {
       SegmentIo place,
       VectorIndexPolicy indexing,
       int[] rowsWithVector,
-      List<MergeSourceGraph> known,
+      List<SegmentMergeInputGraph> known,
       GraphBuildParallelLoop workers) {
     if (rowsWithVector.length > 0) {
       var encoding = indexing.sparseWeights(field());

@@ -8,11 +8,12 @@ import java.util.Arrays;
 /**
  * The location of one version of a row's payload.
  *
- * @param length includes the {@link FieldWriteTimestamps}, which follow if {@code hasCells}
+ * @param length includes the {@link FieldWriteTimestamps}, which follow if {@code
+ *     hasFieldTimestamps}
  * @param operation the operation that wrote it, which clients see as the point's version
  */
 public record StoredPayload(
-    PayloadFile file, long offsetBytes, int length, boolean hasCells, long operation) {
+    PayloadFile file, long offsetBytes, int length, boolean hasFieldTimestamps, long operation) {
   /** Reads the payload and verifies its checksum. */
   public Segment.Content read(UsageCounter tally) {
     tally.payloadsRead(PayloadFile.storedBytes(length));
@@ -20,12 +21,12 @@ public record StoredPayload(
       return Segment.Content.EMPTY;
     }
     var bytes = file.read(offsetBytes, length);
-    if (!hasCells) {
+    if (!hasFieldTimestamps) {
       return new Segment.Content(new Payload(bytes), Segment.Content.NO_CELLS);
     }
-    var cells = Cbor.skip(bytes, 0);
+    var fieldTimestamps = Cbor.skip(bytes, 0);
     return new Segment.Content(
-        cells == 1 ? Payload.EMPTY : new Payload(Arrays.copyOf(bytes, cells)),
-        Arrays.copyOfRange(bytes, cells, length));
+        fieldTimestamps == 1 ? Payload.EMPTY : new Payload(Arrays.copyOf(bytes, fieldTimestamps)),
+        Arrays.copyOfRange(bytes, fieldTimestamps, length));
   }
 }

@@ -8,7 +8,7 @@ import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.Modifier;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.vector.CosineNormalizer;
-import io.sampo.storage.vector.RowEncoding;
+import io.sampo.storage.vector.DenseVectorEncoding;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -107,8 +107,8 @@ public record VectorField(int number, String name, NewVector definition) {
   }
 
   /** Returns the on-disk number encoding. Sparse vectors always use float32. */
-  public RowEncoding encoding() {
-    return RowEncoding.of(
+  public DenseVectorEncoding encoding() {
+    return DenseVectorEncoding.of(
         definition instanceof NewVector.Dense(var _, var _, var _, var datatype) ? datatype : null);
   }
 

@@ -2,7 +2,7 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.index.graph.GraphBuildParallelLoop;
 import io.sampo.storage.index.graph.GraphIndex;
-import io.sampo.storage.index.graph.MergeSourceGraph;
+import io.sampo.storage.index.graph.SegmentMergeInputGraph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.memory.PageCacheControl;
@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage and index of one named vector in one segment. One writer thread; any thread may read
- * the rows below the bound of its view.
+ * The storage and index of one named vector in one segment. One thread writes; any thread may read
+ * the rows that existed when its read view was taken.
  */
 public abstract sealed class VectorFieldStorage
     permits GraphIndexedFieldStorage, SparseFieldStorage {
@@ -34,7 +34,6 @@ public abstract sealed class VectorFieldStorage
     this.field = field;
   }
 
-  /** Creates empty storage for a vector field of a new segment. */
   static VectorFieldStorage create(SegmentIo place, VectorField field) {
     return switch (field.definition()) {
       case NewVector.Dense(var _, var _, var multivector, var _) ->
@@ -86,7 +85,7 @@ public abstract sealed class VectorFieldStorage
   }
 
   /** Restores the vector count by reading every row, for a manifest that does not record it. */
-  final void countIn(RowFile rows, int slot) {
+  final void countIn(RowMetadataFile rows, int slot) {
     rows.file().verify();
     for (int row = 0; row < rows.rows(); row++) {
       if (rows.hasVector(row, slot)) {
@@ -125,7 +124,6 @@ public abstract sealed class VectorFieldStorage
   /** Encodes a vector in the on-disk format. */
   abstract void encode(VectorValue kept, WriteBuffer out);
 
-  /** Creates a write buffer for this field's vectors. */
   abstract VectorWriteBuffer newBatch();
 
   /** Returns the size of all vectors, including those of deleted rows. */
@@ -188,7 +186,7 @@ public abstract sealed class VectorFieldStorage
       SegmentIo place,
       VectorIndexPolicy indexing,
       int[] rows,
-      List<MergeSourceGraph> known,
+      List<SegmentMergeInputGraph> known,
       GraphBuildParallelLoop workers);
 
   /**

@@ -1,9 +1,9 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.index.field.SegmentPayloadIndexes;
 import io.sampo.storage.index.graph.GraphSettings;
 import io.sampo.storage.index.sparse.WeightEncoding;
-import io.sampo.storage.quantization.BinaryQuantizedBlock;
+import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.Memory;
@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param payloads the segment's payload indexes, if any
  */
-public record VectorIndexPolicy(CollectionConfig config, FieldIndexes payloads) {
+public record VectorIndexPolicy(CollectionConfig config, SegmentPayloadIndexes payloads) {
   private static final long KILO = 1024;
 
-  /** Minimum dimension at which a scan of 1-bit codes can stand in for a graph. */
+  /** Minimum dimension at which a scan of binary-quantized vectors may replace a graph search. */
   private static final int MIN_SCAN_DIMENSION = 64;
 
   public VectorIndexPolicy(CollectionConfig config) {
-    this(config, FieldIndexes.empty());
+    this(config, SegmentPayloadIndexes.empty());
   }
 
   /** Returns a copy of this policy that uses the segment's payload indexes. */
@@ -58,12 +58,12 @@ public record VectorIndexPolicy(CollectionConfig config, FieldIndexes payloads) 
   }
 
   /** Returns the settings of the additional {@code payload_m} graph, or {@code null} if none. */
-  @Nullable GraphSettings groupsBeside(VectorField field) {
+  @Nullable GraphSettings additionalGroupGraph(VectorField field) {
     return orZero(hnsw(field).m()) > 0 ? groups(field) : null;
   }
 
   private @Nullable GraphSettings groups(VectorField field) {
-    int key = PayloadValueGrouper.key(payloads.schemas());
+    int key = RowsByPayloadValueGrouper.key(payloads.schemas());
     return key == 0 ? null : graph(field, orZero(hnsw(field).payloadM()), key);
   }
 
@@ -72,13 +72,13 @@ public record VectorIndexPolicy(CollectionConfig config, FieldIndexes payloads) 
       return null;
     }
     var hnsw = hnsw(field);
-    var isCoded = isCoded(field, hnsw);
+    var usesInlineStorage = usesInlineStorage(field, hnsw);
     return new GraphSettings(
         (int) Math.min(m, Integer.MAX_VALUE / 2),
         Math.clamp(orZero(hnsw.efConstruct()), 1, 1 << 20),
-        isCoded,
+        usesInlineStorage,
         // A graph with inline quantized vectors needs no separate quantized copy.
-        isCoded ? 0 : QuantizationPolicy.bits(field, quantization(field)),
+        usesInlineStorage ? 0 : QuantizationPolicy.bits(field, quantization(field)),
         group,
         hnsw.indexingAlgorithm() == HnswConfig.Algorithm.HNSW);
   }
@@ -113,8 +113,8 @@ public record VectorIndexPolicy(CollectionConfig config, FieldIndexes payloads) 
    * Returns true if the graph stores 1-bit quantized vectors inline with its links. Such a graph is
    * larger than the original vectors, so users must opt in with {@code inline_storage: true}.
    */
-  private boolean isCoded(VectorField field, HnswConfig hnsw) {
-    if (!field.isPlain() || !BinaryQuantizedBlock.supports(field.distance())) {
+  private boolean usesInlineStorage(VectorField field, HnswConfig hnsw) {
+    if (!field.isPlain() || !BinaryQuantizedBlockEncoder.supports(field.distance())) {
       return false;
     }
     return Boolean.TRUE.equals(hnsw.inlineStorage())
@@ -131,7 +131,7 @@ public record VectorIndexPolicy(CollectionConfig config, FieldIndexes payloads) 
 
   private static boolean isScannable(VectorField field) {
     return field.isPlain()
-        && BinaryQuantizedBlock.supports(field.distance())
+        && BinaryQuantizedBlockEncoder.supports(field.distance())
         && field.size() >= MIN_SCAN_DIMENSION;
   }
 

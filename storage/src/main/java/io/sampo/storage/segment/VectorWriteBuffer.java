@@ -78,7 +78,7 @@ abstract class VectorWriteBuffer {
     afterClear();
   }
 
-  /** Pads the buffer as needed before the current row's vector is written. */
+  /** Called before a vector is buffered. Fixed-size formats zero-fill earlier rows without one. */
   abstract void beforeVector();
 
   /** Records the end of a row, whether or not it has a vector. */

@@ -26,7 +26,7 @@ public final class WritableSegmentSet {
   private final List<@Nullable Location> replaced = new ArrayList<>();
 
   /**
-   * Creates an empty group. Its first segment is created on demand.
+   * Creates an empty segment set. Its first segment is created on demand.
    *
    * @param fresh creates the next appendable segment
    * @param tally counts written bytes
@@ -43,7 +43,7 @@ public final class WritableSegmentSet {
       return segment.rows().id(row);
     }
 
-    /** Locates the latest payload, ignoring buffered updates. */
+    /** Returns the file location of this row's latest payload, ignoring still buffered updates. */
     public StoredPayload payload() {
       return segment.updates().current().of(row);
     }
@@ -93,7 +93,7 @@ public final class WritableSegmentSet {
     return open;
   }
 
-  /** Returns true if the group has no live rows, ignoring buffered ones. */
+  /** Returns true if none of these segments has a live row. Ignores rows in the write buffer. */
   public boolean isEmpty() {
     for (var segment : sealed) {
       if (segment.liveCount() > 0) {
@@ -159,7 +159,7 @@ public final class WritableSegmentSet {
   }
 
   /**
-   * Completes a row whose vectors were already passed to the {@link #appender}.
+   * Buffers a new row. Its vectors must already have been passed to the {@link #appender}.
    *
    * @param old the id's live row, or {@code null}
    */
@@ -168,9 +168,9 @@ public final class WritableSegmentSet {
       long operation,
       Stamp existence,
       Payload payload,
-      byte[] cells,
+      byte[] fieldTimestamps,
       @Nullable Location old) {
-    appender().add(id, operation, existence, payload, cells);
+    appender().add(id, operation, existence, payload, fieldTimestamps);
     replaced.add(old);
     if (appender().isFull()) {
       write(operation);
@@ -195,7 +195,7 @@ public final class WritableSegmentSet {
   }
 
   private void replace(Location row, @Nullable Location old, long operation) {
-    // If the id occurs twice in this batch, `old` does not point to the earlier occurrence.
+    // Look the id up again: `old` misses an earlier write of the same id in this batch.
     var earlier = new Location(row.segment(), row.segment().indexId(row.row()));
     var isLater = endIfAlive(earlier, operation);
     var isChange = old != null && endIfAlive(old, operation);
@@ -259,7 +259,7 @@ public final class WritableSegmentSet {
     return sealed.stream().filter(segment -> numbers.contains(segment.number())).toList();
   }
 
-  /** Returns true if all the given segments are sealed members of this group. */
+  /** Returns true if all the given segments are sealed and still belong to this set. */
   public boolean contains(List<Segment> segments) {
     return sealed.containsAll(segments);
   }
@@ -273,14 +273,14 @@ public final class WritableSegmentSet {
     sealed.removeAll(old);
     sealed.add(rewritten);
     deferral.replaced(old, rewritten, this);
-    var isNeeded = rewritten.liveCount() > 0 || rewritten.seen().formerCount() > 0;
+    var isNeeded = rewritten.liveCount() > 0 || rewritten.seen().visibleSupersededCount() > 0;
     if (!isNeeded) {
       sealed.remove(rewritten);
     }
     return isNeeded;
   }
 
-  /** Removes all segments from the group and returns them. */
+  /** Removes and returns all segments. */
   public List<Segment> clear() {
     var all = segments();
     sealed.clear();

@@ -1,15 +1,15 @@
 package io.sampo.storage.shard;
 
+import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
-import io.sampo.storage.model.UsageAccount;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timeout and resource limits of a read. It is checked between blocks of work, so a read
- * overruns it by a few milliseconds at most.
+ * The per-request context of a read: its expiry time, I/O accounting and memory limits. The expiry
+ * is checked between blocks of work, so a read overruns it by a few milliseconds at most.
  *
  * @param atNanos the expiry time, as in {@link System#nanoTime()}
  * @param usage the account to charge for I/O, or {@code null}
@@ -21,7 +21,7 @@ public record Deadline(
     String operation,
     Duration allowed,
     long atNanos,
-    @Nullable UsageAccount usage,
+    @Nullable HardwareUsageCounter usage,
     Reservation memory,
     long maxContentBytes) {
   /** The value of {@code maxContentBytes} that lets a read load all payloads and vectors. */
@@ -30,7 +30,6 @@ public record Deadline(
   /** Upper limit for timeouts, so that their nanoseconds fit in a {@code long}. */
   private static final Duration MAX_TIMEOUT = Duration.ofDays(100 * 365);
 
-  /** Creates a deadline without usage accounting or memory limits. */
   public Deadline(String operation, Duration allowed, long atNanos) {
     this(operation, allowed, atNanos, null, Reservation.UNLIMITED, ALL_CONTENT);
   }
@@ -40,17 +39,22 @@ public record Deadline(
     return new Deadline(operation, timeout, System.nanoTime() + timeout.toNanos());
   }
 
-  /** Returns a copy that charges I/O to {@code account}. */
-  public Deadline chargedTo(@Nullable UsageAccount account) {
+  /** Returns the same deadline, with {@code account} attached to record the read's I/O usage. */
+  public Deadline chargedTo(@Nullable HardwareUsageCounter account) {
     return new Deadline(operation, allowed, atNanos, account, memory, maxContentBytes);
   }
 
-  /** Returns a copy that reserves memory from {@code reservation}. */
+  /**
+   * Returns the same deadline with a different memory reservation. A deadline also carries the
+   * reservation to which the read charges its buffers and results.
+   */
   public Deadline reserving(Reservation reservation) {
     return new Deadline(operation, allowed, atNanos, usage, reservation, maxContentBytes);
   }
 
-  /** Returns a copy that loads at most {@code bytes} of payloads and vectors. */
+  /**
+   * Returns the same deadline with a limit on the payload and vector bytes that the read may load.
+   */
   public Deadline loadingAtMost(long bytes) {
     return new Deadline(operation, allowed, atNanos, usage, memory, bytes);
   }

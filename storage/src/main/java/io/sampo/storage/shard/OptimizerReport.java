@@ -52,18 +52,14 @@ public record OptimizerReport(
     }
   }
 
-  /** The status of a merge. */
   public sealed interface Outcome {
-    /** The merge is in progress. */
     record Running() implements Outcome {}
 
-    /** The output segment has replaced the sources. */
     record Done() implements Outcome {}
 
     /** The merge was cancelled and changed nothing. */
     record Cancelled(String why) implements Outcome {}
 
-    /** The merge failed with an error. */
     record Failed(String error) implements Outcome {}
   }
 
@@ -73,7 +69,6 @@ public record OptimizerReport(
    */
   public record Stage(Work work, Instant started, @Nullable Instant ended, long done, long total) {}
 
-  /** The kind of work in a stage. */
   public enum Work {
     /** Copying live rows. */
     COPY,

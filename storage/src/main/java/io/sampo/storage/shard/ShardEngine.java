@@ -31,8 +31,8 @@ public interface ShardEngine extends AutoCloseable {
   /**
    * Applies one operation and makes it visible atomically. Point operations commute: the later
    * timestamp wins for a point's existence and each payload key and vector (see {@link
-   * io.sampo.storage.model.PointStamps}). Operations on vector names and payload indexes, and those
-   * documented as order-dependent, must be applied in the same order on all replicas.
+   * io.sampo.storage.model.PointWriteTimestamps}). Operations on vector names and payload indexes,
+   * and those documented as order-dependent, must be applied in the same order on all replicas.
    *
    * <p>An update of unknown points returns an error that names the first one, but is still applied:
    * to the other points now, and to the unknown ones if an earlier upsert arrives later.
@@ -56,13 +56,13 @@ public interface ShardEngine extends AutoCloseable {
   void purgeTombstones(long hltBelow);
 
   /** Returns a consistent read view of exactly the operations applied so far. */
-  LocalShardView view();
+  LocalShardReader view();
 
   /** Returns summary statistics for collection info and telemetry. */
   ShardInfo info();
 
   /** Returns the part of {@link #info} that is cheap enough to poll. */
-  default ShardSummary summary() {
+  default ShardStatusAndSize summary() {
     return info().summary();
   }
 

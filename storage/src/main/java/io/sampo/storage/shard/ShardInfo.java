@@ -25,7 +25,6 @@ public record ShardInfo(
     long vectorBytes,
     long payloadBytes) {
 
-  /** Creates statistics with both byte sizes set to 0. */
   public ShardInfo(
       CollectionInfo.Status status,
       @Nullable String optimizerError,
@@ -37,7 +36,7 @@ public record ShardInfo(
     this(status, optimizerError, points, indexedVectors, segments, indexedPoints, deferred, 0, 0);
   }
 
-  public ShardSummary summary() {
-    return new ShardSummary(status, points, vectorBytes + payloadBytes);
+  public ShardStatusAndSize summary() {
+    return new ShardStatusAndSize(status, points, vectorBytes + payloadBytes);
   }
 }

@@ -33,7 +33,6 @@ public record ShardStats(
     segments = List.copyOf(segments);
   }
 
-  /** Creates statistics with an empty optimizer report. */
   public ShardStats(
       int runningOptimizations,
       Optimizations optimizations,
@@ -103,7 +102,6 @@ public record ShardStats(
       @Nullable GraphStats graph,
       boolean isLeftOut) {
 
-    /** Creates statistics for unindexed vectors that {@code indexed_only} searches still scan. */
     public VectorStats(int size, Distance distance, long stored, long deleted, long bytes) {
       this(size, distance, stored, deleted, bytes, null, false);
     }

@@ -1,7 +1,7 @@
 package io.sampo.storage.snapshot;
 
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.WriteOnceFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -36,9 +36,8 @@ public final class Sha256 {
     return HexFormat.of().formatHex(digest().digest(content));
   }
 
-  /** Returns the checksum of a file. */
   public static String of(Path file) {
-    try (var in = hashing(WriteOnceFiles.read(file))) {
+    try (var in = hashing(ImmutableFileOperations.read(file))) {
       return rest(in);
     } catch (IOException e) {
       throw StorageException.of(file, e);

@@ -1,8 +1,8 @@
 package io.sampo.storage.snapshot;
 
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
-import io.sampo.storage.io.WriteOnceFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,12 +44,12 @@ final class SnapshotArchiveStream extends InputStream {
   }
 
   private static InputStream read(Path file, long lengthBytes) {
-    if (WriteOnceFiles.size(file) != lengthBytes) {
+    if (ImmutableFileOperations.size(file) != lengthBytes) {
       throw new StorageException(
           new StorageFailure.Corrupt(
               file, 0, "it had " + lengthBytes + " bytes when the snapshot was made"));
     }
-    return WriteOnceFiles.read(file);
+    return ImmutableFileOperations.read(file);
   }
 
   private void add(Tar.Entry entry, Supplier<InputStream> content) {

@@ -1,9 +1,9 @@
 package io.sampo.storage.snapshot;
 
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.IncrementalFsync;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.WriteOnceFiles;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -42,7 +42,7 @@ public final class SnapshotWriter implements AutoCloseable {
 
   /** Adds the first {@code lengthBytes} of a file to the archive under this name. */
   public void add(String name, Path content, long lengthBytes) {
-    try (var in = WriteOnceFiles.read(content)) {
+    try (var in = ImmutableFileOperations.read(content)) {
       add(name, in, lengthBytes);
     } catch (IOException e) {
       throw StorageException.of(content, e);

@@ -1,10 +1,10 @@
 package io.sampo.storage.snapshot;
 
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
-import io.sampo.storage.io.WriteOnceFiles;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -28,19 +28,19 @@ public record UnpackedSnapshot(Path folder) {
   /** Returns the snapshot stored as a directory at this path, or empty if there is none. */
   public static Optional<UnpackedSnapshot> at(Path place) {
     return Optional.of(new UnpackedSnapshot(place))
-        .filter(_ -> WriteOnceFiles.isFile(place.resolve(CONTENTS)));
+        .filter(_ -> ImmutableFileOperations.isFile(place.resolve(CONTENTS)));
   }
 
   /** Returns true if the path is a regular file or a snapshot stored as a directory. */
   public static boolean canOpen(Path place) {
-    return WriteOnceFiles.isFile(place) || at(place).isPresent();
+    return ImmutableFileOperations.isFile(place) || at(place).isPresent();
   }
 
   /** Opens the snapshot at this path, a tar file or a directory, as a tar stream. */
   public static InputStream open(Path place) {
     return at(place)
         .<InputStream>map(UnpackedSnapshot::archive)
-        .orElseGet(() -> WriteOnceFiles.read(place));
+        .orElseGet(() -> ImmutableFileOperations.read(place));
   }
 
   /** Fsyncs the named files and writes the list that marks their directory as a snapshot. */
@@ -56,7 +56,7 @@ public record UnpackedSnapshot(Path folder) {
         .forEach(DISK::forceFolder);
     var lines =
         names.stream()
-            .map(name -> WriteOnceFiles.size(folder.resolve(name)) + " " + name + "\n")
+            .map(name -> ImmutableFileOperations.size(folder.resolve(name)) + " " + name + "\n")
             .collect(Collectors.joining());
     DISK.replace(folder.resolve(CONTENTS), lines.getBytes(StandardCharsets.UTF_8));
   }

@@ -46,7 +46,7 @@ public final class LibcFunction {
                 .map(address -> linker.downcallHandle(address, type, options))
                 .orElse(null);
       } catch (UnsupportedOperationException | IllegalCallerException e) {
-        LOG.info("{} cannot be called: {}", name, e.toString());
+        LOG.info("C library function {} is unavailable: {}", name, e.toString());
       }
     }
     return found;

@@ -15,7 +15,9 @@ import java.lang.foreign.Linker;
  * have no effect if the OS denies the change.
  */
 public enum ThreadPriority {
-  /** A thread priority with a normal CPU share but a long time slice, so requests preempt it. */
+  /**
+   * A normal CPU share. Only the time slice is longer, which lets request threads preempt this one.
+   */
   BULK(0),
 
   /** A tenth of a normal thread's CPU share. */

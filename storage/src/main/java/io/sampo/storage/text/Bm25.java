@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param b document length normalization, 0 to 1
  * @param averageLength the average document length in tokens
  */
-public record Bm25(TextAnalysis analysis, double k, double b, double averageLength) {
+public record Bm25(TextAnalyzer analysis, double k, double b, double averageLength) {
   public Bm25 {
     check("k", k, k >= 0, "non-negative");
     check("b", b, b >= 0 && b <= 1, "in [0.0, 1.0]");

@@ -32,7 +32,7 @@ record Bm25Options(Map<String, @Nullable Object> options) {
             stemmer(language),
             null);
     return new Bm25(
-        new TextAnalysis(params), number("k", 1.2), number("b", 0.75), number("avg_len", 256));
+        new TextAnalyzer(params), number("k", 1.2), number("b", 0.75), number("avg_len", 256));
   }
 
   /** Returns the language, English by default. An unknown one has no stopwords or stemmer. */

@@ -5,8 +5,8 @@ import java.text.Normalizer;
 import java.util.Locale;
 
 /**
- * Maps the spellings of a word to one form, the same as in Qdrant's {@code multilingual} tokenizer.
- * BM25 hashes this form, so the choice between composed and decomposed letters matters, too.
+ * Normalizes a word in the same way as Qdrant's {@code multilingual} tokenizer. BM25 hashes the
+ * result, so even the choice between composed and decomposed Unicode letters must match.
  */
 final class WordNormalizer {
   private WordNormalizer() {}

@@ -13,10 +13,11 @@ import java.nio.file.Path;
  *
  * @param rowsPerChunk rows per memory mapping; a row never spans two
  */
-public record DenseVectors(int dimension, RowEncoding encoding, int rowsPerChunk, AppendFile file) {
+public record DenseVectors(
+    int dimension, DenseVectorEncoding encoding, int rowsPerChunk, AppendFile file) {
 
   public static DenseVectors create(
-      Disk disk, Path path, int dimension, RowEncoding encoding, long chunkBytes) {
+      Disk disk, Path path, int dimension, DenseVectorEncoding encoding, long chunkBytes) {
     var rows = rowsPerChunk(encoding.bytes(dimension), chunkBytes);
     return new DenseVectors(
         dimension, encoding, rows, AppendFile.create(disk, path, rows * encoding.bytes(dimension)));
@@ -27,7 +28,7 @@ public record DenseVectors(int dimension, RowEncoding encoding, int rowsPerChunk
       Disk disk,
       Path path,
       int dimension,
-      RowEncoding encoding,
+      DenseVectorEncoding encoding,
       long chunkBytes,
       FileLengthAndChecksums extent,
       boolean growing) {
@@ -51,11 +52,11 @@ public record DenseVectors(int dimension, RowEncoding encoding, int rowsPerChunk
   }
 
   /**
-   * Returns the cost of scoring one vector, expressed as the size in bytes of a float32 vector that
-   * takes equally long to score.
+   * Returns the CPU cost of scoring one vector, as the byte size of an equally costly float32
+   * vector.
    */
-  public long effortBytes() {
-    return encoding.effortBytes(dimension);
+  public long scoringCostBytes() {
+    return encoding.scoringCostBytes(dimension);
   }
 
   /** Returns the memory mapping that holds {@code row}. */
@@ -73,7 +74,6 @@ public record DenseVectors(int dimension, RowEncoding encoding, int rowsPerChunk
     return new VectorRows(file.whole(), dimension, distance, encoding);
   }
 
-  /** Returns a copy of one vector. */
   public float[] get(int row) {
     var values = new float[dimension];
     encoding.decode(chunkOf(row), offsetInChunk(row), values);

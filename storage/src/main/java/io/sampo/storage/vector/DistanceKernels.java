@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * reads for both kinds, and a graph build takes about twice as long.
  *
  * <p>Scores are internal similarities, where higher is better: the dot product, −Σ(a−b)² for
- * Euclid, −Σ|a−b| for Manhattan. {@link ScoreConversion} converts them for clients.
+ * Euclid, −Σ|a−b| for Manhattan. {@link SimilarityToScoreConverter} converts them for clients.
  */
 public interface DistanceKernels {
   /** Scores {@code count} consecutive rows from {@code offsetBytes} into {@code scores}. */
@@ -47,7 +47,7 @@ public interface DistanceKernels {
    * Scores the scattered rows {@code at[0..count)}, several at once to hide memory latency. Because
    * of rounding, the scores may differ slightly from those of the other methods.
    */
-  void gatherApart(
+  void gatherScattered(
       Distance distance, float[] query, MemorySegment rows, int[] at, int count, float[] scores);
 
   /** Returns the similarity of two stored rows. */
@@ -69,8 +69,9 @@ public interface DistanceKernels {
       if (!VectorApiAvailability.isUsable()) {
         return new ScalarKernels();
       }
-      LOG.info("vectors are compared by {} numbers at a time", VectorApiKernels.LANES);
-      return new JitWarmupKernels(new VectorApiKernels(), VectorApiKernels.LANES, System::nanoTime);
+      LOG.info("Using SIMD distance kernels with {} float lanes", VectorApiKernels.LANES);
+      return new AdaptiveDistanceKernels(
+          new VectorApiKernels(), VectorApiKernels.LANES, System::nanoTime);
     }
   }
 }

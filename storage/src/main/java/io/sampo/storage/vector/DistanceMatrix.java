@@ -9,9 +9,10 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Finds, for a block of vectors, the nearest of a set of column vectors by Euclidean distance. It
- * computes a matrix product, which is several times faster than scoring pair by pair. Distances
- * that differ by less than 0.01% may tie. Reusable; not thread-safe.
+ * Finds the nearest neighbors of a block of vectors among a set of candidates, by Euclidean
+ * distance. The candidates are the columns of a matrix product, which is several times faster than
+ * scoring pair by pair. Distances that differ by less than 0.01% may tie. Reusable; not
+ * thread-safe.
  */
 public final class DistanceMatrix {
   public static final int MAX_COLUMNS = 1024;

@@ -5,9 +5,9 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /** The {@code float16} encoding: IEEE 754 half precision, rounded to nearest. */
-record Float16() implements RowEncoding {
+record Float16() implements DenseVectorEncoding {
   static final Float16 INSTANCE = new Float16();
-  private static final DistanceKernels KERNELS = new DecodingKernels(INSTANCE);
+  private static final DistanceKernels KERNELS = new EncodedVectorDistanceKernels(INSTANCE);
   private static final ValueLayout.OfShort SHORT =
       ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 

@@ -5,7 +5,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /** The {@code float32} encoding, which stores values unchanged. */
-record Float32() implements RowEncoding {
+record Float32() implements DenseVectorEncoding {
   static final Float32 INSTANCE = new Float32();
   private static final ValueLayout.OfFloat FLOAT =
       ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -26,7 +26,7 @@ record Float32() implements RowEncoding {
   }
 
   @Override
-  public long effortBytes(int dimension) {
+  public long scoringCostBytes(int dimension) {
     return bytes(dimension);
   }
 

@@ -19,7 +19,7 @@ public final class MaxSim {
   private final float[] best;
 
   /** Prepares a query against stored vectors in the given encoding. */
-  public MaxSim(Distance distance, RowEncoding encoding, VectorValue.Multi query) {
+  public MaxSim(Distance distance, DenseVectorEncoding encoding, VectorValue.Multi query) {
     kernels = encoding.kernels();
     this.distance = distance;
     this.query = new float[query.rows()][];

@@ -37,7 +37,7 @@ public final class ScalarKernels implements DistanceKernels {
   }
 
   @Override
-  public void gatherApart(
+  public void gatherScattered(
       Distance distance, float[] query, MemorySegment rows, int[] at, int count, float[] scores) {
     gather(distance, query, rows, at, count, scores);
   }

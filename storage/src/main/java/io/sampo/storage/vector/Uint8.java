@@ -4,9 +4,9 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
 /** The {@code uint8} encoding: values are truncated and clamped to integers from 0 to 255. */
-record Uint8() implements RowEncoding {
+record Uint8() implements DenseVectorEncoding {
   static final Uint8 INSTANCE = new Uint8();
-  private static final DistanceKernels KERNELS = new DecodingKernels(INSTANCE);
+  private static final DistanceKernels KERNELS = new EncodedVectorDistanceKernels(INSTANCE);
   private static final int MAX = 255;
 
   @Override

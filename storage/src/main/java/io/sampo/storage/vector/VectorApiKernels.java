@@ -150,7 +150,7 @@ public final class VectorApiKernels implements DistanceKernels {
   }
 
   @Override
-  public void gatherApart(
+  public void gatherScattered(
       Distance distance, float[] query, MemorySegment rows, int[] at, int count, float[] scores) {
     var stride = (long) query.length * Float.BYTES;
     int i = 0;

@@ -84,9 +84,11 @@ final class VectorApiMatrixKernels {
   }
 
   /**
-   * Converts dot products to distinct non-negative keys that sort by distance.
+   * Converts dot products to integer keys that sort by distance. The keys are distinct and
+   * non-negative.
    *
-   * @param rowNorm half the row's squared length, as {@code columnNorms} has for the columns
+   * @param rowNorm half the squared length of the row vector
+   * @param columnNorms half the squared length of each column vector
    */
   static void toKeys(float[] products, float rowNorm, float[] columnNorms, int end, int[] keys) {
     for (int i = 0; i != end; i += LANES) {

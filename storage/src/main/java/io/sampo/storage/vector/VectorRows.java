@@ -11,7 +11,7 @@ import java.lang.foreign.MemorySegment;
  *     speed once they have read both heap and off-heap memory.
  */
 public record VectorRows(
-    MemorySegment memory, int dimension, Distance distance, RowEncoding encoding) {
+    MemorySegment memory, int dimension, Distance distance, DenseVectorEncoding encoding) {
 
   public VectorRows {
     if (!memory.isNative()) {
@@ -19,7 +19,6 @@ public record VectorRows(
     }
   }
 
-  /** Wraps float32 vectors. */
   public VectorRows(MemorySegment memory, int dimension, Distance distance) {
     this(memory, dimension, distance, Float32.INSTANCE);
   }
@@ -33,11 +32,11 @@ public record VectorRows(
   }
 
   /**
-   * Returns the cost of scoring one vector, expressed as the size in bytes of a float32 vector that
-   * takes equally long to score.
+   * Returns the CPU cost of scoring one vector, as the byte size of an equally costly float32
+   * vector.
    */
-  public long effortBytes() {
-    return encoding.effortBytes(dimension);
+  public long scoringCostBytes() {
+    return encoding.scoringCostBytes(dimension);
   }
 
   /** Returns the kernels, special-casing float32 so that the JIT can inline the common case. */
@@ -77,7 +76,7 @@ public record VectorRows(
 
   /** Scores the rows {@code chosen[0..count)}, which are scattered in memory. */
   public void scores(float[] query, int[] chosen, int count, float[] scores) {
-    kernels().gatherApart(distance, query, memory, chosen, count, scores);
+    kernels().gatherScattered(distance, query, memory, chosen, count, scores);
   }
 
   /** Returns the similarity of two rows. */

@@ -28,7 +28,7 @@ import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.shard.ShardStats;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -164,7 +164,7 @@ class ConcurrencyTest {
     assertThat(view.count(same, true, EngineHarness.LATE)).isEqualTo(POINTS);
     var hits =
         view.search(
-                new VectorSearch(
+                new ShardVectorSearchRequest(
                     "",
                     new VectorValue.Dense(new float[] {1, 0}),
                     same,

@@ -12,8 +12,8 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
-import io.sampo.storage.model.PointStamps;
 import io.sampo.storage.model.PointVectors;
+import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
@@ -29,7 +29,7 @@ import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.vector.CosineNormalizer;
-import io.sampo.storage.vector.RowEncoding;
+import io.sampo.storage.vector.DenseVectorEncoding;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -96,7 +96,7 @@ class ConvergenceTest {
   private record Stamped(Stamp stamp, UpdateOperation update) {}
 
   /** A replica's stamps and values for one point. */
-  private record Known(PointStamps stamps, RegisterModel.Content values) {}
+  private record Known(PointWriteTimestamps stamps, RegisterModel.Content values) {}
 
   /** Generates the operations that all replicas apply. */
   private static final class Source {
@@ -342,7 +342,7 @@ class ConvergenceTest {
     var rows = ShardModel.rows(value);
     var flat = new float[2 * rows.size()];
     for (int i = 0; i < rows.size(); i++) {
-      var row = RowEncoding.of(Datatype.TURBO4).rounded(rows.get(i));
+      var row = DenseVectorEncoding.of(Datatype.TURBO4).rounded(rows.get(i));
       System.arraycopy(row, 0, flat, 2 * i, 2);
     }
     return new VectorValue.Multi(flat, 2);
@@ -443,7 +443,7 @@ class ConvergenceTest {
     var id = PointId.num(1);
     var put = new Stamp(new PeerId(1), 0, 1, 10);
     var set = new Stamp(new PeerId(1), 0, 2, 500);
-    var back = PointStamps.put(new Stamp(new PeerId(1), 0, 1, 20));
+    var back = PointWriteTimestamps.put(new Stamp(new PeerId(1), 0, 1, 20));
     try (var replica = new Replica(folder.resolve("back"), new Random(1))) {
       replica.rig.apply(
           put, new UpdateOperation.Upsert(List.of(new Point(id, Map.of(), Payload.EMPTY))));
@@ -452,7 +452,7 @@ class ConvergenceTest {
           new UpdateOperation.SetPayload(List.of(id), Payloads.encode(Map.of("a", "old")), null));
       for (var state :
           List.of(
-              ReplicatedPoint.of(id, PointStamps.deleted(put.mark())),
+              ReplicatedPoint.of(id, PointWriteTimestamps.deleted(put.mark())),
               new ReplicatedPoint(id, back, Payloads.encode(Map.of("a", "new")), Map.of()))) {
         replica.rig.apply(ANY, new UpdateOperation.MergePoints(List.of(state)));
       }

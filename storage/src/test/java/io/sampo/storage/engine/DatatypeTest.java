@@ -18,8 +18,8 @@ import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.shard.VectorSearch;
-import io.sampo.storage.vector.RowEncoding;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
+import io.sampo.storage.vector.DenseVectorEncoding;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -111,7 +111,7 @@ class DatatypeTest {
     int found = 0;
     for (int i = 0; i < 30; i++) {
       var query = vector();
-      var compared = RowEncoding.of(datatype).ofQuery(query);
+      var compared = DenseVectorEncoding.of(datatype).ofQuery(query);
       var exact = search(rig, query, new SearchParams(null, true, false, null, null, null));
       var usual = search(rig, query, SearchParams.DEFAULT);
       for (var hit : exact) {
@@ -125,7 +125,9 @@ class DatatypeTest {
   }
 
   private static List<ScoredPoint> search(EngineHarness rig, float[] query, SearchParams params) {
-    var search = new VectorSearch("", new VectorValue.Dense(query), Filter.ALL, params, null, 10);
+    var search =
+        new ShardVectorSearchRequest(
+            "", new VectorValue.Dense(query), Filter.ALL, params, null, 10);
     return rig.searching(search).join();
   }
 

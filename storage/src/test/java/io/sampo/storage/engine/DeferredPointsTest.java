@@ -10,7 +10,7 @@ import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.PointStamps;
+import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ScoredPoint;
@@ -25,7 +25,7 @@ import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.search.ShardSearcher;
-import io.sampo.storage.shard.ReadWatermark;
+import io.sampo.storage.shard.WriteVisibilityWatermark;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,14 +137,14 @@ class DeferredPointsTest {
   void visibilityStopsBeforeTheFirstDeferredOperation() {
     try (var rig = rig(true)) {
       rig.apply(upsert(0, 10, "a"));
-      assertThat(rig.engine().view().visibility()).isEqualTo(new ReadWatermark(1, 1));
+      assertThat(rig.engine().view().visibility()).isEqualTo(new WriteVisibilityWatermark(1, 1));
       rig.apply(upsert(10, 100, "a"));
       rig.apply(upsert(100, 110, "a"));
-      assertThat(rig.engine().view().visibility()).isEqualTo(new ReadWatermark(3, 1));
+      assertThat(rig.engine().view().visibility()).isEqualTo(new WriteVisibilityWatermark(3, 1));
 
       rig.runBackground();
 
-      assertThat(rig.engine().view().visibility()).isEqualTo(new ReadWatermark(3, 3));
+      assertThat(rig.engine().view().visibility()).isEqualTo(new WriteVisibilityWatermark(3, 3));
     }
   }
 
@@ -314,8 +314,8 @@ class DeferredPointsTest {
               var set = Payloads.encode(Map.of(key, "c"));
               var stamp = EngineHarness.stamp(100L + thrice.size());
               var stamps =
-                  PointStamps.keys(List.of(key), stamp)
-                      .joined(PointStamps.vectors(List.of(""), stamp));
+                  PointWriteTimestamps.keys(List.of(key), stamp)
+                      .joined(PointWriteTimestamps.vectors(List.of(""), stamp));
               ids(5, 6).forEach(id -> thrice.add(new ReplicatedPoint(id, stamps, set, Map.of())));
             }
             rig.apply(new UpdateOperation.MergePoints(thrice));

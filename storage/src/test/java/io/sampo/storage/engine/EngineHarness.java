@@ -25,7 +25,7 @@ import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.schema.WalConfig;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -216,12 +216,13 @@ public final class EngineHarness implements AutoCloseable {
   private CompletableFuture<List<ScoredPoint>> searching(
       String using, float[] query, Filter filter, @Nullable Float threshold, int limit) {
     return searching(
-        new VectorSearch(
+        new ShardVectorSearchRequest(
             using, new VectorValue.Dense(query), filter, SearchParams.DEFAULT, threshold, limit));
   }
 
   public List<ScoredPoint> search(String using, VectorValue query, Filter filter, int limit) {
-    return searching(new VectorSearch(using, query, filter, SearchParams.DEFAULT, null, limit))
+    return searching(
+            new ShardVectorSearchRequest(using, query, filter, SearchParams.DEFAULT, null, limit))
         .join();
   }
 
@@ -229,10 +230,11 @@ public final class EngineHarness implements AutoCloseable {
   public CompletableFuture<List<ScoredPoint>> comparing(float[] query, int limit) {
     var exact = new SearchParams(null, true, false, null, null, null);
     return searching(
-        new VectorSearch("", new VectorValue.Dense(query), Filter.ALL, exact, null, limit));
+        new ShardVectorSearchRequest(
+            "", new VectorValue.Dense(query), Filter.ALL, exact, null, limit));
   }
 
-  public CompletableFuture<List<ScoredPoint>> searching(VectorSearch search) {
+  public CompletableFuture<List<ScoredPoint>> searching(ShardVectorSearchRequest search) {
     return engine.view().search(search, LATE).toCompletableFuture();
   }
 

@@ -3,7 +3,7 @@ package io.sampo.storage.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.digest.Digest;
-import io.sampo.storage.io.WriteOnceFiles;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
@@ -13,7 +13,7 @@ import io.sampo.storage.model.UpdateOperation.Reset;
 import io.sampo.storage.model.UpdateOperation.Upsert;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.snapshot.SnapshotReader;
 import io.sampo.storage.snapshot.SnapshotWriter;
@@ -44,7 +44,7 @@ class HardLinkSnapshotTest {
   }
 
   private static Digest sum(EngineHarness rig) {
-    return rig.engine().view().readSync(new ShardRead.ComputeDigest(), EngineHarness.LATE);
+    return rig.engine().view().readSync(new ShardReadRequest.ComputeDigest(), EngineHarness.LATE);
   }
 
   /** Opens a copy of the frozen files, because the originals still belong to the shard. */
@@ -56,7 +56,7 @@ class HardLinkSnapshotTest {
           .forEach((name, length) -> writer.add(name, frozen.folder().resolve(name), length));
       writer.finish();
     }
-    try (var in = WriteOnceFiles.read(archive)) {
+    try (var in = ImmutableFileOperations.read(archive)) {
       new SnapshotReader(in, Reservation.UNLIMITED).extract(folder.resolve("copy"));
     }
     return rig("copy");

@@ -28,8 +28,8 @@ import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.SparseVectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.segment.IndexPart;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.segment.BaseOrDeltaPayloadIndex;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -122,10 +122,14 @@ class IndexBudgetTest {
       var updated = Filter.must(Condition.Field.match("INTEGER", new Condition.Match.Int(-1)));
 
       assertThat(
-              IndexPart.of(view.segments().getFirst(), NUMBER).getLast().indexes().failure(NUMBER))
+              BaseOrDeltaPayloadIndex.of(view.segments().getFirst(), NUMBER)
+                  .getLast()
+                  .indexes()
+                  .failure(NUMBER))
           .isNotNull();
       assertThat(view.resolve(updated, EngineHarness.LATE)).isEqualTo(ids);
-      assertThat(view.readSync(new ShardRead.Facet(NUMBER, Filter.ALL, 1), EngineHarness.LATE))
+      assertThat(
+              view.readSync(new ShardReadRequest.Facet(NUMBER, Filter.ALL, 1), EngineHarness.LATE))
           .containsExactly(new FacetHit(new FacetValue.Int(-1), POINTS / 2));
     }
   }
@@ -140,9 +144,9 @@ class IndexBudgetTest {
       var view = rig.engine().view();
       var order = new OrderBy(NUMBER, OrderBy.Direction.DESC, null);
       var last =
-          new ShardRead.OrderedScrollRead(
+          new ShardReadRequest.OrderedScrollRead(
               order, 1, Filter.ALL, PayloadSelector.NONE, VectorSelector.NONE);
-      var facet = new ShardRead.Facet(NUMBER, Filter.ALL, 3);
+      var facet = new ShardReadRequest.Facet(NUMBER, Filter.ALL, 3);
 
       assertThat(view.readSync(last, EngineHarness.LATE))
           .extracting(PointRecord::id)
@@ -213,7 +217,7 @@ class IndexBudgetTest {
     var field = new Condition.Field(TEXT, match, null, null, null, null, null, null, null, null);
     return rig.engine()
         .view()
-        .readSync(new ShardRead.MatchingIds(Filter.must(field)), EngineHarness.LATE);
+        .readSync(new ShardReadRequest.MatchingIds(Filter.must(field)), EngineHarness.LATE);
   }
 
   private static void upsert(EngineHarness rig, int from, int to) {

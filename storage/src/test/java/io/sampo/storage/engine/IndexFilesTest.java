@@ -3,8 +3,8 @@ package io.sampo.storage.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.storage.index.field.FieldIndexes;
 import io.sampo.storage.index.field.IndexSample;
+import io.sampo.storage.index.field.SegmentPayloadIndexes;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.JsonPath;
@@ -271,7 +271,7 @@ class IndexFilesTest {
   private static void assertResults(EngineHarness rig) {
     var actual = sealed(rig).indexes();
     assertThat(actual.schemas()).containsExactlyEntriesOf(IndexSample.schemas());
-    var expected = FieldIndexes.empty();
+    var expected = SegmentPayloadIndexes.empty();
     IndexSample.schemas()
         .forEach(
             (field, schema) -> {

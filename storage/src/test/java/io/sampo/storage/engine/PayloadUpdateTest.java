@@ -17,7 +17,7 @@ import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.segment.PayloadValueGrouper;
+import io.sampo.storage.segment.RowsByPayloadValueGrouper;
 import io.sampo.storage.segment.SegmentView;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -139,11 +139,12 @@ class PayloadUpdateTest {
       rig.apply(new UpdateOperation.DeleteFieldIndex(TAG));
       set(rig, 10, "tag", "new");
       createIndex(rig);
-      assertThat(PayloadValueGrouper.of(tagged("old"), indexed(rig), key)).isNull();
+      assertThat(RowsByPayloadValueGrouper.of(tagged("old"), indexed(rig), key)).isNull();
 
       rig.runBackground();
 
-      assertThat(PayloadValueGrouper.of(tagged("old"), indexed(rig), key)).hasSize(POINTS - 10);
+      assertThat(RowsByPayloadValueGrouper.of(tagged("old"), indexed(rig), key))
+          .hasSize(POINTS - 10);
     }
   }
 

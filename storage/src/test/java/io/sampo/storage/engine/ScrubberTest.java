@@ -91,7 +91,7 @@ class ScrubberTest {
     flipBit(name);
     restart();
     assertThat(rig.all()).hasSize(POINTS);
-    assertThat(rig.folder().resolve(ShardIntegrity.MARKER)).doesNotExist();
+    assertThat(rig.folder().resolve(ShardIntegrityChecker.MARKER)).doesNotExist();
   }
 
   @Test

@@ -11,8 +11,8 @@ import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
-import io.sampo.storage.model.PointStamps;
 import io.sampo.storage.model.PointVectors;
+import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ScoredPoint;
@@ -290,7 +290,7 @@ public class SegmentedShardTest {
     }
   }
 
-  private static PointStamps stampsOfOne(EngineHarness rig) {
+  private static PointWriteTimestamps stampsOfOne(EngineHarness rig) {
     return rig.engine().view().states(null, 10, EngineHarness.LATE).getFirst().stamps();
   }
 

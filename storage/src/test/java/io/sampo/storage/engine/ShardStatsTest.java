@@ -42,7 +42,7 @@ class ShardStatsTest {
   private static final long A_BYTES = 2 * Float.BYTES;
   private static final long B_BYTES = 3 * Float.BYTES;
 
-  /** Size of a row with few vectors; see {@code RowFile}. */
+  /** Size of a row with few vectors; see {@code RowMetadataFile}. */
   private static final long ROW_BYTES = 72;
 
   /** Size of a deletion record: the row and the operation that deleted it. */

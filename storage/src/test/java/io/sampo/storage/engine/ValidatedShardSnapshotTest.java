@@ -203,7 +203,7 @@ class ValidatedShardSnapshotTest {
 
   private void receive() {
     var manifest = DISK.read(copy.resolve(Manifest.NAME));
-    try (var incoming = ShardDownload.open(folder.resolve("incoming"), manifest, folder)) {
+    try (var incoming = ShardSnapshotReceiver.open(folder.resolve("incoming"), manifest, folder)) {
       incoming
           .chunks()
           .forEachRemaining(

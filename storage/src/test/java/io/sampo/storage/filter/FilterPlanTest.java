@@ -311,15 +311,15 @@ final class FilterPlanTest {
 
   @Test
   void slicesAreTheAgreedOnes() {
-    assertThat(SliceConditionHash.of(PointId.num(0))).isEqualTo(0xe849e8bb6ffe2567L);
-    assertThat(SliceConditionHash.of(PointId.num(42))).isEqualTo(0x0fc2553f07619dd3L);
+    assertThat(PointIdSliceHash.of(PointId.num(0))).isEqualTo(0xe849e8bb6ffe2567L);
+    assertThat(PointIdSliceHash.of(PointId.num(42))).isEqualTo(0x0fc2553f07619dd3L);
     assertThat(
-            SliceConditionHash.of(
+            PointIdSliceHash.of(
                 PointId.uuid(UUID.fromString("550e8400-e29b-41d4-a716-446655440000"))))
         .isEqualTo(0xf5d0ca21ba34d504L);
     assertThat(
             List.of(1, 2, 3, 100).stream()
-                .map(id -> Long.remainderUnsigned(SliceConditionHash.of(PointId.num(id)), 10)))
+                .map(id -> Long.remainderUnsigned(PointIdSliceHash.of(PointId.num(id)), 10)))
         .containsExactly(8L, 9L, 6L, 1L);
   }
 

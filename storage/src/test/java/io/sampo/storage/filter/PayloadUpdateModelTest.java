@@ -20,7 +20,7 @@ import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.payload.PayloadEdit;
+import io.sampo.storage.payload.PayloadEditor;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.FieldSchema;
@@ -30,9 +30,9 @@ import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.search.ShardSearcher;
-import io.sampo.storage.shard.ShardRead;
-import io.sampo.storage.shard.TextSearch;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ShardTextSearchRequest;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -186,7 +186,8 @@ class PayloadUpdateModelTest {
     var key = pick(KEYS);
     var paths = List.of(JsonPath.of(key));
     var oneKey =
-        PayloadEdit.join(Payloads.encode(Map.of("step", (long) wal.size())), payload, key::equals);
+        PayloadEditor.join(
+            Payloads.encode(Map.of("step", (long) wal.size())), payload, key::equals);
     switch (random.nextInt(14)) {
       case 0, 1 -> upsert(ids);
       case 2 -> {
@@ -199,7 +200,7 @@ class PayloadUpdateModelTest {
           edit(
               known,
               new UpdateOperation.DeletePayload(known, paths),
-              old -> PayloadEdit.delete(old, paths));
+              old -> PayloadEditor.delete(old, paths));
       case 6 -> {
         var vectors = known.stream().map(id -> new PointVectors(id, vectors())).toList();
         vectors.forEach(
@@ -212,7 +213,7 @@ class PayloadUpdateModelTest {
           edit(
               known,
               new UpdateOperation.SetPayload(known, oneKey, null),
-              old -> PayloadEdit.set(old, oneKey, null));
+              old -> PayloadEditor.set(old, oneKey, null));
     }
   }
 
@@ -252,46 +253,47 @@ class PayloadUpdateModelTest {
     }
   }
 
-  private static Object answer(ShardSearcher view, ShardRead<?> read) {
+  private static Object answer(ShardSearcher view, ShardReadRequest<?> read) {
     return view.read(read, EngineHarness.LATE).toCompletableFuture().join();
   }
 
-  private List<ShardRead<?>> reads() {
+  private List<ShardReadRequest<?>> reads() {
     var filter = FilterJson.filter(RandomFilters.filter(random, 1));
     var keyword =
         Filter.must(
             Condition.Field.match("k", new Condition.Match.Keyword("k" + random.nextInt(12))));
     var exact = new SearchParams(null, true, false, null, null, null);
-    var reads = new ArrayList<ShardRead<?>>();
-    reads.add(new ShardRead.ComputeDigest());
-    reads.add(new ShardRead.MatchingIds(keyword));
+    var reads = new ArrayList<ShardReadRequest<?>>();
+    reads.add(new ShardReadRequest.ComputeDigest());
+    reads.add(new ShardReadRequest.MatchingIds(keyword));
     reads.add(
-        new ShardRead.MatchingIds(Filter.must(new Condition.Nested(JsonPath.of("o"), keyword))));
+        new ShardReadRequest.MatchingIds(
+            Filter.must(new Condition.Nested(JsonPath.of("o"), keyword))));
     reads.add(
-        new ShardRead.Search(
-            new VectorSearch("", vector(), filter, exact, null, IDS),
+        new ShardReadRequest.Search(
+            new ShardVectorSearchRequest("", vector(), filter, exact, null, IDS),
             PayloadSelector.NONE,
             VectorSelector.NONE));
     if (indexed.contains("k")) {
-      reads.add(new ShardRead.Facet(JsonPath.of("k"), filter, IDS));
+      reads.add(new ShardReadRequest.Facet(JsonPath.of("k"), filter, IDS));
     }
     if (indexed.contains("n")) {
       var order = new OrderBy(JsonPath.of("n"), pick(List.of(OrderBy.Direction.values())), null);
       reads.add(
-          new ShardRead.OrderedScrollRead(
+          new ShardReadRequest.OrderedScrollRead(
               order, 40, filter, PayloadSelector.NONE, VectorSelector.NONE));
     }
     if (indexed.contains("t")) {
       reads.add(
-          new ShardRead.SearchText(
-              new TextSearch(
+          new ShardReadRequest.SearchText(
+              new ShardTextSearchRequest(
                   JsonPath.of("t"), text(), 1.2f, 0.75f, filter, Filter.ALL, null, IDS)));
     }
     return reads;
   }
 
   private Payload payload() {
-    return PayloadEdit.set(
+    return PayloadEditor.set(
         FilterJson.payload(RandomFilters.payload(random)),
         Payloads.encode(Map.of("t", text(), "plain", text())),
         null);

@@ -1,7 +1,7 @@
 package io.sampo.storage.filter;
 
-import io.sampo.storage.index.field.FieldIndexes;
 import io.sampo.storage.index.field.InMemoryIndexFiles;
+import io.sampo.storage.index.field.SegmentPayloadIndexes;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
@@ -20,7 +20,7 @@ final class TestRows implements FilterableSegment {
 
   private final List<PointId> ids = new ArrayList<>();
   private final List<Payload> payloads = new ArrayList<>();
-  private FieldIndexes indexes = FieldIndexes.empty();
+  private SegmentPayloadIndexes indexes = SegmentPayloadIndexes.empty();
 
   /** Number of payload fetches so far. */
   int fetches;
@@ -65,7 +65,7 @@ final class TestRows implements FilterableSegment {
     var copy = new TestRows();
     copy.ids.addAll(ids);
     copy.payloads.addAll(payloads);
-    var failure = new FieldIndexes.Failure(new IllegalStateException("no room"), 0);
+    var failure = new SegmentPayloadIndexes.Failure(new IllegalStateException("no room"), 0);
     indexes.schemas().forEach((field, schema) -> copy.indexes.unload(field, schema, failure));
     return copy;
   }
@@ -132,7 +132,7 @@ final class TestRows implements FilterableSegment {
   }
 
   @Override
-  public FieldIndexes indexes() {
+  public SegmentPayloadIndexes indexes() {
     return indexes;
   }
 }

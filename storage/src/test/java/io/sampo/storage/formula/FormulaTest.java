@@ -45,8 +45,8 @@ class FormulaTest {
               "place",
               Map.of("lon", 10.75, "lat", 59.91)));
 
-  private static final FormulaInputs POINT =
-      new FormulaInputs() {
+  private static final FormulaVariableProvider POINT =
+      new FormulaVariableProvider() {
         @Override
         public float score(int stage) {
           return stage == 0 ? 0.5f : Float.NaN;

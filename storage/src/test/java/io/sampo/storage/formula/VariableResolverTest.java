@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 class VariableResolverTest {
   private static final Expression NUMBER = new Expression.Variable("v");
 
-  private record Point(@Nullable Object value, @Nullable FieldType index) implements FormulaInputs {
+  private record Point(@Nullable Object value, @Nullable FieldType index)
+      implements FormulaVariableProvider {
     @Override
     public float score(int stage) {
       return 0;

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Real WAL files with injectable I/O failures. */
-final class FaultyFiles implements LogFiles {
-  private final LogFiles disk;
+final class FaultyFiles implements WalSegmentStore {
+  private final WalSegmentStore disk;
   final AtomicInteger forces = new AtomicInteger();
   final AtomicInteger writes = new AtomicInteger();
 
@@ -39,7 +39,7 @@ final class FaultyFiles implements LogFiles {
   volatile long capacity = Long.MAX_VALUE;
 
   FaultyFiles(Path folder) {
-    disk = DiskLogFiles.open(folder);
+    disk = DiskWalSegmentStore.open(folder);
   }
 
   @Override
@@ -48,12 +48,12 @@ final class FaultyFiles implements LogFiles {
   }
 
   @Override
-  public LogFile create(int segment) throws IOException {
+  public WalSegmentFile create(int segment) throws IOException {
     return new FaultyFile(disk.create(segment));
   }
 
   @Override
-  public LogFile open(int segment) throws IOException {
+  public WalSegmentFile open(int segment) throws IOException {
     return new FaultyFile(disk.open(segment));
   }
 
@@ -113,10 +113,10 @@ final class FaultyFiles implements LogFiles {
     }
   }
 
-  private final class FaultyFile implements LogFile {
-    private final LogFile file;
+  private final class FaultyFile implements WalSegmentFile {
+    private final WalSegmentFile file;
 
-    FaultyFile(LogFile file) {
+    FaultyFile(WalSegmentFile file) {
       this.file = file;
     }
 

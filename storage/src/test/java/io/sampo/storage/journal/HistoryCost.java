@@ -59,7 +59,7 @@ final class HistoryCost {
     try (var journal = Journal.open(settings, stats, System::nanoTime)) {
       for (long n = 1; n <= events; n += GROUP) {
         for (int replica = 0; replica < REPLICAS; replica++) {
-          var writes = new ArrayList<List<LoggableEvent>>();
+          var writes = new ArrayList<List<WalSerializableEvent>>();
           for (long m = n; m < n + GROUP; m++) {
             writes.add(List.of(TestEvent.of("replica-" + replica, m, body)));
           }

@@ -219,9 +219,10 @@ class HistoryFaultTest {
       long last = read.isEmpty() ? first - 1 : read.getLast();
       assertThat(read).isEqualTo(LongStream.rangeClosed(first, last).boxed().toList());
       switch (end) {
-        case RetainedReadResult.Complete(var number) -> assertThat(number).isEqualTo(last);
-        case RetainedReadResult.NotRetained(var later) -> assertThat(later).isGreaterThan(last + 1);
-        case RetainedReadResult.Stopped _ -> throw new AssertionError("nobody stopped");
+        case WalHistoryReadResult.Complete(var number) -> assertThat(number).isEqualTo(last);
+        case WalHistoryReadResult.NotRetained(var later) ->
+            assertThat(later).isGreaterThan(last + 1);
+        case WalHistoryReadResult.Stopped _ -> throw new AssertionError("nobody stopped");
       }
     }
 

@@ -79,14 +79,14 @@ class HistoryTest {
       assertThat(journal.firstRetained("a")).isEqualTo(1);
       assertThat(assertKept(journal, "a")).isEqualTo(1);
       var read = new ArrayList<Long>();
-      assertThat(history(journal, "a", 0, 3, read)).isEqualTo(new RetainedReadResult.Complete(3));
+      assertThat(history(journal, "a", 0, 3, read)).isEqualTo(new WalHistoryReadResult.Complete(3));
       assertThat(history(journal, "a", 589, 592, read))
-          .isEqualTo(new RetainedReadResult.Complete(592));
+          .isEqualTo(new WalHistoryReadResult.Complete(592));
       assertThat(history(journal, "a", 600, Long.MAX_VALUE, read))
-          .isEqualTo(new RetainedReadResult.Complete(600));
+          .isEqualTo(new WalHistoryReadResult.Complete(600));
       assertThat(history(journal, "a", 601, 700, read))
-          .isEqualTo(new RetainedReadResult.Complete(600));
-      assertThat(history(journal, "a", 5, 4, read)).isEqualTo(new RetainedReadResult.Complete(4));
+          .isEqualTo(new WalHistoryReadResult.Complete(600));
+      assertThat(history(journal, "a", 5, 4, read)).isEqualTo(new WalHistoryReadResult.Complete(4));
       assertThat(read).containsExactly(1L, 2L, 3L, 589L, 590L, 591L, 592L, 600L);
     }
   }
@@ -116,7 +116,7 @@ class HistoryTest {
                 return number < 12;
               });
 
-      assertThat(end).isEqualTo(new RetainedReadResult.Stopped(12));
+      assertThat(end).isEqualTo(new WalHistoryReadResult.Stopped(12));
       assertThat(read).isEqualTo(range(4, 12));
     }
   }
@@ -353,10 +353,10 @@ class HistoryTest {
                 return true;
               });
 
-      assertThat(end).isEqualTo(new RetainedReadResult.NotRetained(600));
+      assertThat(end).isEqualTo(new WalHistoryReadResult.NotRetained(600));
       assertThat(read).isEqualTo(range(first, read.getLast())).hasSizeBetween(3, 3 * PER_SEGMENT);
       assertThat(history(journal, "a", first, 700, read))
-          .isEqualTo(new RetainedReadResult.NotRetained(600));
+          .isEqualTo(new WalHistoryReadResult.NotRetained(600));
     }
   }
 
@@ -374,7 +374,7 @@ class HistoryTest {
       var read = new ArrayList<Long>();
 
       assertThat(history(journal, "a", 1, 50, read))
-          .isEqualTo(new RetainedReadResult.NotRetained(50));
+          .isEqualTo(new WalHistoryReadResult.NotRetained(50));
       assertThat(read).isEmpty();
     }
   }

@@ -33,15 +33,16 @@ final class JournalCost {
   private static final int BATCH = 256;
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
-  private record Batch(long sequenceNumber, UpdateOperation operation) implements LoggableEvent {
+  private record Batch(long sequenceNumber, UpdateOperation operation)
+      implements WalSerializableEvent {
     @Override
     public String persistenceId() {
       return "replica|bench|0";
     }
 
     @Override
-    public EventMeta meta() {
-      return new EventMeta(1, "op", "", "writer", 0);
+    public EventSerializationMetadata meta() {
+      return new EventSerializationMetadata(1, "op", "", "writer", 0);
     }
 
     @Override

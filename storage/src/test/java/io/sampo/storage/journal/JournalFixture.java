@@ -66,7 +66,7 @@ final class JournalFixture {
     return Journal.open(settings, new JournalStats(), System::nanoTime);
   }
 
-  static Journal open(LogFiles files, JournalSettings settings) {
+  static Journal open(WalSegmentStore files, JournalSettings settings) {
     return Journal.open(files, settings, new JournalStats(), System::nanoTime);
   }
 
@@ -141,13 +141,13 @@ final class JournalFixture {
     long first = journal.firstRetained(pid);
     var numbers = new ArrayList<Long>();
     var end = history(journal, pid, first, Long.MAX_VALUE, numbers);
-    if (end instanceof RetainedReadResult.NotRetained(long later)) {
+    if (end instanceof WalHistoryReadResult.NotRetained(long later)) {
       assertThat(later).isGreaterThan(first);
       return assertKept(journal, pid);
     }
     long highest = get(journal.highest(pid));
     assertThat(numbers).isEqualTo(LongStream.rangeClosed(first, highest).boxed().toList());
-    assertThat(end).isEqualTo(new RetainedReadResult.Complete(highest));
+    assertThat(end).isEqualTo(new WalHistoryReadResult.Complete(highest));
     return first;
   }
 
@@ -155,7 +155,7 @@ final class JournalFixture {
    * Reads self-identifying events from the history and adds their sequence numbers to {@code
    * numbers}.
    */
-  static RetainedReadResult history(
+  static WalHistoryReadResult history(
       Journal journal, String pid, long from, long to, List<Long> numbers) {
     try {
       return journal.history(
@@ -181,7 +181,7 @@ final class JournalFixture {
    * commits.
    */
   static void letReclaim(Journal journal) {
-    for (int i = 0; i < 32 * CommitLoop.COMMITS_PER_STEP; i++) {
+    for (int i = 0; i < 32 * WalGroupCommitLoop.COMMITS_PER_STEP; i++) {
       get(journal.highest("nobody"));
     }
   }

@@ -36,7 +36,7 @@ class JournalTest {
       assertThat(texts(journal, "a")).containsExactly("a#1", "a#2", "a#3");
       assertThat(texts(journal, "b")).containsExactly("b#1", "b#2");
       assertThat(texts(journal, "never")).isEmpty();
-      var metas = new ArrayList<EventMeta>();
+      var metas = new ArrayList<EventSerializationMetadata>();
       journal.replay("a", 2, 2, 1, (number, meta, body) -> metas.add(meta));
       assertThat(metas).containsExactly(TestEvent.of("a", 2, "").meta());
     }
@@ -90,10 +90,11 @@ class JournalTest {
   @Test
   void whatCannotBeSerializedIsRejectedAlone() {
     try (var journal = open(folder)) {
-      var good = List.<LoggableEvent>of(TestEvent.of("a", 1, "one"));
+      var good = List.<WalSerializableEvent>of(TestEvent.of("a", 1, "one"));
       var bad =
-          List.<LoggableEvent>of(TestEvent.of("a", 2, "two"), new TestEvent("a", 3, "three", true));
-      var next = List.<LoggableEvent>of(TestEvent.of("a", 4, "four"));
+          List.<WalSerializableEvent>of(
+              TestEvent.of("a", 2, "two"), new TestEvent("a", 3, "three", true));
+      var next = List.<WalSerializableEvent>of(TestEvent.of("a", 4, "four"));
 
       var outcomes = get(journal.append(List.of(good, bad, next)));
 
@@ -144,7 +145,7 @@ class JournalTest {
   void anAtomicWriteOfSeveralEventsComesBackWhole() {
     var events =
         LongStream.rangeClosed(1, 50)
-            .<LoggableEvent>mapToObj(n -> TestEvent.of("a", n, "y".repeat(1000)))
+            .<WalSerializableEvent>mapToObj(n -> TestEvent.of("a", n, "y".repeat(1000)))
             .toList();
     try (var journal = open(folder)) {
       get(journal.append(List.of(events)));

@@ -218,7 +218,7 @@ class ReclaimTest {
                 assertThat(texts(journal, "idle", 2, 3, 9)).containsExactly("idle#2", "idle#3");
               }
             });
-    assertThat(warnings).singleElement().asString().contains("is kept as it is");
+    assertThat(warnings).singleElement().asString().contains("skipping its compaction");
   }
 
   @Test

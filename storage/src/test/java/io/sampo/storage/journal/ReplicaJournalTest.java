@@ -355,7 +355,7 @@ class ReplicaJournalTest {
           assertThat(log.firstRetained("a")).isEqualTo(1);
           var read = new ArrayList<>();
           var end = log.history("a", 2, Long.MAX_VALUE, (number, event) -> read.add(event));
-          assertThat(end).isEqualTo(new RetainedReadResult.Complete(5));
+          assertThat(end).isEqualTo(new WalHistoryReadResult.Complete(5));
           assertThat(read)
               .usingRecursiveComparison()
               .isEqualTo(List.of("a#2", "a#3", "a#4", operation(5)));

@@ -8,16 +8,16 @@ import java.util.stream.LongStream;
 
 /** A test event with a text body. If {@code broken}, it fails to serialize. */
 record TestEvent(String persistenceId, long sequenceNumber, String text, boolean broken)
-    implements LoggableEvent {
+    implements WalSerializableEvent {
 
   static TestEvent of(String persistenceId, long sequenceNumber, String text) {
     return new TestEvent(persistenceId, sequenceNumber, text, false);
   }
 
   /** Returns one single-event atomic write per sequence number, with self-identifying texts. */
-  static List<List<LoggableEvent>> singles(String persistenceId, long from, long to) {
+  static List<List<WalSerializableEvent>> singles(String persistenceId, long from, long to) {
     return LongStream.rangeClosed(from, to)
-        .mapToObj(n -> List.<LoggableEvent>of(of(persistenceId, n, text(persistenceId, n))))
+        .mapToObj(n -> List.<WalSerializableEvent>of(of(persistenceId, n, text(persistenceId, n))))
         .toList();
   }
 
@@ -26,8 +26,9 @@ record TestEvent(String persistenceId, long sequenceNumber, String text, boolean
   }
 
   @Override
-  public EventMeta meta() {
-    return new EventMeta(77, "text", "adapter", "writer-1", 1_700_000_000_123L + sequenceNumber);
+  public EventSerializationMetadata meta() {
+    return new EventSerializationMetadata(
+        77, "text", "adapter", "writer-1", 1_700_000_000_123L + sequenceNumber);
   }
 
   @Override

@@ -402,7 +402,7 @@ class WalRecoveryTest {
   @Test
   void anIndexOlderThanTheLogCatchesUpWithoutAWord() throws IOException {
     var home = temp.resolve("home");
-    var olds = new ArrayList<Path>();
+    var targetCount = new ArrayList<Path>();
     for (int stage = 0; stage < 4; stage++) {
       try (var journal = open(home)) {
         for (int n = 1; n <= 12; n++) {
@@ -413,9 +413,9 @@ class WalRecoveryTest {
       }
       var old = temp.resolve("old-" + stage);
       JournalFixture.copy(home, old);
-      olds.add(old);
+      targetCount.add(old);
     }
-    for (Path old : olds) {
+    for (Path old : targetCount) {
       var folder = crashed("from-" + old.getFileName(), old, home);
 
       assertThat(warningsOfStart(folder)).isEmpty();

@@ -9,8 +9,8 @@ import io.sampo.storage.model.PayloadKeyEdit;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.PointStamps;
 import io.sampo.storage.model.PointVectors;
+import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
@@ -111,11 +111,12 @@ class OperationCodecTest {
                 new PayloadKeyEdit(LARGE, Payload.EMPTY, List.of()))),
         new UpdateOperation.MergePoints(
             List.of(
-                ReplicatedPoint.of(LARGE, PointStamps.deleted(STAMP)),
-                new ReplicatedPoint(PointId.num(7), PointStamps.put(STAMP), PAYLOAD, dense),
+                ReplicatedPoint.of(LARGE, PointWriteTimestamps.deleted(STAMP)),
+                new ReplicatedPoint(
+                    PointId.num(7), PointWriteTimestamps.put(STAMP), PAYLOAD, dense),
                 new ReplicatedPoint(
                     UUID_ID,
-                    new PointStamps(
+                    new PointWriteTimestamps(
                         Stamp.BEGINNING,
                         false,
                         STAMP,

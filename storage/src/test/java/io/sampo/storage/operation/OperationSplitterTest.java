@@ -24,7 +24,7 @@ class OperationSplitterTest {
 
     var ids = new ArrayList<PointId>();
     for (var chunk : chunks) {
-      assertThat(OperationSize.estimateBytes(chunk)).isLessThanOrEqualTo(MAX_BYTES);
+      assertThat(OperationSizeEstimator.estimateBytes(chunk)).isLessThanOrEqualTo(MAX_BYTES);
       ids.addAll(((UpdateOperation.DeletePoints) chunk).ids());
     }
     assertThat(ids).isEqualTo(IDS);

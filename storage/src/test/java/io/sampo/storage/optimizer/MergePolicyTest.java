@@ -16,16 +16,16 @@ class MergePolicyTest {
   /** Thresholds with a target of 2 segments and a maximum segment size of 500 MB. */
   private static final MergeThresholds TWO = MergeThresholds.of(OptimizersConfig.DEFAULTS, 2);
 
-  private static SegmentMergeStats sealed(int number, int rows, int dead, long bytes) {
-    return new SegmentMergeStats(number, false, rows, dead, bytes, bytes * dead / rows, 0, false);
+  private static MergeCandidateStats sealed(int number, int rows, int dead, long bytes) {
+    return new MergeCandidateStats(number, false, rows, dead, bytes, bytes * dead / rows, 0, false);
   }
 
-  private static SegmentMergeStats appendable(int number, int rows, int dead, long bytes) {
-    return new SegmentMergeStats(
+  private static MergeCandidateStats appendable(int number, int rows, int dead, long bytes) {
+    return new MergeCandidateStats(
         number, true, rows, dead, bytes, bytes * dead / Math.max(1, rows), 0, false);
   }
 
-  private static List<Integer> plan(SegmentMergeStats... segments) {
+  private static List<Integer> plan(MergeCandidateStats... segments) {
     return MergePolicy.next(Arrays.asList(segments), TWO)
         .map(MergeTask::segments)
         .orElse(List.of());
@@ -95,15 +95,15 @@ class MergePolicyTest {
 
   @Test
   void aGraphOfOtherSettingsIsBuiltAnewWhateverItsSize() {
-    var facts = new SegmentMergeStats(1, false, 10, 0, 100, 0, 0, true);
-    assertThat(MergePolicy.next(List.of(facts, appendable(2, 0, 0, 0)), TWO))
+    var mergeStats = new MergeCandidateStats(1, false, 10, 0, 100, 0, 0, true);
+    assertThat(MergePolicy.next(List.of(mergeStats, appendable(2, 0, 0, 0)), TWO))
         .contains(new MergeTask(MergeTask.Reason.SETTINGS, List.of(1)));
   }
 
   @Test
   void allThatIsDueIsListedAndNoSegmentTwice() {
-    var unindexed = new SegmentMergeStats(1, false, 9000, 0, 20 * MB, 0, 20 * MB, false);
-    var outdated = new SegmentMergeStats(2, false, 9000, 0, 90 * MB, 0, 0, true);
+    var unindexed = new MergeCandidateStats(1, false, 9000, 0, 20 * MB, 0, 20 * MB, false);
+    var outdated = new MergeCandidateStats(2, false, 9000, 0, 90 * MB, 0, 0, true);
     assertThat(
             MergePolicy.all(
                 List.of(unindexed, outdated, sealed(3, 1000, 900, MB), appendable(4, 0, 0, 0)),
@@ -118,7 +118,7 @@ class MergePolicyTest {
   void everyPlanEndsAndKeepsTheLargestSize() {
     for (long seed = 0; seed < 200; seed++) {
       var random = new Random(seed);
-      var segments = new ArrayList<SegmentMergeStats>();
+      var segments = new ArrayList<MergeCandidateStats>();
       for (int i = 0; i < 40; i++) {
         segments.add(sealed(i, 2000, random.nextInt(1500), random.nextLong(700 * MB)));
       }
@@ -131,7 +131,7 @@ class MergePolicyTest {
         var chosen = plan.get().segments();
         var parts = segments.stream().filter(s -> chosen.contains(s.number())).toList();
         assertThat(parts).as("seed %d", seed).hasSameSizeAs(chosen).noneMatch(s -> s.appendable());
-        var bytes = parts.stream().mapToLong(SegmentMergeStats::liveBytes).sum();
+        var bytes = parts.stream().mapToLong(MergeCandidateStats::liveBytes).sum();
         if (plan.get().why() == MergeTask.Reason.MERGE) {
           assertThat(bytes).as("seed %d", seed).isLessThan(TWO.maxSegmentBytes());
         }

@@ -38,11 +38,11 @@ final class DeepPayloadTest {
   void theKeyAndTheValueShareOneDepthLimit() throws IOException {
     var threeLevels = PayloadsTest.payload("{\"n\":1,\"x\":[{\"y\":1}]}");
 
-    PayloadEdit.checkDepth(threeLevels, path(125));
+    PayloadEditor.checkDepth(threeLevels, path(125));
 
-    var deepest = PayloadsTest.text(PayloadEdit.set(Payload.EMPTY, threeLevels, path(125)));
+    var deepest = PayloadsTest.text(PayloadEditor.set(Payload.EMPTY, threeLevels, path(125)));
     assertThat(PayloadsTest.text(PayloadsTest.payload(deepest))).isEqualTo(deepest);
-    assertThatThrownBy(() -> PayloadEdit.checkDepth(threeLevels, path(126)))
+    assertThatThrownBy(() -> PayloadEditor.checkDepth(threeLevels, path(126)))
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining("129 levels deep; the limit is 128");
   }
@@ -53,10 +53,10 @@ final class DeepPayloadTest {
 
     assertThat(PayloadsTest.text(stored))
         .isEqualTo("{\"a\":".repeat(STORED_DEPTH) + 1 + "}".repeat(STORED_DEPTH));
-    var edited = TopLevelKeyChanges.set(stored, PayloadsTest.payload("{\"b\":2}"), path(1)).set();
+    var edited = TopLevelPayloadDiff.set(stored, PayloadsTest.payload("{\"b\":2}"), path(1)).set();
     assertThat(PayloadsTest.text(edited)).endsWith("},\"b\":2}}");
     assertThat(ContentHash.payload(edited)).isNotEqualTo(ContentHash.payload(stored));
-    assertThat(PayloadsTest.text(TopLevelKeyChanges.delete(edited, List.of(path(3))).set()))
+    assertThat(PayloadsTest.text(TopLevelPayloadDiff.delete(edited, List.of(path(3))).set()))
         .isEqualTo("{\"a\":{\"a\":{},\"b\":2}}");
   }
 
@@ -71,7 +71,7 @@ final class DeepPayloadTest {
     var elements = Payloads.encode(Map.of("a", Collections.nCopies(100_000, 0L)));
     var changes = Payloads.encode(Map.of("text", "x".repeat(1 << 20)));
 
-    assertThatThrownBy(() -> PayloadEdit.set(elements, changes, JsonPath.of("a[]")))
+    assertThatThrownBy(() -> PayloadEditor.set(elements, changes, JsonPath.of("a[]")))
         .isInstanceOf(RejectedException.class);
   }
 }

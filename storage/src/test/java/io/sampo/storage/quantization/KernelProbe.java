@@ -85,7 +85,7 @@ final class KernelProbe {
   private static void probeSigns(MemorySegment block) {
     var query =
         new BinaryQuantizedQuery(
-            new QuantizationTransform(Distance.DOT, new float[SIZE], false, 1));
+            new PreQuantizationVectorTransform(Distance.DOT, new float[SIZE], false, 1));
     query.set(vector(SIZE));
     var scalar = new NonSimdBinaryKernels();
     var best = BinaryQuantizedKernels.best();
@@ -93,7 +93,7 @@ final class KernelProbe {
         "estimate",
         scalar.estimate(query, block, 0, 1, 0),
         () -> best.estimate(query, block, 0, 1, 0));
-    var bounds = new float[BinaryQuantizedBlock.BLOCK];
+    var bounds = new float[BinaryQuantizedBlockEncoder.BLOCK];
     probe(
         "bound",
         scalar.bound(query, block, 0, 1, bounds, 0),
@@ -101,7 +101,7 @@ final class KernelProbe {
     var middle = vector(SIZE);
     var vector = vector(SIZE);
     var sums = new float[4];
-    var codes = Arena.global().allocate(BinaryQuantizedBlock.bytes(SIZE));
+    var codes = Arena.global().allocate(BinaryQuantizedBlockEncoder.bytes(SIZE));
     scalar.encode(middle, vector, codes, 0, 0, sums);
     probe(
         "encode",

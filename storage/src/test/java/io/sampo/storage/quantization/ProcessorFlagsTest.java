@@ -22,7 +22,7 @@ class ProcessorFlagsTest {
   void simdKernelsServeWith128BitsAndAllocateNothing() throws Exception {
     assertThat(probe("-XX:MaxVectorSize=16"))
         .containsExactly(
-            "uses JitWarmupKernels",
+            "uses AdaptiveDistanceKernels",
             "uses VectorApiSignKernels",
             "uses VectorApiQuantizedKernels",
             "cosine " + KernelProbe.normalisedHash());
@@ -30,7 +30,7 @@ class ProcessorFlagsTest {
 
   /** The virtual processors {@code x86-64-v2} and {@code kvm64}. Neither has FMA. */
   @ParameterizedTest
-  @CsvSource({"-XX:UseAVX=0, JitWarmupKernels", "-XX:UseAVX=0 -XX:UseSSE=3, ScalarKernels"})
+  @CsvSource({"-XX:UseAVX=0, AdaptiveDistanceKernels", "-XX:UseAVX=0 -XX:UseSSE=3, ScalarKernels"})
   @EnabledOnOs(architectures = {"amd64", "x86_64"})
   void kernelsWithoutAvxAllocateNothing(String flags, String floatKernels) throws Exception {
     assertThat(probe(flags))

@@ -39,7 +39,8 @@ class QuantizedRowsTest {
     var middle = new float[dimension];
     Arrays.fill(middle, 1);
     var space =
-        new QuantizationTransform(distance, middle, false, (float) Math.sqrt(2 * dimension));
+        new PreQuantizationVectorTransform(
+            distance, middle, false, (float) Math.sqrt(2 * dimension));
     var memory = arena.allocate(ROWS * QuantizedRows.strideBytes(space.size(), bits));
     return new QuantizedRows(memory, space, bits);
   }
@@ -111,7 +112,7 @@ class QuantizedRowsTest {
     try (var arena = Arena.ofConfined()) {
       var plain = rows(arena, dimension, distance, bits);
       var space = plain.space();
-      var memory = arena.allocate(ROWS * QuantizedRows.limitedBytes(space.size(), bits));
+      var memory = arena.allocate(ROWS * QuantizedRows.bytesWithErrorBounds(space.size(), bits));
       var rows = QuantizedRows.withErrorBounds(memory, space, bits);
       var writer = new QuantizedRows.Writer(rows);
       var vectors = new float[ROWS][];
@@ -125,7 +126,7 @@ class QuantizedRowsTest {
         var asked = round % 2 == 0 ? vectors[round] : vector(dimension, 1);
         var rotated = new BinaryQuantizedQuery(space);
         rotated.set(asked);
-        var limits = new SimilarityBounds(rows, rotated);
+        var limits = new SimilarityUpperBoundCalculator(rows, rotated);
         for (int row = 0; row < ROWS; row++) {
           double similarity = similarity(distance, asked, vectors[row]);
           assertThat((double) limits.upperBound(row)).isGreaterThanOrEqualTo(similarity);

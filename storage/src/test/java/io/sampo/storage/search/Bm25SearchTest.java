@@ -18,8 +18,8 @@ import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.FieldSchema.Params;
 import io.sampo.storage.schema.FieldSchema.TextParams;
-import io.sampo.storage.shard.ShardRead;
-import io.sampo.storage.shard.TextSearch;
+import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ShardTextSearchRequest;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,14 +66,14 @@ class Bm25SearchTest {
   }
 
   private Map<PointId, Float> ranked(String text, Filter filter, Filter corpus) {
-    return ranked(new TextSearch(T, text, 1.2f, 0.75f, filter, corpus, null, 10));
+    return ranked(new ShardTextSearchRequest(T, text, 1.2f, 0.75f, filter, corpus, null, 10));
   }
 
-  private Map<PointId, Float> ranked(TextSearch search) {
+  private Map<PointId, Float> ranked(ShardTextSearchRequest search) {
     var scores = new LinkedHashMap<PointId, Float>();
     rig.engine()
         .view()
-        .readSync(new ShardRead.SearchText(search), EngineHarness.LATE)
+        .readSync(new ShardReadRequest.SearchText(search), EngineHarness.LATE)
         .forEach(hit -> scores.put(hit.id(), hit.score()));
     return scores;
   }
@@ -117,7 +117,8 @@ class Bm25SearchTest {
   @Test
   void withoutSaturationOnlyTheWordsCount() {
     are(
-        ranked(new TextSearch(T, "red fox", 0, 0.75f, Filter.ALL, Filter.ALL, null, 10)),
+        ranked(
+            new ShardTextSearchRequest(T, "red fox", 0, 0.75f, Filter.ALL, Filter.ALL, null, 10)),
         Map.of(1, 1.077994f, 5, 1.077994f, 2, 0.538997f, 3, 0.538997f));
   }
 
@@ -143,7 +144,8 @@ class Bm25SearchTest {
     putElements(5, List.of("green coat", "red coat"));
     putElements(8, "blue hat", "red coat");
     putElements(9, "shoe shoe", "shoe");
-    var shoes = new TextSearch(field, "shoe", 1.2f, 0.75f, Filter.ALL, Filter.ALL, null, 10);
+    var shoes =
+        new ShardTextSearchRequest(field, "shoe", 1.2f, 0.75f, Filter.ALL, Filter.ALL, null, 10);
     are(ranked(shoes), Map.of(9, 0.98382f, 1, 0.87139f));
   }
 

@@ -18,10 +18,10 @@ import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.shard.QueryExamples;
-import io.sampo.storage.shard.QueryExamples.Rated;
-import io.sampo.storage.shard.SearchByExampleVectors;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.RecommendQueryVectors;
+import io.sampo.storage.shard.RecommendQueryVectors.Rated;
+import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ShardRecommendRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,17 +94,18 @@ class ExampleSearchTest {
         .toList();
   }
 
-  private List<ScoredPoint> search(QueryExamples examples, Filter filter, SearchParams params) {
-    var search = new SearchByExampleVectors("", examples, filter, params, null, 10);
+  private List<ScoredPoint> search(
+      RecommendQueryVectors examples, Filter filter, SearchParams params) {
+    var search = new ShardRecommendRequest("", examples, filter, params, null, 10);
     return rig.engine()
         .view()
-        .read(new ShardRead.ByExamples(search), EngineHarness.LATE)
+        .read(new ShardReadRequest.ByExamples(search), EngineHarness.LATE)
         .toCompletableFuture()
         .join();
   }
 
   /** Returns the recall, and checks that each hit has its exact score. */
-  private double recall(QueryExamples examples, Filter filter) {
+  private double recall(RecommendQueryVectors examples, Filter filter) {
     var exact =
         search(examples, filter, EXACT).stream()
             .collect(Collectors.toMap(ScoredPoint::id, ScoredPoint::score));
@@ -122,7 +123,7 @@ class ExampleSearchTest {
   /**
    * Returns the ratio of vector bytes compared by exact search to those compared by graph search.
    */
-  private double saving(QueryExamples examples) {
+  private double saving(RecommendQueryVectors examples) {
     long before = compared();
     search(examples, Filter.ALL, SearchParams.DEFAULT);
     long between = compared();
@@ -142,18 +143,20 @@ class ExampleSearchTest {
     fill();
     double sum = 0;
     for (int i = 0; i < QUERIES; i++) {
-      sum += recall(new QueryExamples.BestScore(vectors(3), vectors(1)), Filter.ALL);
+      sum += recall(new RecommendQueryVectors.BestScore(vectors(3), vectors(1)), Filter.ALL);
     }
     assertThat(sum / QUERIES).isGreaterThan(0.95);
-    assertThat(saving(new QueryExamples.BestScore(vectors(3), vectors(1)))).isGreaterThan(10);
+    assertThat(saving(new RecommendQueryVectors.BestScore(vectors(3), vectors(1))))
+        .isGreaterThan(10);
   }
 
   @Test
   void negativesThatWinEverywhereLeaveAComparisonOfAll() {
     fill();
     var same = vectors(1);
-    assertThat(recall(new QueryExamples.BestScore(same, same), Filter.ALL)).isEqualTo(1);
-    assertThat(recall(new QueryExamples.BestScore(List.of(), same), Filter.ALL)).isEqualTo(1);
+    assertThat(recall(new RecommendQueryVectors.BestScore(same, same), Filter.ALL)).isEqualTo(1);
+    assertThat(recall(new RecommendQueryVectors.BestScore(List.of(), same), Filter.ALL))
+        .isEqualTo(1);
   }
 
   @Test
@@ -161,7 +164,7 @@ class ExampleSearchTest {
     fill();
     var few = LongStream.range(0, 30).mapToObj(PointId::num).collect(Collectors.toSet());
     var filter = Filter.must(new Condition.HasId(few));
-    var examples = new QueryExamples.BestScore(vectors(2), vectors(1));
+    var examples = new RecommendQueryVectors.BestScore(vectors(2), vectors(1));
     assertThat(recall(examples, filter)).isEqualTo(1);
     assertThat(search(examples, filter, SearchParams.DEFAULT))
         .extracting(ScoredPoint::id)
@@ -174,13 +177,15 @@ class ExampleSearchTest {
     double sums = 0;
     double feedback = 0;
     for (int i = 0; i < QUERIES; i++) {
-      sums += recall(new QueryExamples.SumScores(vectors(3), vectors(1)), Filter.ALL);
+      sums += recall(new RecommendQueryVectors.SumScores(vectors(3), vectors(1)), Filter.ALL);
       var rated = List.of(new Rated(vectors(1).get(0), 0.9f), new Rated(vectors(1).get(0), 0.2f));
       feedback +=
-          recall(new QueryExamples.Feedback(vectors(1).get(0), rated, 1, 1, 0.3), Filter.ALL);
+          recall(
+              new RecommendQueryVectors.Feedback(vectors(1).get(0), rated, 1, 1, 0.3), Filter.ALL);
     }
     assertThat(sums / QUERIES).isGreaterThan(0.95);
     assertThat(feedback / QUERIES).isGreaterThan(0.95);
-    assertThat(saving(new QueryExamples.SumScores(vectors(3), vectors(1)))).isGreaterThan(10);
+    assertThat(saving(new RecommendQueryVectors.SumScores(vectors(3), vectors(1))))
+        .isGreaterThan(10);
   }
 }

@@ -21,7 +21,7 @@ import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.shard.ShardStats.GraphStats;
 import io.sampo.storage.shard.ShardStats.VectorStats;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +74,9 @@ class GraphSearchTest {
   }
 
   private static List<PointId> search(EngineHarness rig, float[] query, SearchParams params) {
-    var search = new VectorSearch("", new VectorValue.Dense(query), Filter.ALL, params, null, 10);
+    var search =
+        new ShardVectorSearchRequest(
+            "", new VectorValue.Dense(query), Filter.ALL, params, null, 10);
     return rig.searching(search).join().stream().map(ScoredPoint::id).toList();
   }
 
@@ -168,7 +170,8 @@ class GraphSearchTest {
       view = rig.engine().view();
       expected = Set.copyOf(search(rig, vector, EXACT));
       var wanted = new VectorValue.Dense(vector);
-      var search = new VectorSearch("", wanted, Filter.ALL, SearchParams.DEFAULT, null, 10);
+      var search =
+          new ShardVectorSearchRequest("", wanted, Filter.ALL, SearchParams.DEFAULT, null, 10);
       var query = NearestQuery.of(view.schema().require(""), search, EngineHarness.LATE);
       best = new TopHits(view.segments(), 10, true, Float.NEGATIVE_INFINITY);
       int number = 0;
@@ -180,7 +183,11 @@ class GraphSearchTest {
       var slot = (DenseFieldStorage) segment.segment().vectors(0);
       var way =
           new GraphSearch.WalkParams(
-              SearchEf.of(100, 10, 0.001), 10, new GraphScoring.Vectors(), false, null);
+              HnswSearchBeamWidth.of(100, 10, 0.001),
+              10,
+              new GraphScoringMode.Vectors(),
+              false,
+              null);
       searcher =
           new GraphSearch(
               query,

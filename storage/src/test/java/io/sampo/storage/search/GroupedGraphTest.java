@@ -27,7 +27,7 @@ import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.VectorFieldStorage;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -138,7 +138,7 @@ class GroupedGraphTest {
 
       for (int i = 0; i < 20; i++) {
         var search =
-            new VectorSearch(
+            new ShardVectorSearchRequest(
                 "", new VectorValue.Dense(vector()), Filter.must(of("t0")), NARROW, null, 10);
         assertThat(isOnGraph(rig, search)).isTrue();
         assertThat(rig.searching(search).join())
@@ -148,7 +148,7 @@ class GroupedGraphTest {
     }
   }
 
-  private static boolean isOnGraph(EngineHarness rig, VectorSearch search) {
+  private static boolean isOnGraph(EngineHarness rig, ShardVectorSearchRequest search) {
     var snapshot = rig.engine().view();
     var largest =
         snapshot.seen().stream().max(Comparator.comparingInt(SegmentView::bound)).orElseThrow();
@@ -156,7 +156,7 @@ class GroupedGraphTest {
     return SearchPlan.of(List.of(largest), query).getFirst() instanceof GraphSearch;
   }
 
-  private static List<PointId> ids(EngineHarness rig, VectorSearch search) {
+  private static List<PointId> ids(EngineHarness rig, ShardVectorSearchRequest search) {
     return rig.searching(search).join().stream().map(ScoredPoint::id).toList();
   }
 
@@ -168,11 +168,11 @@ class GroupedGraphTest {
     int hits = 0;
     for (int i = 0; i < 50; i++) {
       var query = new VectorValue.Dense(vector());
-      var search = new VectorSearch("", query, filter, params, null, 10);
+      var search = new ShardVectorSearchRequest("", query, filter, params, null, 10);
       assertThat(isOnGraph(rig, search)).isEqualTo(onGraph);
       var found = ids(rig, search);
       assertThat(found).hasSize(10).doesNotHaveDuplicates();
-      var truth = ids(rig, new VectorSearch("", query, filter, EXACT, null, 10));
+      var truth = ids(rig, new ShardVectorSearchRequest("", query, filter, EXACT, null, 10));
       hits += (int) found.stream().filter(truth::contains).count();
     }
     return hits / 500.0;

@@ -19,7 +19,7 @@ import io.sampo.storage.schema.QuantizationConfig;
 import io.sampo.storage.schema.RescoringStrategy;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -92,7 +92,7 @@ class IndexSettingsTest {
       var params =
           new SearchParams(
               null, false, false, new SearchParams.Quantization(false, true, 5.0), null, null);
-      var search = new VectorSearch("", vector(64), Filter.ALL, params, null, 10);
+      var search = new ShardVectorSearchRequest("", vector(64), Filter.ALL, params, null, 10);
       var bySegment = shard.searching(search).join();
       long bytesBySegment = comparedBytes(shard);
 

@@ -17,7 +17,7 @@ import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -62,7 +62,7 @@ class IndexedOnlyTest {
   private static int found(EngineHarness rig, Filter filter) {
     var indexedOnly = new SearchParams(null, false, true, null, null, null);
     var query = new VectorValue.Dense(new float[16]);
-    return rig.searching(new VectorSearch("", query, filter, indexedOnly, null, 1000))
+    return rig.searching(new ShardVectorSearchRequest("", query, filter, indexedOnly, null, 1000))
         .join()
         .size();
   }

@@ -30,7 +30,7 @@ import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.segment.DenseFieldStorage;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -309,7 +309,7 @@ class IndexedWalkTest {
     private void checkSearch(ShardSearcher view, Filter filter, List<Point> among) {
       var query = vector();
       var exact = new SearchParams(null, true, false, null, null, null);
-      var search = new VectorSearch("", query, filter, exact, null, LIMIT);
+      var search = new ShardVectorSearchRequest("", query, filter, exact, null, LIMIT);
       var best =
           among.stream()
               .filter(point -> point.vectors().containsKey(""))
@@ -346,7 +346,7 @@ class IndexedWalkTest {
     }
 
     /** Searches every graph, even though a scan would be cheaper at this size. */
-    private static TopHits byGraphs(ShardSearcher view, VectorSearch search) {
+    private static TopHits byGraphs(ShardSearcher view, ShardVectorSearchRequest search) {
       var query = NearestQuery.of(view.schema().require(""), search, EngineHarness.LATE);
       var hits = new TopHits(view.segments(), LIMIT, true, Float.NEGATIVE_INFINITY);
       for (int i = 0; i < view.segments().size(); i++) {
@@ -366,9 +366,9 @@ class IndexedWalkTest {
                     plan,
                     graph,
                     new GraphSearch.WalkParams(
-                        new SearchEf(ef, ef, 1),
+                        new HnswSearchBeamWidth(ef, ef, 1),
                         search.limit(),
-                        new GraphScoring.Vectors(),
+                        new GraphScoringMode.Vectors(),
                         false,
                         null),
                     scan);

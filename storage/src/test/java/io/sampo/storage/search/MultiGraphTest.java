@@ -3,7 +3,7 @@ package io.sampo.storage.search;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.engine.EngineHarness;
-import io.sampo.storage.engine.SegmentStatsReader;
+import io.sampo.storage.engine.SegmentStatsCollector;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
@@ -20,7 +20,7 @@ import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +89,7 @@ class MultiGraphTest {
 
   private static List<ScoredPoint> search(
       EngineHarness rig, VectorValue query, Filter filter, SearchParams params) {
-    return rig.searching(new VectorSearch("", query, filter, params, null, 10)).join();
+    return rig.searching(new ShardVectorSearchRequest("", query, filter, params, null, 10)).join();
   }
 
   /** Returns the recall of graph search, and checks that each hit has its exact score. */
@@ -97,7 +97,7 @@ class MultiGraphTest {
     var view = rig.engine().view();
     long hits = 0;
     for (int i = 0; i < QUERIES; i++) {
-      var search = new VectorSearch("", multi(), filter, NARROW, null, 10);
+      var search = new ShardVectorSearchRequest("", multi(), filter, NARROW, null, 10);
       var query = NearestQuery.of(view.schema().require(""), search, EngineHarness.LATE);
       assertThat(SearchPlan.of(view.seen(), query)).first().isInstanceOf(GraphSearch.class);
       var found = rig.searching(search).join();
@@ -115,7 +115,7 @@ class MultiGraphTest {
       rig.runBackground();
       put(rig, POINTS / 2, POINTS);
       rig.runBackground();
-      assertThat(SegmentStatsReader.indexedVectors(rig.engine().view().segments()))
+      assertThat(SegmentStatsCollector.indexedVectors(rig.engine().view().segments()))
           .isEqualTo(POINTS * 99L / 100);
       assertThat(recall(rig, Filter.ALL)).isGreaterThan(0.9);
 

@@ -3,7 +3,7 @@ package io.sampo.storage.search;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.engine.EngineHarness;
-import io.sampo.storage.engine.ShardMemoryReader;
+import io.sampo.storage.engine.ShardMemoryUsageCollector;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
@@ -20,8 +20,8 @@ import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.QuantizationConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.shard.ComponentMemory;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardComponentMemoryUsage;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +81,8 @@ class MultivectorQuantizationTest {
 
   private static List<ScoredPoint> search(
       EngineHarness rig, VectorValue query, SearchParams params) {
-    return rig.searching(new VectorSearch("", query, Filter.ALL, params, null, 10)).join();
+    return rig.searching(new ShardVectorSearchRequest("", query, Filter.ALL, params, null, 10))
+        .join();
   }
 
   private static SearchParams params(long ef, boolean ignore, @Nullable Boolean rescore) {
@@ -101,8 +102,8 @@ class MultivectorQuantizationTest {
   }
 
   private static long quantizedBytes(EngineHarness rig) {
-    return ShardMemoryReader.read(rig.engine().view()).stream()
-        .filter(part -> part.kind() == ComponentMemory.Kind.QUANTIZED_VECTORS)
+    return ShardMemoryUsageCollector.read(rig.engine().view()).stream()
+        .filter(part -> part.kind() == ShardComponentMemoryUsage.Kind.QUANTIZED_VECTORS)
         .mapToLong(part -> part.usage().diskBytes())
         .sum();
   }

@@ -21,7 +21,7 @@ import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -219,7 +219,11 @@ final class PlanBench {
               plan,
               graph,
               new GraphSearch.WalkParams(
-                  new SearchEf(width, width, 1), LIMIT, new GraphScoring.Vectors(), false, null),
+                  new HnswSearchBeamWidth(width, width, 1),
+                  LIMIT,
+                  new GraphScoringMode.Vectors(),
+                  false,
+                  null),
               rest);
         });
     var best = new LinkedHashMap<String, Double>();
@@ -275,7 +279,8 @@ final class PlanBench {
   private static NearestQuery query(ShardSearcher snapshot, float[] vector, Filter filter) {
     return NearestQuery.of(
         snapshot.schema().require(""),
-        new VectorSearch("", new VectorValue.Dense(vector), filter, PARAMS, null, LIMIT),
+        new ShardVectorSearchRequest(
+            "", new VectorValue.Dense(vector), filter, PARAMS, null, LIMIT),
         EngineHarness.LATE);
   }
 

@@ -24,7 +24,7 @@ import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -127,17 +127,17 @@ class PrunedExactScanTest {
           List.of(Filter.ALL, Filter.must(kind), Filter.must(odd), Filter.must(kind, odd));
       for (int i = 0; i < 100; i++) {
         var search =
-            new VectorSearch(
+            new ShardVectorSearchRequest(
                 "", new VectorValue.Dense(vector()), filters.get(i % 4), EXACT, null, 1 + i % 25);
         var query = NearestQuery.of(snapshot.schema().require(""), search, EngineHarness.LATE);
         var plan = FilterPlan.of(search.filter(), view, EngineHarness.LATE);
         var all = new ExactDenseScan(query, view, 0, 0, dense.rows(), plan);
         var planned = SearchPlan.of(List.of(view), query).getFirst();
-        var outlines = requireNonNull(dense.graph()).outlines();
+        var scanPrefilter = requireNonNull(dense.graph()).scanPrefilter();
         var searcher =
-            outlines == null
+            scanPrefilter == null
                 ? planned
-                : new PrunedExactScan(query, view, 0, 0, plan, dense, outlines);
+                : new PrunedExactScan(query, view, 0, 0, plan, dense, scanPrefilter);
         assertThat(found(searcher, view, query)).isEqualTo(found(all, view, query));
         if (i == 0) {
           assertThat(planned instanceof PrunedExactScan).isEqualTo(distance != Distance.MANHATTAN);

@@ -20,8 +20,8 @@ import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.shard.ShardRead;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,11 +71,11 @@ class QuantizedMultivectorScanTest {
 
   private static List<ScoredPoint> search(
       EngineHarness rig, VectorValue query, Filter filter, SearchParams params) {
-    var search = new VectorSearch("", query, filter, params, null, 10);
+    var search = new ShardVectorSearchRequest("", query, filter, params, null, 10);
     return rig.engine()
         .view()
         .read(
-            new ShardRead.Search(search, PayloadSelector.NONE, VectorSelector.NONE),
+            new ShardReadRequest.Search(search, PayloadSelector.NONE, VectorSelector.NONE),
             EngineHarness.LATE)
         .toCompletableFuture()
         .join();

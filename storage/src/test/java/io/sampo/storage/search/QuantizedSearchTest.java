@@ -26,8 +26,8 @@ import io.sampo.storage.schema.QuantizationConfig.Compression;
 import io.sampo.storage.schema.QuantizationConfig.Encoding;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.shard.ShardRead;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -119,11 +119,11 @@ class QuantizedSearchTest {
   }
 
   private List<ScoredPoint> search(VectorValue query, Filter filter, SearchParams params) {
-    var search = new VectorSearch("", query, filter, params, null, LIMIT);
+    var search = new ShardVectorSearchRequest("", query, filter, params, null, LIMIT);
     return rig.engine()
         .view()
         .read(
-            new ShardRead.Search(search, PayloadSelector.NONE, VectorSelector.NONE),
+            new ShardReadRequest.Search(search, PayloadSelector.NONE, VectorSelector.NONE),
             EngineHarness.LATE)
         .toCompletableFuture()
         .join();
@@ -143,7 +143,8 @@ class QuantizedSearchTest {
         Arrays.asList(null, new QuantizationConfig.Binary(null, null, null, null))) {
       quantize(quantization);
       for (var params : List.of(SearchParams.DEFAULT, widest)) {
-        var search = new VectorSearch("", vector(), Filter.ALL, params, null, Integer.MAX_VALUE);
+        var search =
+            new ShardVectorSearchRequest("", vector(), Filter.ALL, params, null, Integer.MAX_VALUE);
         assertThat(rig.searching(search).join()).hasSize(POINTS);
       }
     }

@@ -21,7 +21,7 @@ import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.segment.MultivectorFieldStorage;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,7 +147,10 @@ public final class RecallHarness implements AutoCloseable {
     return recall(
         matches,
         query ->
-            rig.searching(new VectorSearch("", query, filter, search, null, LIMIT)).join().stream()
+            rig
+                .searching(new ShardVectorSearchRequest("", query, filter, search, null, LIMIT))
+                .join()
+                .stream()
                 .map(ScoredPoint::id)
                 .toList());
   }
@@ -166,15 +169,17 @@ public final class RecallHarness implements AutoCloseable {
     return recall(
         id -> id % step == 0,
         query -> {
-          var search = new VectorSearch("", query, Filter.ALL, SearchParams.DEFAULT, null, LIMIT);
+          var search =
+              new ShardVectorSearchRequest(
+                  "", query, Filter.ALL, SearchParams.DEFAULT, null, LIMIT);
           var found = new ArrayList<PointId>();
           var nearest = NearestQuery.of(field, search, EngineHarness.LATE);
-          var steering =
+          var scoringMode =
               slot instanceof MultivectorFieldStorage multi
-                  ? new GraphScoring.Multivectors(MaxSimScoring.exact(nearest, multi))
-                  : new GraphScoring.Vectors();
+                  ? new GraphScoringMode.Multivectors(MaxSimScoring.exact(nearest, multi))
+                  : new GraphScoringMode.Vectors();
           var _ =
-              steering.walk(
+              scoringMode.walk(
                   nearest, graph, ef * step, scope, LIMIT, (row, _) -> found.add(view.id(row)));
           return found;
         });

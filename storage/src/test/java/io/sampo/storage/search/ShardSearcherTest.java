@@ -10,7 +10,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -23,23 +23,23 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ShardSearcherTest {
   @TempDir Path folder;
 
-  static Stream<ShardRead.SingleThreaded<?>> reads() {
+  static Stream<ShardReadRequest.SingleThreaded<?>> reads() {
     var payload = PayloadSelector.ALL;
     var vectors = VectorSelector.ALL;
     return Stream.of(
-        new ShardRead.Retrieve(List.of(PointId.num(1)), payload, vectors),
-        new ShardRead.Scroll(null, 10, Filter.ALL, payload, vectors),
-        new ShardRead.Sample(1, Filter.ALL, 10),
-        new ShardRead.Count(Filter.ALL, true),
-        new ShardRead.MatchingIds(Filter.ALL),
-        new ShardRead.ReadPointStates(null, 10),
-        new ShardRead.ComputeDigest(),
-        new ShardRead.LoadContent(List.of(), payload, vectors));
+        new ShardReadRequest.Retrieve(List.of(PointId.num(1)), payload, vectors),
+        new ShardReadRequest.Scroll(null, 10, Filter.ALL, payload, vectors),
+        new ShardReadRequest.Sample(1, Filter.ALL, 10),
+        new ShardReadRequest.Count(Filter.ALL, true),
+        new ShardReadRequest.MatchingIds(Filter.ALL),
+        new ShardReadRequest.ReadPointStates(null, 10),
+        new ShardReadRequest.ComputeDigest(),
+        new ShardReadRequest.LoadContent(List.of(), payload, vectors));
   }
 
   @ParameterizedTest
   @MethodSource("reads")
-  void readsRunOnTheThreadsForReads(ShardRead.SingleThreaded<?> request) {
+  void readsRunOnTheThreadsForReads(ShardReadRequest.SingleThreaded<?> request) {
     try (var rig = new EngineHarness(folder, EngineHarness.plain(2, Distance.DOT))) {
       var waiting = new ArrayDeque<Runnable>();
       rig.searchOn(waiting::add);
@@ -57,7 +57,7 @@ class ShardSearcherTest {
   /** Reads whose deadline passed in the queue must not delay other reads. */
   @ParameterizedTest
   @MethodSource("reads")
-  void noReadBeginsAfterItsDeadline(ShardRead.SingleThreaded<?> request) {
+  void noReadBeginsAfterItsDeadline(ShardReadRequest.SingleThreaded<?> request) {
     try (var rig = new EngineHarness(folder, EngineHarness.plain(2, Distance.DOT))) {
       var passed = new Deadline("test", Duration.ofSeconds(1), System.nanoTime() - 1);
 

@@ -27,7 +27,7 @@ import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -236,7 +236,9 @@ class SparseSearchTest {
           .zipSatisfy(
               expected, (score, exact) -> assertThat(Math.abs(score - exact)).isLessThan(maxError));
       var exact = new SearchParams(null, true, false, null, null, null);
-      assertThat(rig.searching(new VectorSearch("s", query, Filter.ALL, exact, null, 100)).join())
+      assertThat(
+              rig.searching(new ShardVectorSearchRequest("s", query, Filter.ALL, exact, null, 100))
+                  .join())
           .extracting(ScoredPoint::score)
           .isEqualTo(expected);
     }

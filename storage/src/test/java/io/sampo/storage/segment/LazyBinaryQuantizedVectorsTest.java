@@ -21,7 +21,7 @@ import io.sampo.storage.search.NearestQuery;
 import io.sampo.storage.search.SearchPlan;
 import io.sampo.storage.search.SegmentSearchStrategy;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -109,7 +109,8 @@ class LazyBinaryQuantizedVectorsTest {
   private static SegmentSearchStrategy planned(EngineHarness rig, Deadline deadline) {
     var view = rig.engine().view();
     var search =
-        new VectorSearch("", vector(new Random(2)), Filter.ALL, SearchParams.DEFAULT, null, 10);
+        new ShardVectorSearchRequest(
+            "", vector(new Random(2)), Filter.ALL, SearchParams.DEFAULT, null, 10);
     var query = NearestQuery.of(view.schema().require(""), search, deadline);
     return SearchPlan.of(view.seen(), query).getFirst();
   }

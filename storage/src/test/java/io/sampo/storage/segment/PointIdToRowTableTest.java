@@ -22,7 +22,7 @@ class PointIdToRowTableTest {
   void findsTheNewestRowAndThoseBefore() {
     for (long seed = 0; seed < 20; seed++) {
       var random = new Random(seed);
-      var rows = RowFile.create(LocalDisk.INSTANCE, folder.resolve("rows" + seed), 1);
+      var rows = RowMetadataFile.create(LocalDisk.INSTANCE, folder.resolve("rows" + seed), 1);
       var table = new PointIdToRowTable(rows, random.nextInt(100));
       var newest = new HashMap<PointId, Integer>();
       var batch = new WriteBuffer(16);
@@ -51,9 +51,9 @@ class PointIdToRowTableTest {
     }
   }
 
-  private PointIdFile store(RowFile rows, String name) {
+  private PointIdFile store(RowMetadataFile rows, String name) {
     var place = new SegmentIo(LocalDisk.INSTANCE, folder, 1, new ShardIoUsageMeter());
-    var order = new RowsById(rows, false).upTo(rows.rows());
+    var order = new RowsSortedByPointId(rows, false).upTo(rows.rows());
     var file =
         new IndexFileWriter(place, () -> false)
             .write(name, out -> PointIdFile.write(rows, order, out));
@@ -62,13 +62,13 @@ class PointIdToRowTableTest {
 
   @Test
   void recordsKeepEveryMember() {
-    var rows = RowFile.create(LocalDisk.INSTANCE, folder.resolve("rows"), 100);
+    var rows = RowMetadataFile.create(LocalDisk.INSTANCE, folder.resolve("rows"), 100);
     var batch = new WriteBuffer(16);
     var flags = rows.newFlags();
-    RowFile.setVector(flags, 0);
-    RowFile.setVector(flags, 62);
-    RowFile.setVector(flags, 63);
-    RowFile.setVector(flags, 99);
+    RowMetadataFile.setVector(flags, 0);
+    RowMetadataFile.setVector(flags, 62);
+    RowMetadataFile.setVector(flags, 63);
+    RowMetadataFile.setVector(flags, 99);
     var id = new PointId.Uuid(-5, 7);
     var stamp = new Stamp(new PeerId(1L << 52), 3, 4, -5);
     rows.put(batch, id, 42, stamp, 1L << 40, 77, true, flags);
@@ -80,7 +80,7 @@ class PointIdToRowTableTest {
     assertThat(rows.stamp(0)).isEqualTo(stamp);
     assertThat(rows.payloadOffset(0)).isEqualTo(1L << 40);
     assertThat(rows.payloadLength(0)).isEqualTo(77);
-    assertThat(rows.hasCells(0)).isTrue();
+    assertThat(rows.hasFieldTimestamps(0)).isTrue();
     for (int slot = 0; slot < 100; slot++) {
       assertThat(rows.hasVector(0, slot))
           .as("slot %d", slot)

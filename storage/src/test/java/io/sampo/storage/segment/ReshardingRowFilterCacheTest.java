@@ -2,7 +2,7 @@ package io.sampo.storage.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.storage.filter.RingHash;
+import io.sampo.storage.filter.PointIdShardingHash;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.PointId;
 import java.util.List;
@@ -30,7 +30,7 @@ class ReshardingRowFilterCacheTest {
         assertThat(rows.in(half(lower), bound))
             .containsExactlyElementsOf(
                 IntStream.range(0, bound)
-                    .filter(row -> (RingHash.of(PointId.num(row)) <= 0) == lower)
+                    .filter(row -> (PointIdShardingHash.of(PointId.num(row)) <= 0) == lower)
                     .boxed()
                     .toList());
       }

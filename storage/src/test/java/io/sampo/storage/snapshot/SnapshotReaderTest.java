@@ -3,7 +3,7 @@ package io.sampo.storage.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.storage.io.WriteOnceFiles;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -46,7 +46,7 @@ class SnapshotReaderTest {
   }
 
   private void extract() throws IOException, BadSnapshotException {
-    try (var in = WriteOnceFiles.read(file)) {
+    try (var in = ImmutableFileOperations.read(file)) {
       new SnapshotReader(in, Reservation.UNLIMITED).extract(extracted);
     }
   }
@@ -61,7 +61,7 @@ class SnapshotReaderTest {
       writer.finish();
     }
 
-    try (var in = WriteOnceFiles.read(file)) {
+    try (var in = ImmutableFileOperations.read(file)) {
       var reader = new SnapshotReader(in, Reservation.UNLIMITED);
       assertThat(reader.first("first.json")).asString(StandardCharsets.UTF_8).isEqualTo("{}");
       reader.extract(extracted);

@@ -102,7 +102,7 @@ class DistanceKernelsTest {
 
   @Test
   void theFastKernelsAreUsed() {
-    assertThat(DistanceKernels.best()).isInstanceOf(JitWarmupKernels.class);
+    assertThat(DistanceKernels.best()).isInstanceOf(AdaptiveDistanceKernels.class);
   }
 
   @Test
@@ -131,12 +131,12 @@ class DistanceKernelsTest {
 
   @Test
   void displayedScoresAreDistancesForEuclidAndManhattan() {
-    assertThat(ScoreConversion.displayed(Distance.EUCLID, -9f)).isEqualTo(3f);
-    assertThat(ScoreConversion.displayed(Distance.MANHATTAN, -9f)).isEqualTo(9f);
-    assertThat(ScoreConversion.displayed(Distance.DOT, -9f)).isEqualTo(-9f);
-    assertThat(ScoreConversion.beats(Distance.EUCLID, 3f, 3f)).isFalse();
-    assertThat(ScoreConversion.beats(Distance.COSINE, 0.5f, 0.5f)).isFalse();
-    assertThat(ScoreConversion.beats(Distance.COSINE, 0.6f, 0.5f)).isTrue();
+    assertThat(SimilarityToScoreConverter.displayed(Distance.EUCLID, -9f)).isEqualTo(3f);
+    assertThat(SimilarityToScoreConverter.displayed(Distance.MANHATTAN, -9f)).isEqualTo(9f);
+    assertThat(SimilarityToScoreConverter.displayed(Distance.DOT, -9f)).isEqualTo(-9f);
+    assertThat(SimilarityToScoreConverter.beats(Distance.EUCLID, 3f, 3f)).isFalse();
+    assertThat(SimilarityToScoreConverter.beats(Distance.COSINE, 0.5f, 0.5f)).isFalse();
+    assertThat(SimilarityToScoreConverter.beats(Distance.COSINE, 0.6f, 0.5f)).isTrue();
   }
 
   /**

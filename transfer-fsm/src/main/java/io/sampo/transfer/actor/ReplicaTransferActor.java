@@ -5,7 +5,7 @@ import io.sampo.transfer.model.StepResult;
 import io.sampo.transfer.model.Transfer;
 import io.sampo.transfer.model.TransferDecision;
 import io.sampo.transfer.model.TransferStage;
-import io.sampo.transfer.port.TransferPort;
+import io.sampo.transfer.port.ShardTransferClusterClient;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -15,12 +15,13 @@ import java.util.concurrent.CompletionStage;
  * actor derives its first stage from the committed state of the target.
  */
 public abstract sealed class ReplicaTransferActor extends TransferActor
-    permits StreamRecordsActor, SnapshotActor, WalDeltaActor, ReplicatePointsActor {
+    permits StreamRecordsActor, SnapshotTransferActor, WalDeltaTransferActor, ReplicatePointsActor {
   final Transfer transfer;
   final ReplicaState targetState;
-  final TransferPort port;
+  final ShardTransferClusterClient port;
 
-  ReplicaTransferActor(Transfer transfer, ReplicaState targetState, TransferPort port) {
+  ReplicaTransferActor(
+      Transfer transfer, ReplicaState targetState, ShardTransferClusterClient port) {
     super(transfer.method(), transfer.describe());
     this.transfer = transfer;
     this.targetState = targetState;
@@ -29,13 +30,14 @@ public abstract sealed class ReplicaTransferActor extends TransferActor
   }
 
   /** Returns the actor for the transfer's method, given the state of its target. */
-  public static TransferActor of(Transfer transfer, ReplicaState targetState, TransferPort port) {
+  public static TransferActor of(
+      Transfer transfer, ReplicaState targetState, ShardTransferClusterClient port) {
     if (transfer.selection().isPresent()) {
       return new ReplicatePointsActor(transfer, targetState, port);
     }
     return switch (transfer.method()) {
-      case WAL_DELTA -> new WalDeltaActor(transfer, targetState, port);
-      case SNAPSHOT -> new SnapshotActor(transfer, targetState, port);
+      case WAL_DELTA -> new WalDeltaTransferActor(transfer, targetState, port);
+      case SNAPSHOT -> new SnapshotTransferActor(transfer, targetState, port);
       // Both methods copy all points here. Resharding spawns its own actors instead.
       case STREAM_RECORDS, RESHARDING_STREAM_RECORDS ->
           new StreamRecordsActor(transfer, targetState, port);
@@ -53,8 +55,8 @@ public abstract sealed class ReplicaTransferActor extends TransferActor
 
   /**
    * Makes the target replay the WAL of every active replica, so that it has every acknowledged
-   * write. The target may have missed writes that began before their leader knew of it. Each such
-   * write is in its leader's WAL.
+   * write. This covers writes that an active replica accepted before it learned of the target, and
+   * therefore did not forward.
    */
   final CompletionStage<StepResult> catchUp() {
     return prepare()

@@ -4,17 +4,19 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.transfer.model.StepResult;
 import io.sampo.transfer.model.Transfer;
 import io.sampo.transfer.model.TransferStage;
-import io.sampo.transfer.port.TransferPort;
+import io.sampo.transfer.port.ShardTransferClusterClient;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
  * Runs the filtered {@code stream_records} transfer of {@code replicate_points}, which copies
- * points to the shard of another shard key. Clients that give the source's key as fallback use the
- * source until the transfer ends. Their writes block briefly while the last points are sent.
+ * points to the shard of another shard key. Until the transfer ends, requests that name the
+ * source's shard key as their fallback are routed to the source. Their writes block briefly while
+ * the last points are sent.
  */
 final class ReplicatePointsActor extends ReplicaTransferActor {
-  ReplicatePointsActor(Transfer transfer, ReplicaState targetState, TransferPort port) {
+  ReplicatePointsActor(
+      Transfer transfer, ReplicaState targetState, ShardTransferClusterClient port) {
     super(transfer, targetState, port);
     stage(TransferStage.COPYING, () -> port.sendSelectedPoints(transfer));
     // Writes block while the target is in Recovery.
@@ -34,7 +36,10 @@ final class ReplicatePointsActor extends ReplicaTransferActor {
         : TransferStage.COPYING;
   }
 
-  /** Waits until all peers block writes, copies the remaining points, and switches reads over. */
+  /**
+   * Waits until all peers are blocking writes, copies the remaining points, and then routes reads
+   * to the target shard.
+   */
   private CompletionStage<StepResult> sendLastPoints() {
     return port.awaitAllPeers(transfer)
         .thenCompose(_ -> port.sendSelectedPoints(transfer))

@@ -11,10 +11,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Runs a {@code resharding_stream_records} transfer: one replica streams the points that leave its
- * shard to their new shards. The resharding spawns one per source shard and pass, and handles
- * failures itself. The transfer has no catalog entry, because the resharding's committed stage is
- * enough to resume it.
+ * Runs a {@code resharding_stream_records} transfer, in which one replica sends migrating points to
+ * their new shards. Resharding starts one such actor per source shard for each migration pass, and
+ * handles its failures. The transfer has no catalog entry, because it can be resumed from the
+ * resharding's committed stage.
  */
 public final class ReshardingStreamRecordsActor extends TransferActor {
   private final CompletableFuture<Void> result = new CompletableFuture<>();

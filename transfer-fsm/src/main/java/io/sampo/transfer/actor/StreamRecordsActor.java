@@ -3,7 +3,7 @@ package io.sampo.transfer.actor;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.transfer.model.Transfer;
 import io.sampo.transfer.model.TransferStage;
-import io.sampo.transfer.port.TransferPort;
+import io.sampo.transfer.port.ShardTransferClusterClient;
 
 /**
  * Runs a {@code stream_records} transfer: the target is emptied and copies the source's points page
@@ -11,7 +11,7 @@ import io.sampo.transfer.port.TransferPort;
  * copied.
  */
 final class StreamRecordsActor extends ReplicaTransferActor {
-  StreamRecordsActor(Transfer transfer, ReplicaState targetState, TransferPort port) {
+  StreamRecordsActor(Transfer transfer, ReplicaState targetState, ShardTransferClusterClient port) {
     super(transfer, targetState, port);
     stage(TransferStage.PREPARING, this::prepare);
     stage(TransferStage.COPYING, () -> port.copyPoints(transfer));

@@ -1,8 +1,8 @@
 package io.sampo.transfer.actor;
 
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import io.sampo.transfer.core.RetryPolicy;
-import io.sampo.transfer.core.TransferMachine;
+import io.sampo.transfer.core.TransferStateMachine;
 import io.sampo.transfer.model.StepResult;
 import io.sampo.transfer.model.TransferDecision;
 import io.sampo.transfer.model.TransferMethod;
@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Base class of the actors that run one transfer each. A subclass defines the step of each stage;
- * this class runs one step at a time and carries out the decisions of {@link TransferMachine}. An
- * instance runs only once.
+ * this class runs one step at a time and carries out the decisions of {@link TransferStateMachine}.
+ * An instance runs only once.
  */
 public abstract sealed class TransferActor
     permits ReplicaTransferActor, ReshardingStreamRecordsActor {
@@ -48,7 +48,10 @@ public abstract sealed class TransferActor
 
   private record Stop() implements Command {}
 
-  /** The actor's mailbox: Pekko's in a node, a virtual-time queue in a simulation. */
+  /**
+   * The transfer actor's mailbox. Production uses Pekko's mailbox, and simulations use a queue with
+   * virtual time.
+   */
   public interface Mailbox {
     /** Enqueues a message. Thread-safe. */
     void tell(Command command);
@@ -155,12 +158,14 @@ public abstract sealed class TransferActor
                     error == null
                         ? new StepEnded(state, result, Optional.empty())
                         : new StepEnded(
-                            state, StepResult.FAILED, Optional.of(Failures.cause(error)))));
+                            state,
+                            StepResult.FAILED,
+                            Optional.of(FutureExceptionUnwrapper.cause(error)))));
   }
 
   private void onStepEnded(StepEnded ended, Mailbox mailbox) {
     var stage = ended.state().stage();
-    var decision = new TransferMachine(method, stages()).decide(ended.state(), ended.result());
+    var decision = new TransferStateMachine(method, stages()).decide(ended.state(), ended.result());
     switch (decision) {
       case TransferDecision.Run(var next) -> {
         if (next.stage() != stage) {
@@ -178,10 +183,16 @@ public abstract sealed class TransferActor
     }
   }
 
-  /** Stops the actor. If an error left the transfer in the catalog, the coordinator respawns it. */
+  /**
+   * Stops the actor. If the transfer is still listed in the catalog because of an error, the
+   * coordinator starts a new actor for it.
+   */
   private void stop(@Nullable Throwable error, Mailbox mailbox) {
     if (error != null) {
-      log.warn("Cannot commit the end of {}: {}", description, message(Failures.cause(error)));
+      log.warn(
+          "Cannot commit the end of {}: {}",
+          description,
+          message(FutureExceptionUnwrapper.cause(error)));
     }
     mailbox.tell(new Stop());
   }

@@ -1,4 +1,7 @@
-/** One actor per transfer method, all on one state machine. Must not know the peer protocol. */
+/**
+ * The actors that run shard transfers. Each transfer method has its own actor, and all share one
+ * state machine. Must not depend on the peer protocol.
+ */
 @NullMarked
 package io.sampo.transfer.actor;
 

@@ -6,7 +6,7 @@ import java.time.Duration;
 
 /**
  * The retry policy of all transfers: a failed step is repeated after {@link #DELAY} until it has
- * used its attempts. Only {@link TransferMachine} retries; actors and ports do not.
+ * used its attempts. Only {@link TransferStateMachine} retries; actors and ports do not.
  */
 public final class RetryPolicy {
   /** Delay before a failed step is repeated. */

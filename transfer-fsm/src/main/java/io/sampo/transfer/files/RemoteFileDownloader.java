@@ -1,8 +1,8 @@
 package io.sampo.transfer.files;
 
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.storage.engine.ShardDownload.Chunk;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
+import io.sampo.storage.engine.ShardSnapshotReceiver.Chunk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.ResumableDownload;
 import io.sampo.storage.model.PeerId;
@@ -13,14 +13,15 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /** Downloads files from other peers' replicas, within the transfer rate limit. Thread-safe. */
-public record RemoteFileDownloader(FileClient line, TransferRateLimiter throttle) {
+public record RemoteFileDownloader(ReplicaFileClient line, TransferRateLimiter throttle) {
 
   private static final Duration FREEZE_TIMEOUT = Duration.ofSeconds(30);
 
   /**
    * Pins a point-in-time copy of a remote replica's files until {@link #release} is called.
    *
-   * @param hold a unique id for the copy, at least {@code ReplicaCheckpointStore.FIRST_HOLD}
+   * @param hold a unique id for the copy, at least {@code
+   *     ReplicaFileSnapshotStore.FIRST_NON_TRANSFER_ID}
    * @return the manifest of the pinned files
    */
   public CompletionStage<byte[]> freeze(PeerId peer, ReplicaId replica, long hold) {
@@ -39,7 +40,7 @@ public record RemoteFileDownloader(FileClient line, TransferRateLimiter throttle
       LocalDisk.INSTANCE.create(to).close();
       return;
     }
-    var window = new ChunkRequestWindow(this, from, hold);
+    var window = new InFlightChunkRequests(this, from, hold);
     var chunks = Chunk.of(file.path(), 0, length).iterator();
     try (var received = ResumableDownload.open(LocalDisk.INSTANCE, to, file.extent())) {
       while (received.lengthBytes() < length) {

@@ -2,8 +2,8 @@ package io.sampo.transfer.files;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.PerKeyTaskQueue;
-import io.sampo.storage.engine.ShardDownload;
-import io.sampo.storage.engine.ShardDownload.Chunk;
+import io.sampo.storage.engine.ShardSnapshotReceiver;
+import io.sampo.storage.engine.ShardSnapshotReceiver.Chunk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
@@ -43,8 +43,8 @@ public final class ReplicaFileCopier {
 
   private static final Duration YIELD_DELAY = Duration.ofMillis(50);
 
-  private final FileClient client;
-  private final LocalReplicaFiles files;
+  private final ReplicaFileClient client;
+  private final LocalReplicaFileStore files;
   private final TransferRateLimiter throttle;
   private final LongSupplier nanoTime;
   private final Executor executor;
@@ -52,21 +52,21 @@ public final class ReplicaFileCopier {
   private final Map<ReplicaId, ReportedProgress> reported = new ConcurrentHashMap<>();
   private final PerKeyTaskQueue<ReplicaId> taskQueue = new PerKeyTaskQueue<>();
 
-  private record ReportedProgress(long transfer, FileProgress progress) {}
+  private record ReportedProgress(long transfer, FileTransferProgress progress) {}
 
   /** The phase of a running copy: downloading or installing. */
   private sealed interface Progress {
     long transfer();
   }
 
-  private record Downloading(long transfer, ShardDownload shard) implements Progress {}
+  private record Downloading(long transfer, ShardSnapshotReceiver shard) implements Progress {}
 
   private record Installing(long transfer, CompletableFuture<Void> adopted) implements Progress {}
 
   /** Creates the service; {@code executor} runs tasks that block on other peers and the disk. */
   public ReplicaFileCopier(
-      FileClient client,
-      LocalReplicaFiles files,
+      ReplicaFileClient client,
+      LocalReplicaFileStore files,
       TransferRateLimiter throttle,
       LongSupplier nanoTime,
       Executor executor) {
@@ -98,17 +98,17 @@ public final class ReplicaFileCopier {
   }
 
   /** Returns the progress of the copy to a replica, or empty if none is running. */
-  public Optional<FileProgress> progress(ReplicaId id) {
+  public Optional<FileTransferProgress> progress(ReplicaId id) {
     return Optional.ofNullable(reported.get(id)).map(ReportedProgress::progress);
   }
 
-  private void report(ReplicaId id, long transfer, UnaryOperator<FileProgress> change) {
+  private void report(ReplicaId id, long transfer, UnaryOperator<FileTransferProgress> change) {
     reported.compute(
         id,
         (_, before) -> {
           var said =
               before == null || before.transfer() != transfer
-                  ? FileProgress.NONE
+                  ? FileTransferProgress.NONE
                   : before.progress();
           return new ReportedProgress(transfer, change.apply(said));
         });
@@ -189,7 +189,7 @@ public final class ReplicaFileCopier {
       }
       progress.remove(id);
       var manifest = join(client.freeze(source, id, transfer, FREEZE_TIMEOUT));
-      var shard = ShardDownload.open(incoming(), manifest, folder());
+      var shard = ShardSnapshotReceiver.open(incoming(), manifest, folder());
       var begun = new Downloading(transfer, shard);
       progress.put(id, begun);
       requireSpace(shard.missingBytes());
@@ -225,16 +225,16 @@ public final class ReplicaFileCopier {
       return bytes;
     }
 
-    private void tell(ShardDownload shard) {
+    private void tell(ShardSnapshotReceiver shard) {
       ReplicaFileCopier.this.report(
           id, transfer, said -> said.at(shard.receivedBytes(), shard.totalBytes()));
     }
 
     /** Downloads chunks until the step's deadline, and returns true if the download is complete. */
-    private boolean receive(ShardDownload shard) {
+    private boolean receive(ShardSnapshotReceiver shard) {
       var chunks = shard.chunks();
       var window =
-          new ChunkRequestWindow(new RemoteFileDownloader(client, throttle), source, transfer);
+          new InFlightChunkRequests(new RemoteFileDownloader(client, throttle), source, transfer);
       while (true) {
         while (window.isEmpty() && chunks.hasNext() && throttle.mustYield(transfer) && !isLate()) {
           LockSupport.parkNanos(YIELD_DELAY.toNanos());
@@ -259,7 +259,7 @@ public final class ReplicaFileCopier {
       return nanoTime.getAsLong() - untilNanos >= 0;
     }
 
-    private void add(ShardDownload shard, Chunk chunk, ByteBuffer content) {
+    private void add(ShardSnapshotReceiver shard, Chunk chunk, ByteBuffer content) {
       try {
         shard.add(chunk, content);
       } catch (StorageException e) {
@@ -271,7 +271,7 @@ public final class ReplicaFileCopier {
       }
     }
 
-    private Installing adopt(ShardDownload shard) {
+    private Installing adopt(ShardSnapshotReceiver shard) {
       progress.remove(id); // a failed installation restarts the copy
       // Validate asynchronously: reading the whole shard may exceed the time limit of one step.
       var adopted =

@@ -23,7 +23,7 @@ public final class TransferRateLimiter {
   /** Ids of the transfers that are downloading. Older transfers have lower ids. */
   private final NavigableSet<Long> downloading = new ConcurrentSkipListSet<>();
 
-  /** The {@code nanoTime} until which the bandwidth is already reserved. */
+  /** The earliest {@code nanoTime} at which the rate limit allows more bytes to be transferred. */
   private long freeNanos;
 
   /** Creates a rate limiter; a limit of 0 disables it. */
@@ -38,7 +38,10 @@ public final class TransferRateLimiter {
     return freeNanos - nanoTime.getAsLong() <= 0;
   }
 
-  /** Runs {@code work} while {@code transfer} has priority over newer transfers. */
+  /**
+   * Runs {@code work}. While it runs, {@code transfer} has priority for bandwidth over newer
+   * transfers.
+   */
   boolean during(long transfer, BooleanSupplier work) {
     downloading.add(transfer);
     try {
@@ -48,7 +51,10 @@ public final class TransferRateLimiter {
     }
   }
 
-  /** Returns true if older transfers are using the whole rate. */
+  /**
+   * Returns true if this transfer must wait, because older transfers are using all the allowed
+   * bandwidth.
+   */
   boolean mustYield(long transfer) {
     return downloading.lower(transfer) != null && !isFree();
   }

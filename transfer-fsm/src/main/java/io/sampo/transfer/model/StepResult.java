@@ -4,7 +4,7 @@ package io.sampo.transfer.model;
 public enum StepResult {
   /** The stage is complete. */
   DONE,
-  /** The step succeeded, and the stage needs another one. */
+  /** The step succeeded, but the stage has more work and needs another step. */
   MORE,
   /** The source's WAL does not retain all operations that the target lacks. */
   WAL_TRUNCATED,

@@ -8,9 +8,15 @@ public enum TransferStage {
   COPYING("copying data"),
   /** The target applies the operations that it lacks from the source's WAL. */
   REPLAYING_WAL("replaying the WAL"),
-  /** The catalog commits the replica state that changes where new writes are routed. */
+  /**
+   * The target replica's new state is committed to the catalog, which changes how peers route new
+   * writes.
+   */
   SWITCHING_WRITES("switching writes"),
-  /** The target receives the writes that began before all peers routed writes to it. */
+  /**
+   * The target catches up on the writes that it missed before all peers started sending writes to
+   * it.
+   */
   CATCHING_UP("catching up"),
   /** The catalog commits the target as Active and removes the transfer. */
   FINISHING("finishing");

@@ -6,7 +6,7 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ReplicatedPoint;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -57,7 +57,8 @@ public final class FilteredPointSender {
     var alive = new HashSet<PointId>();
     points.stream().filter(point -> point.stamps().alive()).forEach(one -> alive.add(one.id()));
     return feed.read(
-            source, new ShardRead.MatchingIds(filter.and(Filter.must(new Condition.HasId(alive)))))
+            source,
+            new ShardReadRequest.MatchingIds(filter.and(Filter.must(new Condition.HasId(alive)))))
         .thenApply(Set::copyOf)
         .thenCompose(
             matching -> {

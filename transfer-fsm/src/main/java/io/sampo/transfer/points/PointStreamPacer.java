@@ -2,7 +2,7 @@ package io.sampo.transfer.points;
 
 import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.ReplicatedPoint;
-import io.sampo.storage.shard.HeapSizes;
+import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import io.sampo.transfer.files.TransferRateLimiter;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +24,9 @@ public final class PointStreamPacer {
   /** Charges a page to the limit, by the approximate size of its vectors and payloads. */
   void sent(List<ReplicatedPoint> page) {
     long bytes =
-        page.stream().mapToLong(point -> HeapSizes.of(point.payload(), point.vectors())).sum();
+        page.stream()
+            .mapToLong(point -> ResultHeapSizeEstimator.of(point.payload(), point.vectors()))
+            .sum();
     resumeNanos = scheduler.nanoTime() + limiter.reserve(bytes);
   }
 

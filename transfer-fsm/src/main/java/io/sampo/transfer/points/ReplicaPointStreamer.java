@@ -12,7 +12,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -34,12 +34,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaPointStreamer {
   /**
-   * Points per page. A typical page stays under half a G1 region of a small heap; larger arrays
-   * trigger garbage collections.
+   * The number of points per page. A typical page then takes less than half a G1 region, even on a
+   * small heap. Larger arrays are humongous allocations, which trigger garbage collections.
    */
   private static final int PAGE = 250;
 
-  /** Caps the page size, which grows with the number of target shards up to this many shards. */
+  /**
+   * Limits the page size. A page holds one portion of points per target shard, but at most this
+   * many portions.
+   */
   private static final int MAX_PARTS = 4;
 
   /**
@@ -75,8 +78,7 @@ public final class ReplicaPointStreamer {
   /**
    * The position of a stream.
    *
-   * @param logged the WAL position at which the scan began, or up to which the WAL has been
-   *     followed
+   * @param logged the WAL position after which changes still have to be sent
    * @param after the last acknowledged point; {@code null} if there is none
    * @param isCopied whether the scan of all points is complete
    */
@@ -132,7 +134,7 @@ public final class ReplicaPointStreamer {
   }
 
   /** Reads from a local replica. Fails unless the replica is open and active. */
-  public <A> CompletionStage<A> read(ReplicaId source, ShardRead.SingleThreaded<A> request) {
+  public <A> CompletionStage<A> read(ReplicaId source, ShardReadRequest.SingleThreaded<A> request) {
     return CompletableFuture.supplyAsync(
         () -> open(source).data().readSync(request, Deadline.in("Transfer", READ_TIMEOUT)), reads);
   }
@@ -202,7 +204,9 @@ public final class ReplicaPointStreamer {
       if (isLate()) {
         return taken(begun, 0).thenApply(_ -> false);
       }
-      return read(id, new ShardRead.ReadPointStates(after, parts == 1 ? PAGE : parts * PART, among))
+      return read(
+              id,
+              new ShardReadRequest.ReadPointStates(after, parts == 1 ? PAGE : parts * PART, among))
           .thenCompose(
               page -> {
                 if (page.isEmpty()) {
@@ -219,8 +223,8 @@ public final class ReplicaPointStreamer {
     }
 
     /**
-     * Completes when at most {@code left} pages are in flight. The position advances only over
-     * acknowledged pages, in order.
+     * Waits until at most {@code left} pages are unacknowledged. Advances the stream's resume
+     * position past each acknowledged page, in the order of sending.
      */
     private CompletionStage<Void> taken(Progress begun, int left) {
       if (inFlight.size() <= left) {
@@ -261,7 +265,7 @@ public final class ReplicaPointStreamer {
     private CompletionStage<Boolean> follow(Progress before, WalDelta.Operations portion) {
       var touched =
           portion.operations().stream()
-              .flatMap(taken -> UpdatedPointIds.of(taken.update()).stream())
+              .flatMap(taken -> UpdatedPointIdExtractor.of(taken.update()).stream())
               .distinct()
               .gather(Gatherers.windowFixed(PAGE))
               .toList();
@@ -281,7 +285,7 @@ public final class ReplicaPointStreamer {
       var chosen = Filter.must(new Condition.HasId(new HashSet<>(ids)));
       return read(
               id,
-              new ShardRead.ReadPointStates(
+              new ShardReadRequest.ReadPointStates(
                   null, PAGE, among.equals(Filter.ALL) ? chosen : chosen.and(among)))
           .thenCompose(
               states ->

@@ -1,4 +1,7 @@
-/** Streams a local replica's points to other shards. Must not know the catalog or peer protocol. */
+/**
+ * Streams a local replica's points to other shards. Must not depend on the catalog or peer
+ * protocol.
+ */
 @NullMarked
 package io.sampo.transfer.points;
 

@@ -1,4 +1,6 @@
-/** The peer and catalog operations that a transfer needs. Must not know their implementation. */
+/**
+ * The peer and catalog operations that a transfer needs. Must not depend on their implementation.
+ */
 @NullMarked
 package io.sampo.transfer.port;
 

@@ -9,7 +9,7 @@ import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.model.StepResult;
 import io.sampo.transfer.model.Transfer;
 import io.sampo.transfer.model.TransferMethod;
-import io.sampo.transfer.port.TransferPort;
+import io.sampo.transfer.port.ShardTransferClusterClient;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,11 +37,11 @@ class TransferActorsTest {
 
   private final List<String> calls = new ArrayList<>();
   private final Map<String, Queue<Object>> script = new HashMap<>();
-  private final TransferPort port =
-      (TransferPort)
+  private final ShardTransferClusterClient port =
+      (ShardTransferClusterClient)
           Proxy.newProxyInstance(
               getClass().getClassLoader(),
-              new Class<?>[] {TransferPort.class},
+              new Class<?>[] {ShardTransferClusterClient.class},
               (_, method, arguments) -> {
                 if (method.getName().equals("activePeers")) {
                   return List.of(SOURCE, new PeerId(5));

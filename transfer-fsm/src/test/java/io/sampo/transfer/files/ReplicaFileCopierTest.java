@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.engine.SegmentedShard;
-import io.sampo.storage.engine.ShardDownload.Chunk;
 import io.sampo.storage.engine.ShardSnapshotInstaller;
+import io.sampo.storage.engine.ShardSnapshotReceiver.Chunk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Payload;
@@ -29,7 +29,7 @@ import io.sampo.storage.schema.WalConfig;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardEngine;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -136,7 +136,7 @@ class ReplicaFileCopierTest {
   private static Digest sum(ShardEngine shard) {
     return shard
         .view()
-        .readSync(new ShardRead.ComputeDigest(), Deadline.in("test", Duration.ofDays(1)));
+        .readSync(new ShardReadRequest.ComputeDigest(), Deadline.in("test", Duration.ofDays(1)));
   }
 
   private void assertSame() {
@@ -161,7 +161,7 @@ class ReplicaFileCopierTest {
     assertThat(come.lastFailure()).contains("the link is broken");
     assertThat(take(5)).isTrue();
     assertThat(takeOver.progress(SHARD))
-        .contains(new FileProgress(come.ofBytes(), come.ofBytes(), 1, come.lastFailure()));
+        .contains(new FileTransferProgress(come.ofBytes(), come.ofBytes(), 1, come.lastFailure()));
     assertThat(link.sentAgain()).isLessThan(10); // downloaded before the link broke
     assertSame();
   }
@@ -251,7 +251,7 @@ class ReplicaFileCopierTest {
   }
 
   /** A link to the source that a test can break. */
-  private final class Link implements FileClient {
+  private final class Link implements ReplicaFileClient {
     final List<Chunk> sent = new ArrayList<>();
     Optional<ShardSnapshotFiles> frozen = Optional.empty();
     int breakAfter = Integer.MAX_VALUE;
@@ -275,7 +275,7 @@ class ReplicaFileCopierTest {
     }
 
     @Override
-    public CompletionStage<Optional<FileProgress>> progress(
+    public CompletionStage<Optional<FileTransferProgress>> progress(
         PeerId peer, ReplicaId replica, Duration limit) {
       throw new IllegalStateException("not asked for");
     }
@@ -306,7 +306,7 @@ class ReplicaFileCopierTest {
   }
 
   /** The local peer's only replica, which is closed. */
-  private final class Replicas implements LocalReplicaFiles {
+  private final class Replicas implements LocalReplicaFileStore {
     boolean complete;
     Set<ReplicaId> dead = Set.of();
     long free = Long.MAX_VALUE;

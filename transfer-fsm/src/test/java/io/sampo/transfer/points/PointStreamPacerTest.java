@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.PointStamps;
+import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.transfer.files.TransferRateLimiter;
@@ -25,7 +25,7 @@ class PointStreamPacerTest {
       List.of(
           new ReplicatedPoint(
               PointId.num(1),
-              PointStamps.UNKNOWN,
+              PointWriteTimestamps.UNKNOWN,
               Payload.EMPTY,
               Map.of("", new VectorValue.Dense(new float[250_000]))));
 

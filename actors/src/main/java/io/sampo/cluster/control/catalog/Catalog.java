@@ -1,6 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
-import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.port.Scheduler;
 import java.time.Duration;
 import java.util.List;
@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * This peer's copy of the catalog. It is available immediately at startup and includes every change
- * acknowledged to this peer's callers. Any thread may read; a single thread publishes committed
- * states.
+ * This peer's copy of the catalog, the cluster's metadata about collections, aliases and replicas.
+ * It is available immediately at startup. A change made through this peer is visible here before it
+ * is acknowledged. Any thread may read; a single thread publishes committed states.
  */
 public final class Catalog {
   private final List<Consumer<CatalogState>> listeners = new CopyOnWriteArrayList<>();
@@ -25,7 +25,7 @@ public final class Catalog {
   private volatile CatalogState state;
 
   public Catalog(CatalogState state) {
-    this(state, SystemScheduler.INSTANCE);
+    this(state, SystemClockScheduler.INSTANCE);
   }
 
   /** Creates a catalog with a custom scheduler, for simulations. */
@@ -45,7 +45,10 @@ public final class Catalog {
     listeners.add(listener);
   }
 
-  /** Registers a listener for the states in which a collection was created, changed or deleted. */
+  /**
+   * Registers a listener that receives the new catalog state whenever a collection is created,
+   * changed or deleted.
+   */
   public void listenToCollections(Consumer<CatalogState> listener) {
     collectionListeners.add(listener);
   }

@@ -70,10 +70,10 @@ public final class CatalogCodec {
   }
 
   /**
-   * Returns a factory that can read everything it writes. Jackson's defaults limit the length of
-   * names and strings, fail on names with colliding hashes, and use a byte parser that rejects an
-   * escaped surrogate pair in a name. Disabling name canonicalization selects the character parser
-   * instead.
+   * Returns a JSON factory that can parse all of its own output. Jackson's default factory cannot:
+   * it limits the length of names and strings, fails on names with colliding hashes, and rejects
+   * escaped surrogate pairs in names. Disabling name canonicalization avoids the last problem by
+   * selecting Jackson's character-based parser.
    */
   private static JsonFactory factory() {
     return JsonFactory.builder()
@@ -161,7 +161,10 @@ public final class CatalogCodec {
         new NamedType(CatalogCommand.SetKey.class, "set_key"));
   }
 
-  /** Serializes a value as the given type. Sealed types include their {@code kind}. */
+  /**
+   * Serializes a value to JSON as the given type. For a sealed type, the JSON includes a {@code
+   * kind} field that names the subtype.
+   */
   public static byte[] write(Object value, Class<?> as) {
     try {
       return JSON.writerFor(as).writeValueAsBytes(value);

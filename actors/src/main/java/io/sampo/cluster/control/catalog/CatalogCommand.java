@@ -105,7 +105,11 @@ public sealed interface CatalogCommand {
    * @param policy {@code null} means the default, which older coordinators always use
    */
   record RecoverReplica(
-      UUID collection, ShardId shard, PeerId from, PeerId to, @Nullable TransferPolicy policy)
+      UUID collection,
+      ShardId shard,
+      PeerId from,
+      PeerId to,
+      @Nullable ShardTransferSettings policy)
       implements CatalogCommand {}
 
   /**
@@ -126,7 +130,10 @@ public sealed interface CatalogCommand {
   /** Completes a transfer and makes its target Active. */
   record FinishTransfer(UUID collection, long number) implements CatalogCommand {}
 
-  /** Aborts a transfer. Its target becomes Dead, or is removed if the transfer was a move. */
+  /**
+   * Aborts a transfer. The target replica is removed if the transfer was a shard move, and is
+   * marked Dead otherwise.
+   */
   record AbortTransfer(UUID collection, long number, String why) implements CatalogCommand {}
 
   /** Restarts a transfer between the same replicas with another method. */

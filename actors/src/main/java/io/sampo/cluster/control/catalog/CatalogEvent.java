@@ -25,7 +25,6 @@ public sealed interface CatalogEvent {
   record IndexCreated(long index, String collection, String field, FieldSchema schema)
       implements CatalogEvent {}
 
-  /** A payload index was dropped. */
   record IndexDropped(long index, String collection, String field) implements CatalogEvent {}
 
   /** A shard key was created; {@code shards} holds the replica states by shard and peer. */
@@ -42,21 +41,25 @@ public sealed interface CatalogEvent {
   /** An alias was created or pointed at another collection. */
   record AliasSet(long index, String alias, String collection) implements CatalogEvent {}
 
-  /** An alias was deleted. */
   record AliasRemoved(long index, String alias) implements CatalogEvent {}
 
-  /** A replica's state changed. */
   record ReplicaStateSet(long index, String collection, int shard, long peer, ReplicaState state)
       implements CatalogEvent {}
 
-  /** A transfer started, and its target entered the initial state of the transfer method. */
+  /** A transfer started. Its target replica entered the state that the transfer method requires. */
   record TransferStarted(long index, String collection, TransferEntry transfer)
       implements CatalogEvent {}
 
-  /** A transfer finished and its target became Active. The source of a move was removed. */
+  /**
+   * A transfer finished, and its target replica became Active. If the transfer was a shard move,
+   * the source replica was removed.
+   */
   record TransferFinished(long index, String collection, long number) implements CatalogEvent {}
 
-  /** A transfer was aborted and its target became Dead. The target of a move was removed. */
+  /**
+   * A transfer was aborted. The target replica was removed if the transfer was a shard move, and
+   * was marked Dead otherwise.
+   */
   record TransferAborted(long index, String collection, long number) implements CatalogEvent {}
 
   /** Resharding started; {@code replicas} holds the new shard's replica states by peer. */
@@ -87,9 +90,7 @@ public sealed interface CatalogEvent {
   /** A peer was removed from the cluster with its replicas. */
   record PeerRemoved(long index, long peer) implements CatalogEvent {}
 
-  /** A cluster metadata key was set. */
   record KeySet(long index, String key, String json) implements CatalogEvent {}
 
-  /** A cluster metadata key was removed. */
   record KeyRemoved(long index, String key) implements CatalogEvent {}
 }

@@ -40,19 +40,19 @@ final class CatalogJacksonModule extends SimpleModule {
 
   CatalogJacksonModule() {
     super("sampo-values");
-    setMixInAnnotation(FieldSchema.TextParams.class, OptionalFieldsMixin.class);
-    setMixInAnnotation(FieldSchema.Params.class, OptionalFieldsMixin.class);
-    setMixInAnnotation(TransferEntry.class, OptionalFieldsMixin.class);
-    setMixInAnnotation(CatalogCommand.RecoverReplica.class, OptionalFieldsMixin.class);
-    setMixInAnnotation(CatalogCommand.StartResharding.class, OptionalFieldsMixin.class);
-    setMixInAnnotation(ReshardingEntry.class, OptionalFieldsMixin.class);
-    setMixInAnnotation(CollectionEntry.class, OptionalFieldsMixin.class);
-    setMixInAnnotation(CollectionParams.class, OptionalFieldsMixin.class);
-    setMixInAnnotation(CollectionDiff.ParamsDiff.class, OptionalFieldsMixin.class);
-    setMixInAnnotation(CollectionConfig.class, OptionalFieldsMixin.class);
-    setMixInAnnotation(CollectionDiff.class, OptionalFieldsMixin.class);
-    setMixInAnnotation(HnswConfig.class, OptionalFieldsMixin.class);
-    setMixInAnnotation(StrictModeConfig.class, OptionalFieldsMixin.class);
+    setMixInAnnotation(FieldSchema.TextParams.class, OmitUnsetCatalogFieldsMixin.class);
+    setMixInAnnotation(FieldSchema.Params.class, OmitUnsetCatalogFieldsMixin.class);
+    setMixInAnnotation(TransferEntry.class, OmitUnsetCatalogFieldsMixin.class);
+    setMixInAnnotation(CatalogCommand.RecoverReplica.class, OmitUnsetCatalogFieldsMixin.class);
+    setMixInAnnotation(CatalogCommand.StartResharding.class, OmitUnsetCatalogFieldsMixin.class);
+    setMixInAnnotation(ReshardingEntry.class, OmitUnsetCatalogFieldsMixin.class);
+    setMixInAnnotation(CollectionEntry.class, OmitUnsetCatalogFieldsMixin.class);
+    setMixInAnnotation(CollectionParams.class, OmitUnsetCatalogFieldsMixin.class);
+    setMixInAnnotation(CollectionDiff.ParamsDiff.class, OmitUnsetCatalogFieldsMixin.class);
+    setMixInAnnotation(CollectionConfig.class, OmitUnsetCatalogFieldsMixin.class);
+    setMixInAnnotation(CollectionDiff.class, OmitUnsetCatalogFieldsMixin.class);
+    setMixInAnnotation(HnswConfig.class, OmitUnsetCatalogFieldsMixin.class);
+    setMixInAnnotation(StrictModeConfig.class, OmitUnsetCatalogFieldsMixin.class);
     codec(
         PeerId.class,
         (peer, json) -> json.writeNumber(peer.value()),
@@ -76,8 +76,8 @@ final class CatalogJacksonModule extends SimpleModule {
     codec(ShardKey.class, CatalogJacksonModule::writeKey, CatalogJacksonModule::readKey);
     codec(
         Rejection.class,
-        (rejection, json) -> json.writePOJO(WireError.of(rejection)),
-        json -> json.readValueAs(WireError.class).rejection());
+        (rejection, json) -> json.writePOJO(SerializedRejection.of(rejection)),
+        json -> json.readValueAs(SerializedRejection.class).rejection());
   }
 
   private static void writeKey(ShardKey key, JsonGenerator json) throws IOException {

@@ -37,7 +37,6 @@ public record CatalogState(
     return Optional.ofNullable(collections.get(aliases.getOrDefault(nameOrAlias, nameOrAlias)));
   }
 
-  /** Looks up a collection by id. */
   public Optional<CollectionEntry> collection(UUID uuid) {
     return collections.values().stream().filter(entry -> entry.uuid().equals(uuid)).findFirst();
   }

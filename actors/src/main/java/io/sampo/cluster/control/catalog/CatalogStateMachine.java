@@ -65,19 +65,19 @@ public final class CatalogStateMachine {
    *
    * @param maxCollections the limit on the number of collections
    */
-  public static CatalogDecision decide(
+  public static CatalogCommandDecision decide(
       CatalogState state, CatalogCommand command, long maxCollections) {
     var decision = follow(state, command, maxCollections);
-    var illegal = ReplicaTransitionCheck.illegal(state, decision.events());
+    var illegal = ReplicaStateTransitionValidator.illegal(state, decision.events());
     if (illegal.isEmpty()) {
       return decision;
     }
     assert false : illegal.get();
     LOG.error("Rejected a {} command: {}", command.getClass().getSimpleName(), illegal.get());
-    return CatalogDecision.reject(new Rejection.Internal(illegal.get()));
+    return CatalogCommandDecision.reject(new Rejection.Internal(illegal.get()));
   }
 
-  private static CatalogDecision follow(
+  private static CatalogCommandDecision follow(
       CatalogState state, CatalogCommand command, long maxCollections) {
     long next = state.index() + 1;
     return switch (command) {
@@ -85,8 +85,8 @@ public final class CatalogStateMachine {
       case UpdateCollection(var name, var diff) ->
           reconfigure(state, name, entry -> ConfigChangeResult.merge(entry.config(), diff));
       case DeleteCollection(var name) when state.collections().containsKey(name) ->
-          CatalogDecision.accept(true, new CollectionDeleted(next, name));
-      case DeleteCollection _ -> CatalogDecision.accept(false);
+          CatalogCommandDecision.accept(true, new CollectionDeleted(next, name));
+      case DeleteCollection _ -> CatalogCommandDecision.accept(false);
       case ChangeAliases change -> aliases(state, change);
       case CreateIndex(var name, var field, var schema) ->
           state
@@ -94,20 +94,20 @@ public final class CatalogStateMachine {
               .map(
                   entry ->
                       schema.equals(entry.indexes().get(field.text()))
-                          ? CatalogDecision.accept(false)
-                          : CatalogDecision.accept(
+                          ? CatalogCommandDecision.accept(false)
+                          : CatalogCommandDecision.accept(
                               true, new IndexCreated(next, entry.name(), field.text(), schema)))
-              .orElseGet(() -> CatalogDecision.reject(Rejection.NotFound.collection(name)));
+              .orElseGet(() -> CatalogCommandDecision.reject(Rejection.NotFound.collection(name)));
       case DropIndex(var name, var field) ->
           state
               .resolve(name)
               .map(
                   entry ->
                       entry.indexes().containsKey(field.text())
-                          ? CatalogDecision.accept(
+                          ? CatalogCommandDecision.accept(
                               true, new IndexDropped(next, entry.name(), field.text()))
-                          : CatalogDecision.accept(false))
-              .orElseGet(() -> CatalogDecision.reject(Rejection.NotFound.collection(name)));
+                          : CatalogCommandDecision.accept(false))
+              .orElseGet(() -> CatalogCommandDecision.reject(Rejection.NotFound.collection(name)));
       case CreateVector(var name, var vectorName, var vector) ->
           reconfigure(
               state,
@@ -135,37 +135,37 @@ public final class CatalogStateMachine {
       case DropReplica drop -> ReplicaCommandRules.drop(state, drop);
       case RemovePeer(var peer, var force) -> removePeer(state, peer, force);
       case SetKey(var key, var json) when json != null ->
-          CatalogDecision.accept(true, new KeySet(next, key, json));
+          CatalogCommandDecision.accept(true, new KeySet(next, key, json));
       case SetKey(var key, _) when state.keys().containsKey(key) ->
-          CatalogDecision.accept(true, new KeyRemoved(next, key));
-      case SetKey _ -> CatalogDecision.accept(true);
+          CatalogCommandDecision.accept(true, new KeyRemoved(next, key));
+      case SetKey _ -> CatalogCommandDecision.accept(true);
     };
   }
 
-  private static CatalogDecision removePeer(CatalogState state, PeerId peer, boolean force) {
+  private static CatalogCommandDecision removePeer(CatalogState state, PeerId peer, boolean force) {
     boolean holds = state.collections().values().stream().anyMatch(c -> c.isOn(peer.value()));
     return holds && !force
-        ? CatalogDecision.reject(
+        ? CatalogCommandDecision.reject(
             new Rejection.BadRequest("Cannot remove peer " + peer + " as there are shards on it"))
-        : CatalogDecision.accept(true, new PeerRemoved(state.index() + 1, peer.value()));
+        : CatalogCommandDecision.accept(true, new PeerRemoved(state.index() + 1, peer.value()));
   }
 
-  private static CatalogDecision create(
+  private static CatalogCommandDecision create(
       CatalogState state, CreateCollection create, long maxCollections) {
     var name = create.name();
     if (state.collections().containsKey(name)) {
-      return CatalogDecision.reject(
+      return CatalogCommandDecision.reject(
           new Rejection.AlreadyExists("Collection `" + name + "` already exists!"));
     }
     if (state.aliases().containsKey(name)) {
-      return CatalogDecision.reject(
+      return CatalogCommandDecision.reject(
           new Rejection.BadInput(
               "Can't create collection with name "
                   + name
                   + ". Alias with the same name already exists"));
     }
     if (state.collections().size() >= maxCollections) {
-      return CatalogDecision.reject(
+      return CatalogCommandDecision.reject(
           new Rejection.BadRequest(
               "Can't create collection with name "
                   + name
@@ -174,7 +174,7 @@ public final class CatalogStateMachine {
     }
     var invalid = VectorNameValidator.check(create.config().params());
     if (invalid.isPresent()) {
-      return CatalogDecision.reject(invalid.get());
+      return CatalogCommandDecision.reject(invalid.get());
     }
     var shards = new TreeMap<Integer, Map<Long, ReplicaState>>();
     create
@@ -188,31 +188,31 @@ public final class CatalogStateMachine {
     var entry =
         new CollectionEntry(
             name, create.uuid(), create.config(), Map.of(), shards, List.of(), List.of(), 0);
-    return CatalogDecision.accept(true, new CollectionCreated(state.index() + 1, entry));
+    return CatalogCommandDecision.accept(true, new CollectionCreated(state.index() + 1, entry));
   }
 
-  private static CatalogDecision reconfigure(
+  private static CatalogCommandDecision reconfigure(
       CatalogState state, String name, Function<CollectionEntry, ConfigChangeResult> change) {
     return state
         .resolve(name)
         .map(
             entry ->
                 switch (change.apply(entry)) {
-                  case ConfigChangeResult.Rejected(var why) -> CatalogDecision.reject(why);
+                  case ConfigChangeResult.Rejected(var why) -> CatalogCommandDecision.reject(why);
                   case ConfigChangeResult.Changed(var config) -> changed(state, entry, config);
                 })
-        .orElseGet(() -> CatalogDecision.reject(Rejection.NotFound.collection(name)));
+        .orElseGet(() -> CatalogCommandDecision.reject(Rejection.NotFound.collection(name)));
   }
 
-  private static CatalogDecision changed(
+  private static CatalogCommandDecision changed(
       CatalogState state, CollectionEntry entry, CollectionConfig config) {
     return config.equals(entry.config())
-        ? CatalogDecision.accept(true)
-        : CatalogDecision.accept(
+        ? CatalogCommandDecision.accept(true)
+        : CatalogCommandDecision.accept(
             true, new CollectionReconfigured(state.index() + 1, entry.name(), config));
   }
 
-  private static CatalogDecision aliases(CatalogState state, ChangeAliases change) {
+  private static CatalogCommandDecision aliases(CatalogState state, ChangeAliases change) {
     var events = new ArrayList<CatalogEvent>();
     var aliases = new TreeMap<>(state.aliases());
     for (var action : change.actions()) {
@@ -243,10 +243,10 @@ public final class CatalogStateMachine {
         }
       }
       if (rejection.isPresent()) {
-        return new CatalogDecision(events, false, rejection);
+        return new CatalogCommandDecision(events, false, rejection);
       }
     }
-    return new CatalogDecision(events, true, Optional.empty());
+    return new CatalogCommandDecision(events, true, Optional.empty());
   }
 
   private static Optional<Rejection> checkAlias(

@@ -49,7 +49,6 @@ public record CollectionEntry(
     @Nullable ReshardingEntry resharding,
     long ring,
     long lastResharding) {
-  /** Creates an entry that has never been resharded. */
   public CollectionEntry(
       String name,
       UUID uuid,
@@ -94,12 +93,10 @@ public record CollectionEntry(
     return config.params().shardingMethod() == ShardingMethod.CUSTOM;
   }
 
-  /** Looks up a shard key and its shards. */
   public Optional<ShardKeyEntry> key(ShardKey key) {
     return keys.stream().filter(known -> known.key().equals(key)).findFirst();
   }
 
-  /** Returns the shard key of a shard. */
   public Optional<ShardKey> keyOf(ShardId shard) {
     return keys.stream()
         .filter(known -> known.shards().contains(shard.value()))
@@ -300,20 +297,23 @@ public record CollectionEntry(
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Returns true if another peer has an in-sync or Initializing replica of the shard. */
-  public boolean isWholeBeside(PeerId peer, ShardId shard) {
+  /**
+   * Returns true if a peer other than {@code peer} has an in-sync or Initializing replica of the
+   * shard.
+   */
+  public boolean hasInSyncReplicaElsewhere(PeerId peer, ShardId shard) {
     return shards.getOrDefault(shard.value(), Map.of()).entrySet().stream()
         .filter(replica -> replica.getKey() != peer.value())
         .map(Map.Entry::getValue)
-        .anyMatch(state -> state.isUpdateTruth() || state == ReplicaState.INITIALIZING);
+        .anyMatch(state -> state.mayLeadWrites() || state == ReplicaState.INITIALIZING);
   }
 
   /** Returns true if both entries have the same resharding state. */
-  public boolean isDividedLike(CollectionEntry other) {
+  public boolean hasSameReshardingState(CollectionEntry other) {
     return lastResharding == other.lastResharding && Objects.equals(resharding, other.resharding);
   }
 
-  /** Returns true if the peer is the target of a transfer from another replica of the shard. */
+  /** Returns true if {@code peer} is receiving a copy of the shard through a running transfer. */
   public boolean isFilled(ShardId shard, PeerId peer) {
     return transfers.stream()
         .anyMatch(

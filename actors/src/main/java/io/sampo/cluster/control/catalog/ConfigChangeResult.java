@@ -20,12 +20,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The result of applying a change to a collection's configuration. */
 sealed interface ConfigChangeResult {
   /** The resulting configuration, which may equal the old one. */
   record Changed(CollectionConfig config) implements ConfigChangeResult {}
 
-  /** The change was rejected. */
   record Rejected(Rejection why) implements ConfigChangeResult {}
 
   /** Applies a PATCH request: sections are merged field by field, and metadata key by key. */

@@ -6,7 +6,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand.SetReplicaStates;
 import io.sampo.cluster.control.catalog.CatalogCommand.StartTransfer;
 import io.sampo.cluster.control.catalog.CatalogEvent.ReplicaStateSet;
 import io.sampo.cluster.control.catalog.CatalogEvent.TransferAborted;
-import io.sampo.shard.core.ReplicaSetRules;
+import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
@@ -30,10 +30,10 @@ final class ReplicaCommandRules {
    * expected state are skipped. The command is rejected if it would deactivate the only remaining
    * replica from which a shard can be recovered.
    */
-  static CatalogDecision setStates(CatalogState state, SetReplicaStates set) {
+  static CatalogCommandDecision setStates(CatalogState state, SetReplicaStates set) {
     var found = TransferRules.entry(state, set.collection());
     if (found.isEmpty()) {
-      return CatalogDecision.accept(false);
+      return CatalogCommandDecision.accept(false);
     }
     var entry = found.get();
     var events = new ArrayList<CatalogEvent>();
@@ -47,8 +47,9 @@ final class ReplicaCommandRules {
         continue;
       }
       if (!set.to().isActive()
-          && ReplicaSetRules.isLastSource(TransferRules.set(entry, shard), set.peer())) {
-        return CatalogDecision.reject(
+          && ReplicaRoutingAndConsistencyRules.isLastSource(
+              TransferRules.set(entry, shard), set.peer())) {
+        return CatalogCommandDecision.reject(
             new Rejection.BadRequest(
                 "Cannot deactivate the last active replica %s of shard %s"
                     .formatted(set.peer(), shard)));
@@ -68,7 +69,7 @@ final class ReplicaCommandRules {
               set.peer().value(),
               set.to()));
     }
-    return new CatalogDecision(events, !events.isEmpty(), Optional.empty());
+    return new CatalogCommandDecision(events, !events.isEmpty(), Optional.empty());
   }
 
   private static boolean isReplacement(CollectionEntry entry, ShardId shard, PeerId peer) {
@@ -80,13 +81,16 @@ final class ReplicaCommandRules {
                     && !transfer.sync());
   }
 
-  /** Marks a replica Dead, unless the reporting peer's own replica is out of sync. */
-  static CatalogDecision declareDead(CatalogState state, DeclareDead dead) {
+  /**
+   * Marks a replica Dead at another peer's request. The request is rejected if the requesting
+   * peer's own replica is out of sync.
+   */
+  static CatalogCommandDecision declareDead(CatalogState state, DeclareDead dead) {
     var by =
         TransferRules.entry(state, dead.collection())
             .flatMap(entry -> entry.stateAt(dead.by(), dead.shard()));
-    if (!dead.by().equals(dead.peer()) && by.isPresent() && !by.get().isUpdateTruth()) {
-      return CatalogDecision.reject(
+    if (!dead.by().equals(dead.peer()) && by.isPresent() && !by.get().mayLeadWrites()) {
+      return CatalogCommandDecision.reject(
           new Rejection.Precondition(
               "the replica of shard %s on peer %s is %s itself"
                   .formatted(dead.shard(), dead.by(), by.get().label())));
@@ -102,7 +106,7 @@ final class ReplicaCommandRules {
    * this replica starts, and that move is aborted. Older peers understand this encoding, because
    * they already remove the target of an aborted move.
    */
-  static CatalogDecision drop(CatalogState state, DropReplica drop) {
+  static CatalogCommandDecision drop(CatalogState state, DropReplica drop) {
     var entry = TransferRules.entry(state, drop.collection()).orElse(null);
     if (entry == null) {
       return TransferRules.gone();
@@ -125,20 +129,20 @@ final class ReplicaCommandRules {
             entry.uuid(), shard, drop.peer(), drop.peer(), false, TransferMethod.STREAM_RECORDS);
     events.add(TransferRules.started(number, entry, move));
     events.add(new TransferAborted(number + 1, entry.name(), number));
-    return new CatalogDecision(events, true, Optional.empty());
+    return new CatalogCommandDecision(events, true, Optional.empty());
   }
 
   /**
    * Recreates a shard that has no in-sync replica left. If two peers do so concurrently, the later
    * one wins and the other's replica becomes Dead.
    */
-  static CatalogDecision revive(CatalogState state, CatalogCommand.ReviveShard revive) {
+  static CatalogCommandDecision revive(CatalogState state, CatalogCommand.ReviveShard revive) {
     var shard = revive.shard();
     var entry = TransferRules.entry(state, revive.collection()).orElse(null);
     if (entry == null || !entry.shardIds().contains(shard)) {
       return TransferRules.gone();
     }
-    if (entry.isWholeBeside(revive.peer(), shard)) {
+    if (entry.hasInSyncReplicaElsewhere(revive.peer(), shard)) {
       return TransferRules.reject("Shard %s is not lost: another peer has it".formatted(shard));
     }
     var events = new ArrayList<CatalogEvent>();
@@ -159,6 +163,6 @@ final class ReplicaCommandRules {
             events.add(
                 new ReplicaStateSet(
                     TransferRules.next(state, events), entry.name(), shard.value(), peer, to)));
-    return new CatalogDecision(events, true, Optional.empty());
+    return new CatalogCommandDecision(events, true, Optional.empty());
   }
 }

@@ -59,7 +59,7 @@ public record ReshardingEntry(
   }
 
   /** Formats the operation's key (peer, shard and shard key) as Qdrant does. */
-  String shownKeyed() {
+  String formatKey() {
     return "%s/%d/%s".formatted(Long.toUnsignedString(peer), shard, shownKey());
   }
 

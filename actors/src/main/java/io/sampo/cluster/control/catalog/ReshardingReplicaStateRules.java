@@ -22,11 +22,11 @@ public final class ReshardingReplicaStateRules {
    * @param supported true if all peers treat those states as in sync; otherwise replicas stay
    *     Active
    */
-  public static CatalogDecision align(
-      CatalogState state, CatalogDecision decision, boolean supported) {
+  public static CatalogCommandDecision align(
+      CatalogState state, CatalogCommandDecision decision, boolean supported) {
     var collection =
         decision.events().stream()
-            .flatMap(event -> ReplicaTransitionCheck.collection(event).stream())
+            .flatMap(event -> ReplicaStateTransitionValidator.collection(event).stream())
             .findAny();
     if (collection.isEmpty()) {
       return decision;
@@ -55,7 +55,7 @@ public final class ReshardingReplicaStateRules {
                     }
                   });
             });
-    return new CatalogDecision(events, decision.result(), decision.rejection());
+    return new CatalogCommandDecision(events, decision.result(), decision.rejection());
   }
 
   private static ReplicaState completeState(CollectionEntry entry, int shard) {

@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates, decides and applies the catalog's resharding commands. */
 public final class ReshardingRules {
-  /** The shard limit after scaling up; the same as for a new collection. */
+  /**
+   * The maximum number of shards that resharding may produce. New collections have the same limit.
+   */
   public static final int MAX_SHARDS = 1024;
 
   private ReshardingRules() {}
@@ -83,7 +85,7 @@ public final class ReshardingRules {
     return Optional.of(new Rejection.BadRequest(why));
   }
 
-  static CatalogDecision start(CatalogState state, StartResharding start) {
+  static CatalogCommandDecision start(CatalogState state, StartResharding start) {
     var found = TransferRules.entry(state, start.collection());
     if (found.isEmpty()) {
       return TransferRules.gone();
@@ -96,7 +98,7 @@ public final class ReshardingRules {
             new StartResharding.Resize(count, start.up() ? count + 1 : count - 1, List.of()));
     var rejection = validateStart(entry, resize.to(), start.key());
     if (rejection.isPresent()) {
-      return CatalogDecision.reject(rejection.get());
+      return CatalogCommandDecision.reject(rejection.get());
     }
     if (resize.from() != count) {
       return TransferRules.reject(
@@ -107,7 +109,7 @@ public final class ReshardingRules {
         || (start.up() && placement.size() != start.changedShards())) {
       return TransferRules.reject("a resharding needs a peer");
     }
-    return CatalogDecision.accept(true, startEvent(state.index() + 1, entry, start));
+    return CatalogCommandDecision.accept(true, startEvent(state.index() + 1, entry, start));
   }
 
   private static CatalogEvent startEvent(long index, CollectionEntry entry, StartResharding start) {
@@ -164,8 +166,11 @@ public final class ReshardingRules {
         .filter(entry -> entry.resharding() != null && entry.resharding().number() == number);
   }
 
-  /** Advances the stage. Idempotent: a repeated or outdated command succeeds without effect. */
-  static CatalogDecision advance(CatalogState state, AdvanceResharding advance) {
+  /**
+   * Moves a resharding to the requested stage. Idempotent: a repeated or outdated command succeeds
+   * without effect.
+   */
+  static CatalogCommandDecision advance(CatalogState state, AdvanceResharding advance) {
     return running(state, advance.collection(), advance.number())
         .filter(
             entry ->
@@ -177,11 +182,11 @@ public final class ReshardingRules {
                     .map(shard -> TransferRules.reject("Shard " + shard + " has no active replica"))
                     .orElseGet(
                         () ->
-                            CatalogDecision.accept(
+                            CatalogCommandDecision.accept(
                                 true,
                                 new ReshardingAdvanced(
                                     state.index() + 1, entry.name(), advance.to()))))
-        .orElseGet(() -> CatalogDecision.accept(false));
+        .orElseGet(() -> CatalogCommandDecision.accept(false));
   }
 
   /** Returns a shard being added that has no active replica to receive points. */
@@ -190,38 +195,39 @@ public final class ReshardingRules {
     return now.shards().stream().filter(shard -> now.up() && !entry.hasActive(shard)).findFirst();
   }
 
-  static CatalogDecision end(CatalogState state, EndResharding end) {
+  static CatalogCommandDecision end(CatalogState state, EndResharding end) {
     return running(state, end.collection(), end.number())
         .filter(entry -> known(entry).stage().mayEnd())
         .map(
             entry ->
-                CatalogDecision.accept(true, new ReshardingEnded(state.index() + 1, entry.name())))
-        .orElseGet(() -> CatalogDecision.accept(false));
+                CatalogCommandDecision.accept(
+                    true, new ReshardingEnded(state.index() + 1, entry.name())))
+        .orElseGet(() -> CatalogCommandDecision.accept(false));
   }
 
   /**
    * Aborts resharding. Scaling up drops the new shards at once; scaling down must first delete the
    * copied points.
    */
-  static CatalogDecision abort(CatalogState state, AbortResharding abort) {
+  static CatalogCommandDecision abort(CatalogState state, AbortResharding abort) {
     var entry = TransferRules.entry(state, abort.collection()).orElse(null);
     if (entry == null) {
       return TransferRules.gone();
     }
     var running = entry.resharding();
     if (running == null || (abort.number() != 0 && abort.number() != running.number())) {
-      return CatalogDecision.reject(notInProgress(entry));
+      return CatalogCommandDecision.reject(notInProgress(entry));
     }
     if (running.stage() == ReshardingStage.ABORTING) {
-      return CatalogDecision.accept(true);
+      return CatalogCommandDecision.accept(true);
     }
     if (!running.stage().mayAbort()) {
       return TransferRules.reject(
           "can't abort resharding %s, because read hash ring has been committed already, resharding must be completed"
-              .formatted(running.shownKeyed()));
+              .formatted(running.formatKey()));
     }
     long next = state.index() + 1;
-    return CatalogDecision.accept(
+    return CatalogCommandDecision.accept(
         true,
         running.up()
             ? new ReshardingEnded(next, entry.name())

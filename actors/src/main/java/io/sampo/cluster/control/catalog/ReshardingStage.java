@@ -34,8 +34,8 @@ public enum ReshardingStage {
     };
   }
 
-  /** Returns true if writes to points that change shards are blocked in this stage. */
-  public boolean holdsWrites() {
+  /** Returns true if this stage blocks writes to the points that are moving to another shard. */
+  public boolean blocksWrites() {
     return switch (this) {
       case HANDING_OVER, READ_HASH_RING_COMMITTED -> true;
       case MIGRATING_POINTS, WRITE_HASH_RING_COMMITTED, ABORTING -> false;

@@ -58,15 +58,18 @@ public final class ShardKeyRules {
             + " specify placement");
   }
 
-  /** Returns Qdrant's error for creating or dropping a key with automatic sharding. */
+  /**
+   * Returns Qdrant's error for an attempt to create or drop a shard key in a collection that uses
+   * automatic sharding.
+   */
   private static Rejection automatic() {
     return new Rejection.BadRequest("Shard Key cannot be created with Auto sharding method");
   }
 
-  static CatalogDecision create(CatalogState state, CreateShardKey create) {
+  static CatalogCommandDecision create(CatalogState state, CreateShardKey create) {
     var found = state.resolve(create.collection());
     if (found.isEmpty()) {
-      return CatalogDecision.reject(Rejection.NotFound.collection(create.collection()));
+      return CatalogCommandDecision.reject(Rejection.NotFound.collection(create.collection()));
     }
     var entry = found.get();
     var rejection =
@@ -77,11 +80,11 @@ public final class ShardKeyRules {
                         ? Optional.empty()
                         : validateInitialState(create.initial()));
     if (rejection.isPresent()) {
-      return CatalogDecision.reject(rejection.get());
+      return CatalogCommandDecision.reject(rejection.get());
     }
     if (create.placement().isEmpty()
         || create.placement().stream().anyMatch(peers -> peers.isEmpty())) {
-      return CatalogDecision.reject(emptyPlacement(create.key()));
+      return CatalogCommandDecision.reject(emptyPlacement(create.key()));
     }
     var shards = new TreeMap<Integer, Map<Long, ReplicaState>>();
     for (var peers : create.placement()) {
@@ -89,26 +92,26 @@ public final class ShardKeyRules {
       peers.forEach(peer -> replicas.put(peer.value(), create.initial()));
       shards.put(entry.lastKeyed() + shards.size() + 1, replicas);
     }
-    return CatalogDecision.accept(
+    return CatalogCommandDecision.accept(
         true, new ShardKeyCreated(state.index() + 1, entry.name(), create.key(), shards));
   }
 
-  static CatalogDecision drop(CatalogState state, DropShardKey drop) {
+  static CatalogCommandDecision drop(CatalogState state, DropShardKey drop) {
     var found = state.resolve(drop.collection());
     if (found.isEmpty()) {
-      return CatalogDecision.reject(Rejection.NotFound.collection(drop.collection()));
+      return CatalogCommandDecision.reject(Rejection.NotFound.collection(drop.collection()));
     }
     var entry = found.get();
     if (!entry.isKeyed()) {
-      return CatalogDecision.reject(automatic());
+      return CatalogCommandDecision.reject(automatic());
     }
     if (entry.key(drop.key()).isEmpty()) {
-      return CatalogDecision.reject(
+      return CatalogCommandDecision.reject(
           new Rejection.BadRequest(
               "Sharding key %s does not exist for collection %s"
                   .formatted(drop.key().shown(), entry.name())));
     }
-    return CatalogDecision.accept(
+    return CatalogCommandDecision.accept(
         true, new ShardKeyDropped(state.index() + 1, entry.name(), drop.key()));
   }
 }

@@ -27,7 +27,6 @@ public record TransferEntry(
     @Nullable Integer toShard,
     @Nullable String filter) {
 
-  /** Creates the entry of a transfer that copies a whole replica. */
   public TransferEntry(
       long number, int shard, long from, long to, boolean sync, TransferMethod method) {
     this(number, shard, from, to, sync, method, null, null);

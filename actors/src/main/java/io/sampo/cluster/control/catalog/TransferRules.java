@@ -10,7 +10,7 @@ import io.sampo.cluster.control.catalog.CatalogEvent.ReplicaStateSet;
 import io.sampo.cluster.control.catalog.CatalogEvent.TransferAborted;
 import io.sampo.cluster.control.catalog.CatalogEvent.TransferFinished;
 import io.sampo.cluster.control.catalog.CatalogEvent.TransferStarted;
-import io.sampo.shard.core.ReplicaSetRules;
+import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -48,7 +48,9 @@ final class TransferRules {
     }
   }
 
-  /** Returns the index of the next event after {@code events}. */
+  /**
+   * Returns the catalog index for the next event, counting the still uncommitted {@code events}.
+   */
   static long next(CatalogState state, List<CatalogEvent> events) {
     return state.index() + events.size() + 1;
   }
@@ -62,7 +64,7 @@ final class TransferRules {
     return new ReplicaSet(new PeerId(0), states, Set.of(), 1);
   }
 
-  static CatalogDecision start(CatalogState state, StartTransfer start) {
+  static CatalogCommandDecision start(CatalogState state, StartTransfer start) {
     var found = entry(state, start.collection());
     if (found.isEmpty()) {
       return gone();
@@ -87,14 +89,14 @@ final class TransferRules {
       return reject("Shard %s cannot be transferred to its own peer".formatted(shard));
     }
     if (entry.stateAt(start.to(), shard).isPresent()
-        && ReplicaSetRules.isLastSource(set(entry, shard), start.to())) {
+        && ReplicaRoutingAndConsistencyRules.isLastSource(set(entry, shard), start.to())) {
       return reject("Peer %s has the last source of shard %s".formatted(start.to(), shard));
     }
-    return CatalogDecision.accept(true, started(state.index() + 1, entry, start));
+    return CatalogCommandDecision.accept(true, started(state.index() + 1, entry, start));
   }
 
   /** Starts a transfer that copies the points matching a filter into another shard. */
-  static CatalogDecision copyPoints(CatalogState state, CatalogCommand.CopyPoints copy) {
+  static CatalogCommandDecision copyPoints(CatalogState state, CatalogCommand.CopyPoints copy) {
     var found = entry(state, copy.collection());
     if (found.isEmpty()) {
       return gone();
@@ -115,7 +117,7 @@ final class TransferRules {
       }
     }
     long index = state.index() + 1;
-    return CatalogDecision.accept(
+    return CatalogCommandDecision.accept(
         true,
         new TransferStarted(
             index,
@@ -131,12 +133,13 @@ final class TransferRules {
                 copy.filter())));
   }
 
-  static CatalogDecision gone() {
-    return CatalogDecision.reject(new Rejection.NotFound("there is no such collection any more"));
+  static CatalogCommandDecision gone() {
+    return CatalogCommandDecision.reject(
+        new Rejection.NotFound("there is no such collection any more"));
   }
 
   /** Starts a transfer that recovers a Dead replica; rejected if a transfer limit is reached. */
-  static CatalogDecision recover(CatalogState state, RecoverReplica recover) {
+  static CatalogCommandDecision recover(CatalogState state, RecoverReplica recover) {
     var entry = entry(state, recover.collection()).orElse(null);
     if (entry != null
         && entry
@@ -147,7 +150,7 @@ final class TransferRules {
           "The replica of shard %s on peer %s is not dead"
               .formatted(recover.shard(), recover.to()));
     }
-    var policy = Objects.requireNonNullElse(recover.policy(), TransferPolicy.DEFAULT);
+    var policy = Objects.requireNonNullElse(recover.policy(), ShardTransferSettings.DEFAULT);
     if (entry != null && !policy.allows(entry, recover.from(), recover.to())) {
       return reject(
           "Another transfer of %s from peer %s or to peer %s goes on"
@@ -177,8 +180,8 @@ final class TransferRules {
             start.method()));
   }
 
-  static CatalogDecision reject(String why) {
-    return CatalogDecision.reject(new Rejection.BadRequest(why));
+  static CatalogCommandDecision reject(String why) {
+    return CatalogCommandDecision.reject(new Rejection.BadRequest(why));
   }
 
   private record Found(CollectionEntry entry, TransferEntry transfer) {
@@ -197,17 +200,20 @@ final class TransferRules {
                     .findFirst());
   }
 
-  /** Accepts a command for an ended transfer as a no-op, so that retries are idempotent. */
-  private static CatalogDecision unknown() {
-    return CatalogDecision.accept(false);
+  /**
+   * Returns a successful no-op decision, for a command whose transfer has already ended. This makes
+   * retries idempotent.
+   */
+  private static CatalogCommandDecision unknown() {
+    return CatalogCommandDecision.accept(false);
   }
 
-  static CatalogDecision open(CatalogState state, OpenTransfer open) {
+  static CatalogCommandDecision open(CatalogState state, OpenTransfer open) {
     return find(state, open.collection(), open.number())
         .map(
             found ->
                 found.target().filter(ReplicaState.RECOVERY::equals).isPresent()
-                    ? CatalogDecision.accept(
+                    ? CatalogCommandDecision.accept(
                         true,
                         new ReplicaStateSet(
                             state.index() + 1,
@@ -215,31 +221,31 @@ final class TransferRules {
                             found.transfer().shard(),
                             found.transfer().to(),
                             ReplicaState.PARTIAL))
-                    : CatalogDecision.accept(true))
+                    : CatalogCommandDecision.accept(true))
         .orElseGet(TransferRules::unknown);
   }
 
-  static CatalogDecision finish(CatalogState state, FinishTransfer finish) {
+  static CatalogCommandDecision finish(CatalogState state, FinishTransfer finish) {
     return find(state, finish.collection(), finish.number())
         .map(
             found ->
-                CatalogDecision.accept(
+                CatalogCommandDecision.accept(
                     true,
                     new TransferFinished(state.index() + 1, found.entry().name(), finish.number())))
         .orElseGet(TransferRules::unknown);
   }
 
-  static CatalogDecision abort(CatalogState state, AbortTransfer abort) {
+  static CatalogCommandDecision abort(CatalogState state, AbortTransfer abort) {
     return find(state, abort.collection(), abort.number())
         .map(
             found ->
-                CatalogDecision.accept(
+                CatalogCommandDecision.accept(
                     true,
                     new TransferAborted(state.index() + 1, found.entry().name(), abort.number())))
         .orElseGet(TransferRules::unknown);
   }
 
-  static CatalogDecision replace(CatalogState state, ReplaceTransfer replace) {
+  static CatalogCommandDecision replace(CatalogState state, ReplaceTransfer replace) {
     return find(state, replace.collection(), replace.number())
         .map(
             found -> {
@@ -252,7 +258,7 @@ final class TransferRules {
                       new PeerId(old.to()),
                       old.sync(),
                       replace.method());
-              return CatalogDecision.accept(
+              return CatalogCommandDecision.accept(
                   true,
                   new TransferAborted(state.index() + 1, found.entry().name(), old.number()),
                   started(state.index() + 2, found.entry(), start));

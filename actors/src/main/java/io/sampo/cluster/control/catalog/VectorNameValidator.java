@@ -5,7 +5,6 @@ import io.sampo.storage.schema.CollectionParams;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Validates vector names. */
 public final class VectorNameValidator {
   private static final int MAX_BYTES = 200;
   private static final String FORBIDDEN = "<>:\"/\\|?*\0\u001F";

@@ -56,9 +56,9 @@ final class ByteReader {
   }
 
   /** Reads an element count and checks that the remaining bytes can hold that many elements. */
-  int size(int leastBytesOfEach) {
+  int size(int minBytesPerElement) {
     var size = bytes.getInt();
-    if (size < 0 || (long) size * leastBytesOfEach > bytes.remaining()) {
+    if (size < 0 || (long) size * minBytesPerElement > bytes.remaining()) {
       throw new IllegalArgumentException(size + " do not fit in " + bytes.remaining() + " bytes");
     }
     return size;
@@ -71,12 +71,12 @@ final class ByteReader {
   }
 
   RaftEndpoint member() {
-    return new RaftMemberEndpoint(new MemberId(bytes.getLong()));
+    return new MicroRaftMemberId(new MemberId(bytes.getLong()));
   }
 
   @Nullable RaftEndpoint memberOrNull() {
     var value = bytes.getLong();
-    return value == 0 ? null : new RaftMemberEndpoint(new MemberId(value));
+    return value == 0 ? null : new MicroRaftMemberId(new MemberId(value));
   }
 
   List<RaftEndpoint> members() {

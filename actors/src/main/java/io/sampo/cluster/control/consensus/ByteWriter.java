@@ -47,7 +47,7 @@ final class ByteWriter {
   }
 
   ByteWriter member(@Nullable RaftEndpoint endpoint) {
-    return int64(endpoint == null ? 0 : RaftMemberEndpoint.member(endpoint).value());
+    return int64(endpoint == null ? 0 : MicroRaftMemberId.member(endpoint).value());
   }
 
   ByteWriter members(Collection<RaftEndpoint> endpoints) {

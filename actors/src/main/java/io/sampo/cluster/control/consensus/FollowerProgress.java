@@ -41,7 +41,7 @@ final class FollowerProgress {
           .getFollowerStates()
           .forEach(
               (follower, now) ->
-                  values.put(RaftMemberEndpoint.member(follower), what.applyAsLong(now)));
+                  values.put(MicroRaftMemberId.member(follower), what.applyAsLong(now)));
     }
     return values;
   }

@@ -1,6 +1,6 @@
 package io.sampo.cluster.control.consensus;
 
-import static io.sampo.cluster.control.consensus.RaftModelCodec.MODELS;
+import static io.sampo.cluster.control.consensus.RaftEntryAndSnapshotCodec.MODELS;
 
 import io.microraft.RaftEndpoint;
 import io.microraft.impl.RaftNodeImpl;
@@ -30,7 +30,10 @@ final class MajorityQuorumEnforcer {
   private final TreeMap<MemberId, VoterProgress> responses = new TreeMap<>();
   private int term;
 
-  /** A voter's progress in this term, and how much of it has been forwarded to the leader. */
+  /**
+   * A voter's actual replication progress in this term, and the possibly lower progress that was
+   * reported to MicroRaft.
+   */
   private static final class VoterProgress {
     long last;
     long query;
@@ -57,7 +60,7 @@ final class MajorityQuorumEnforcer {
       term = state.term();
       responses.clear();
     }
-    var sender = RaftMemberEndpoint.member(response.getSender());
+    var sender = MicroRaftMemberId.member(response.getSender());
     var reply = responses.computeIfAbsent(sender, _ -> new VoterProgress());
     reply.last = Math.max(reply.last, response.getLastLogIndex());
     reply.query = Math.max(reply.query, response.getQuerySequenceNumber());
@@ -78,7 +81,7 @@ final class MajorityQuorumEnforcer {
   private long ofMajority(ToLongFunction<VoterProgress> what) {
     var others = state.leaderElectionQuorumSize() - 1;
     return state.remoteVotingMembers().stream()
-        .map(voter -> responses.getOrDefault(RaftMemberEndpoint.member(voter), new VoterProgress()))
+        .map(voter -> responses.getOrDefault(MicroRaftMemberId.member(voter), new VoterProgress()))
         .map(what::applyAsLong)
         .sorted(Comparator.reverseOrder())
         .skip(others - 1L)
@@ -87,7 +90,7 @@ final class MajorityQuorumEnforcer {
   }
 
   private void forward(MemberId of, VoterProgress response, long last, long query) {
-    RaftEndpoint sender = new RaftMemberEndpoint(of);
+    RaftEndpoint sender = new MicroRaftMemberId(of);
     if (state.leaderState() == null || !state.isVotingMember(sender)) {
       return;
     }

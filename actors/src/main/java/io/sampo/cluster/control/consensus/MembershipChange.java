@@ -1,6 +1,5 @@
 package io.sampo.cluster.control.consensus;
 
-/** A change to the membership of the Raft group. */
 public sealed interface MembershipChange {
   MemberId member();
 
@@ -13,6 +12,5 @@ public sealed interface MembershipChange {
   /** Makes a voter a learner. Rejected for the leader, and unless two voters remain. */
   record Demote(MemberId member) implements MembershipChange {}
 
-  /** Removes a member from the group. */
   record Remove(MemberId member) implements MembershipChange {}
 }

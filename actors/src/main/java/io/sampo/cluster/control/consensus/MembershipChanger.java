@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
 final class MembershipChanger {
 
   private final RaftNodeImpl node;
-  private final RaftMemberEndpoint self;
+  private final MicroRaftMemberId self;
   private final FollowerProgress followers;
-  private final Set<MicroRaftWorkaround> guards;
+  private final Set<MicroRaftWorkaroundFlag> guards;
   private final RaftCounters counters;
   private final RaftState state;
 
   MembershipChanger(
       RaftNodeImpl node,
-      RaftMemberEndpoint self,
+      MicroRaftMemberId self,
       FollowerProgress followers,
-      Set<MicroRaftWorkaround> guards,
+      Set<MicroRaftWorkaroundFlag> guards,
       RaftCounters counters) {
     this.node = node;
     this.self = self;
@@ -45,15 +45,15 @@ final class MembershipChanger {
       return CompletableFuture.failedFuture(node.newNotLeaderException());
     }
     if (change.equals(new MembershipChange.Remove(self.member()))
-        && guards.contains(MicroRaftWorkaround.LEAVING_LEADER)) {
-      counters.hit(MicroRaftWorkaround.LEAVING_LEADER);
+        && guards.contains(MicroRaftWorkaroundFlag.LEAVING_LEADER)) {
+      counters.hit(MicroRaftWorkaroundFlag.LEAVING_LEADER);
       return handOver();
     }
     var rejection = validate(change);
     if (rejection != null) {
       return CompletableFuture.failedFuture(rejection);
     }
-    var member = new RaftMemberEndpoint(change.member());
+    var member = new MicroRaftMemberId(change.member());
     return switch (change) {
       case MembershipChange.AddLearner _, MembershipChange.Demote _ -> makeLearner(member);
       case MembershipChange.Promote _ ->
@@ -62,7 +62,7 @@ final class MembershipChanger {
     };
   }
 
-  private CompletableFuture<?> run(RaftMemberEndpoint member, MembershipChangeMode mode) {
+  private CompletableFuture<?> run(MicroRaftMemberId member, MembershipChangeMode mode) {
     var future = new OrderedFuture<Object>();
     new MembershipChangeTask(
             node, future, member, mode, state.committedGroupMembers().getLogIndex())
@@ -74,13 +74,13 @@ final class MembershipChanger {
    * Appends the membership entry directly, because MicroRaft's own task allows two learners and no
    * demotion. {@link ReplicateTask} still admits only one uncommitted change.
    */
-  private CompletableFuture<?> makeLearner(RaftMemberEndpoint member) {
+  private CompletableFuture<?> makeLearner(MicroRaftMemberId member) {
     var members = new LinkedHashSet<>(state.members());
     members.add(member);
     var voters = new LinkedHashSet<>(state.votingMembers());
     voters.remove(member);
     var operation =
-        RaftModelCodec.MODELS
+        RaftEntryAndSnapshotCodec.MODELS
             .createUpdateRaftGroupMembersOpBuilder()
             .setMembers(members)
             .setVotingMembers(voters)
@@ -99,7 +99,7 @@ final class MembershipChanger {
   private CompletableFuture<?> handOver() {
     var successor =
         followers.matched().entrySet().stream()
-            .filter(follower -> state.isVotingMember(new RaftMemberEndpoint(follower.getKey())))
+            .filter(follower -> state.isVotingMember(new MicroRaftMemberId(follower.getKey())))
             .max(Map.Entry.comparingByValue());
     if (successor.isEmpty()) {
       return CompletableFuture.failedFuture(
@@ -116,7 +116,7 @@ final class MembershipChanger {
   }
 
   private @Nullable ConsensusException validate(MembershipChange change) {
-    var member = new RaftMemberEndpoint(change.member());
+    var member = new MicroRaftMemberId(change.member());
     return switch (change) {
       case MembershipChange.AddLearner _
           when state.isKnownMember(member) || state.initialMembers().isKnownMember(member) ->
@@ -131,24 +131,24 @@ final class MembershipChanger {
    * One of two voters cannot be demoted. If only it stored the entry, it would not stand for
    * election, and would deny its vote to the other, whose log is shorter (Raft thesis §4.2.2).
    */
-  private @Nullable ConsensusException validateDemotion(RaftMemberEndpoint voter) {
+  private @Nullable ConsensusException validateDemotion(MicroRaftMemberId voter) {
     return voter.equals(self) || !state.isVotingMember(voter) || state.votingMemberCount() <= 2
         ? new ConsensusException(Kind.REFUSED, voter.member() + " cannot be demoted")
         : null;
   }
 
-  private @Nullable ConsensusException validatePromotion(RaftMemberEndpoint learner) {
+  private @Nullable ConsensusException validatePromotion(MicroRaftMemberId learner) {
     if (!state.isKnownMember(learner) || state.isVotingMember(learner)) {
       return new ConsensusException(Kind.REFUSED, learner.member() + " is no learner");
     }
-    if (!guards.contains(MicroRaftWorkaround.CAUGHT_UP_VOTER)) {
+    if (!guards.contains(MicroRaftWorkaroundFlag.CAUGHT_UP_VOTER)) {
       return null;
     }
     var follower = state.leaderState().getFollowerStateOrNull(learner);
     if (follower == null
         || follower.matchIndex() < state.commitIndex()
         || followers.isSilentSince(follower.responseTimestamp())) {
-      counters.hit(MicroRaftWorkaround.CAUGHT_UP_VOTER);
+      counters.hit(MicroRaftWorkaroundFlag.CAUGHT_UP_VOTER);
       return new ConsensusException(
           Kind.NOT_NOW, learner.member() + " has not caught up, or is silent");
     }
@@ -157,7 +157,7 @@ final class MembershipChanger {
 
   CompletableFuture<?> transferLeadership(MemberId to) {
     var future = new OrderedFuture<Object>();
-    new TransferLeadershipTask(node, new RaftMemberEndpoint(to), future).run();
+    new TransferLeadershipTask(node, new MicroRaftMemberId(to), future).run();
     return future;
   }
 }

@@ -5,16 +5,22 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
-/** MicroRaft's clock: monotonic, and scaled so that one second is one heartbeat interval. */
+/**
+ * The monotonic clock given to MicroRaft. It is scaled so that it advances by one second per
+ * heartbeat interval.
+ */
 final class MicroRaftClock extends Clock {
-  /** The clock's start value; large, because MicroRaft takes timestamp 0 to mean long ago. */
+  /**
+   * The clock's initial value. It is large because MicroRaft expects timestamp 0 to be far in the
+   * past.
+   */
   private static final long FIRST_MILLIS = 1_000_000_000_000L;
 
   private final RaftThread thread;
-  private final RaftTiming timing;
+  private final MicroRaftTimeConverter timing;
   private final long beginNanos;
 
-  MicroRaftClock(RaftThread thread, RaftTiming timing) {
+  MicroRaftClock(RaftThread thread, MicroRaftTimeConverter timing) {
     this.thread = thread;
     this.timing = timing;
     this.beginNanos = thread.nanoTime();

@@ -9,20 +9,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Runs MicroRaft's tasks on the Raft thread and converts their delays with {@link RaftTiming}.
- * Delays in seconds and the leader's resend backoff are scaled to the heartbeat interval; election
- * timeouts stay in real time.
+ * Runs MicroRaft's tasks on the Raft thread and converts their delays with {@link
+ * MicroRaftTimeConverter}. Delays in seconds and the leader's resend backoff are scaled to the
+ * heartbeat interval; election timeouts stay in real time.
  */
 final class MicroRaftExecutor implements RaftNodeExecutor {
   private static final long MILLI_NANOS = 1_000_000;
 
   private final RaftThread thread;
-  private final RaftTiming timing;
+  private final MicroRaftTimeConverter timing;
   private final RandomGenerator random;
   private final TaskRunner runner;
   private boolean beating;
 
-  /** The MicroRaft node's owner, which wraps each task to catch failures and publish status. */
+  /**
+   * Runs MicroRaft's tasks on behalf of the Raft group, which catches failures and publishes the
+   * Raft status after each task.
+   */
   interface TaskRunner {
     /** Runs the task, then checks the node for failure and publishes its status. */
     void run(Runnable task);
@@ -32,7 +35,7 @@ final class MicroRaftExecutor implements RaftNodeExecutor {
   }
 
   MicroRaftExecutor(
-      RaftThread thread, RaftTiming timing, RandomGenerator random, TaskRunner runner) {
+      RaftThread thread, MicroRaftTimeConverter timing, RandomGenerator random, TaskRunner runner) {
     this.thread = thread;
     this.timing = timing;
     this.random = random;

@@ -42,9 +42,9 @@ public final class MicroRaftGroup implements RaftGroup {
   private static final long HEALTHY_NANOS = TimeUnit.SECONDS.toNanos(300);
 
   private final RaftSettings settings;
-  private final RaftEnvironment environment;
+  private final RaftGroupDependencies environment;
   private final RaftThread thread;
-  private final Set<MicroRaftWorkaround> guards;
+  private final Set<MicroRaftWorkaroundFlag> guards;
   private final RaftCodec codec;
   private final RaftCounters counters = new RaftCounters();
   private final RaftStatusPublisher published;
@@ -56,7 +56,7 @@ public final class MicroRaftGroup implements RaftGroup {
 
   // The remaining fields are confined to the Raft thread.
   private RaftStartMode start;
-  private @Nullable MicroRaftInstance run;
+  private @Nullable MicroRaftNodeRunner run;
   private final TreeMap<Long, List<PendingRequest<?>>> awaiting = new TreeMap<>();
   private ReadIndexBatcher<PendingRequest<Long>> confirmations;
   private int attempts;
@@ -65,8 +65,8 @@ public final class MicroRaftGroup implements RaftGroup {
   private MicroRaftGroup(
       RaftStartMode start,
       RaftSettings settings,
-      RaftEnvironment environment,
-      Set<MicroRaftWorkaround> guards) {
+      RaftGroupDependencies environment,
+      Set<MicroRaftWorkaroundFlag> guards) {
     this.start = start;
     this.settings = settings;
     this.environment = environment;
@@ -103,15 +103,15 @@ public final class MicroRaftGroup implements RaftGroup {
 
   /** Starts the group asynchronously; the store may not be open yet on return. */
   public static MicroRaftGroup start(
-      RaftStartMode start, RaftSettings settings, RaftEnvironment environment) {
-    return start(start, settings, environment, MicroRaftWorkaround.ALL);
+      RaftStartMode start, RaftSettings settings, RaftGroupDependencies environment) {
+    return start(start, settings, environment, MicroRaftWorkaroundFlag.ALL);
   }
 
   static MicroRaftGroup start(
       RaftStartMode start,
       RaftSettings settings,
-      RaftEnvironment environment,
-      Set<MicroRaftWorkaround> guards) {
+      RaftGroupDependencies environment,
+      Set<MicroRaftWorkaroundFlag> guards) {
     var group = new MicroRaftGroup(start, settings, environment, guards);
     group.thread.execute(group::begin);
     group.thread.schedule(group::beat, settings.timing().heartbeatNanos());
@@ -128,7 +128,7 @@ public final class MicroRaftGroup implements RaftGroup {
     try {
       disk = environment.disk().get();
       run =
-          new MicroRaftInstance(
+          new MicroRaftNodeRunner(
               start, settings, disk, environment, guards, counters, this::afterTask);
     } catch (RuntimeException | Error e) {
       close(disk);
@@ -138,7 +138,7 @@ public final class MicroRaftGroup implements RaftGroup {
     // The member is now persisted, so a later restart must fail if it finds the store empty.
     start = new RaftStartMode.Restored(start.self(), start.cluster());
     startedNanos = thread.nanoTime();
-    turn(MicroRaftInstance::start);
+    turn(MicroRaftNodeRunner::start);
   }
 
   private static void close(@Nullable KeyValueStore disk) {
@@ -151,7 +151,7 @@ public final class MicroRaftGroup implements RaftGroup {
     }
   }
 
-  private void turn(Consumer<MicroRaftInstance> task) {
+  private void turn(Consumer<MicroRaftNodeRunner> task) {
     var now = run;
     if (now != null) {
       now.run(() -> task.accept(now));
@@ -160,36 +160,42 @@ public final class MicroRaftGroup implements RaftGroup {
 
   private void beat() {
     if (!stopped) {
-      turn(MicroRaftInstance::beat);
+      turn(MicroRaftNodeRunner::beat);
       thread.schedule(this::beat, settings.timing().heartbeatNanos());
     }
   }
 
-  /** Publishes the Raft status before completing futures, so callers see their own effects. */
-  private void afterTask(MicroRaftInstance of) {
+  /**
+   * Runs after each Raft task. Publishes the Raft status before it completes pending futures, so
+   * that a caller sees a status that includes its own request.
+   */
+  private void afterTask(MicroRaftNodeRunner of) {
     var failure = of.failure();
     if (failure != null) {
       if (thread.nanoTime() - startedNanos >= HEALTHY_NANOS) {
         attempts = 0;
       }
-      of.doAfterwards();
+      of.runDeferredActions();
       leave();
       failed(failure);
     } else if (of.hasLeft()) {
-      of.doAfterwards();
+      of.runDeferredActions();
       end(of.view(new RaftMemberStatus.Condition.Stopped()));
     } else if (of.needsNewSnapshotInterval()) {
-      counters.hit(MicroRaftWorkaround.CLOSE_SNAPSHOTS);
-      of.doAfterwards();
+      counters.hit(MicroRaftWorkaroundFlag.CLOSE_SNAPSHOTS);
+      of.runDeferredActions();
       leave();
       begin();
     } else {
       publishStatus(of.view(new RaftMemberStatus.Condition.Working()));
-      of.doAfterwards();
+      of.runDeferredActions();
     }
   }
 
-  /** Discards the node as a crash would. Requests in flight fail with an unknown outcome. */
+  /**
+   * Discards the MicroRaft node without a graceful shutdown. Requests in flight fail with an
+   * unknown outcome.
+   */
   private void leave() {
     var left = run;
     run = null;
@@ -288,7 +294,7 @@ public final class MicroRaftGroup implements RaftGroup {
   }
 
   private interface RequestTask<T> {
-    void put(MicroRaftInstance to, PendingRequest<T> request);
+    void put(MicroRaftNodeRunner to, PendingRequest<T> request);
   }
 
   private <T> void put(PendingRequest<T> request, RequestTask<T> task) {
@@ -304,7 +310,7 @@ public final class MicroRaftGroup implements RaftGroup {
    * produced the result has ended.
    */
   private <T, R> void settle(
-      MicroRaftInstance in,
+      MicroRaftNodeRunner in,
       CompletableFuture<T> future,
       PendingRequest<R> request,
       Function<T, @Nullable R> response) {
@@ -342,9 +348,9 @@ public final class MicroRaftGroup implements RaftGroup {
         (run, request) -> {
           request.begun().set(true);
           limit(request, limit, "no majority answered");
-          if (guards.contains(MicroRaftWorkaround.OWN_CONFIRMATION)) {
+          if (guards.contains(MicroRaftWorkaroundFlag.OWN_CONFIRMATION)) {
             if (confirmations.add(request)) {
-              counters.hit(MicroRaftWorkaround.OWN_CONFIRMATION);
+              counters.hit(MicroRaftWorkaroundFlag.OWN_CONFIRMATION);
             }
           } else {
             confirm(List.of(request));

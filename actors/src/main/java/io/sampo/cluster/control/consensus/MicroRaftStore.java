@@ -1,6 +1,6 @@
 package io.sampo.cluster.control.consensus;
 
-import static io.sampo.cluster.control.consensus.RaftModelCodec.MODELS;
+import static io.sampo.cluster.control.consensus.RaftEntryAndSnapshotCodec.MODELS;
 
 import io.microraft.RaftEndpoint;
 import io.microraft.model.log.LogEntry;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MicroRaftStore implements RaftStore {
   private final KeyValueStore store;
-  private final Set<MicroRaftWorkaround> guards;
+  private final Set<MicroRaftWorkaroundFlag> guards;
   private final RaftCounters counters;
   private final RaftListener listener;
   private final LongSupplier nanoTime;
@@ -79,7 +79,7 @@ final class MicroRaftStore implements RaftStore {
 
   MicroRaftStore(
       KeyValueStore store,
-      Set<MicroRaftWorkaround> guards,
+      Set<MicroRaftWorkaroundFlag> guards,
       RaftCounters counters,
       RaftListener listener,
       LongSupplier nanoTime,
@@ -98,21 +98,21 @@ final class MicroRaftStore implements RaftStore {
    * @throws IllegalStateException if the log has a gap
    */
   RestoredRaftState load() {
-    var start = RaftBootstrap.storedMember(store).orElseThrow();
+    var start = RaftStoreInitializer.storedMember(store).orElseThrow();
     voting = stored(RaftStoreKeys.voting());
     var firstMembers =
-        RaftModelCodec.view(RaftStoreCodec.reader(stored(RaftStoreKeys.firstMembers())));
+        RaftEntryAndSnapshotCodec.view(RaftStoreCodec.reader(stored(RaftStoreKeys.firstMembers())));
     store.scan(
         RaftStoreKeys.chunks(),
-        (_, value) -> add(RaftModelCodec.chunk(RaftStoreCodec.reader(value))));
+        (_, value) -> add(RaftEntryAndSnapshotCodec.chunk(RaftStoreCodec.reader(value))));
     dropAllButNewestSnapshot();
     var snapshot = snapshots.isEmpty() ? null : snapshots.lastEntry().getValue().entry();
     var entries = entries(snapshot == null ? 0 : snapshot.getIndex());
     var local =
         MODELS
             .createRaftEndpointPersistentStateBuilder()
-            .setLocalEndpoint(new RaftMemberEndpoint(start.self()))
-            .setVoting(votes(new RaftMemberEndpoint(start.self()), firstMembers, snapshot))
+            .setLocalEndpoint(new MicroRaftMemberId(start.self()))
+            .setVoting(votes(new MicroRaftMemberId(start.self()), firstMembers, snapshot))
             .build();
     return new RestoredRaftState(
         local,
@@ -149,9 +149,7 @@ final class MicroRaftStore implements RaftStore {
    * MicroRaft cannot repair the flag itself.
    */
   private boolean votes(
-      RaftMemberEndpoint self,
-      RaftGroupMembersView firstMembers,
-      @Nullable SnapshotEntry snapshot) {
+      MicroRaftMemberId self, RaftGroupMembersView firstMembers, @Nullable SnapshotEntry snapshot) {
     var noted = RaftStoreCodec.reader(voting).flag();
     if (snapshot == null) {
       return noted;
@@ -160,10 +158,10 @@ final class MicroRaftStore implements RaftStore {
     var votes = snapshot.getGroupMembersView().getVotingMembers().contains(self);
     if (votes == noted
         || !(votes || before)
-        || !guards.contains(MicroRaftWorkaround.VOTER_BY_SNAPSHOT)) {
+        || !guards.contains(MicroRaftWorkaroundFlag.VOTER_BY_SNAPSHOT)) {
       return noted;
     }
-    counters.hit(MicroRaftWorkaround.VOTER_BY_SNAPSHOT);
+    counters.hit(MicroRaftWorkaroundFlag.VOTER_BY_SNAPSHOT);
     return votes;
   }
 
@@ -175,8 +173,8 @@ final class MicroRaftStore implements RaftStore {
   }
 
   /**
-   * Deletes all but the newest complete snapshot. Chunks of an aborted transfer could otherwise mix
-   * with the next transfer for the same index.
+   * Deletes all snapshot data except the newest complete snapshot. Otherwise, chunks left by an
+   * aborted snapshot transfer could be mixed with those of a later transfer for the same log index.
    */
   private void dropAllButNewestSnapshot() {
     var newest = newestComplete();
@@ -209,7 +207,7 @@ final class MicroRaftStore implements RaftStore {
     var entries = new ArrayList<LogEntry>();
     store.scan(
         RaftStoreKeys.entries(),
-        (_, value) -> entries.add(RaftModelCodec.entry(RaftStoreCodec.reader(value))));
+        (_, value) -> entries.add(RaftEntryAndSnapshotCodec.entry(RaftStoreCodec.reader(value))));
     first = entries.isEmpty() ? snapshotIndex + 1 : entries.getFirst().getIndex();
     last = first - 1;
     for (var entry : entries) {
@@ -244,7 +242,10 @@ final class MicroRaftStore implements RaftStore {
     }
   }
 
-  /** Does nothing, because {@link RaftBootstrap#prepare} has already stored the initial members. */
+  /**
+   * Does nothing, because {@link RaftStoreInitializer#prepare} has already stored the initial
+   * members.
+   */
   @Override
   public void persistAndFlushInitialGroupMembers(RaftGroupMembersView members) throws IOException {
     check();
@@ -334,7 +335,7 @@ final class MicroRaftStore implements RaftStore {
       collected = new KeyValueBatch();
       counters.flushes.increment();
     } catch (RuntimeException e) {
-      if (guards.contains(MicroRaftWorkaround.FAIL_STOP)) {
+      if (guards.contains(MicroRaftWorkaroundFlag.FAIL_STOP)) {
         failure = e;
       }
       failed.accept(e);

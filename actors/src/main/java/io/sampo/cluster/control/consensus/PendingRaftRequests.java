@@ -4,7 +4,7 @@ import io.microraft.exception.CannotReplicateException;
 import io.microraft.exception.MismatchingRaftGroupMembersCommitIndexException;
 import io.microraft.exception.NotLeaderException;
 import io.sampo.cluster.control.consensus.ConsensusException.Kind;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -72,9 +72,12 @@ final class PendingRaftRequests {
     }
   }
 
-  /** Translates a MicroRaft failure; {@code atOnce} means that the operation had no effect. */
+  /**
+   * Converts a MicroRaft error to a ConsensusException. {@code atOnce} is true if the operation is
+   * known to have had no effect.
+   */
   static ConsensusException failure(Throwable e, boolean atOnce) {
-    var cause = Failures.cause(e);
+    var cause = FutureExceptionUnwrapper.cause(e);
     if (cause instanceof ConsensusException known) {
       return known;
     }

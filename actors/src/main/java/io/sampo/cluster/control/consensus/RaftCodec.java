@@ -1,6 +1,6 @@
 package io.sampo.cluster.control.consensus;
 
-import static io.sampo.cluster.control.consensus.RaftModelCodec.MODELS;
+import static io.sampo.cluster.control.consensus.RaftEntryAndSnapshotCodec.MODELS;
 
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.AppendEntriesFailureResponse;
@@ -52,7 +52,6 @@ final class RaftCodec {
     this.self = self;
   }
 
-  /** The result of decoding a message. */
   sealed interface Incoming {
     record Message(RaftMessage message) implements Incoming {}
 
@@ -72,7 +71,7 @@ final class RaftCodec {
       case AppendEntriesRequest m -> {
         head(out, APPEND, m).int32(m.getPreviousLogTerm()).int64(m.getPreviousLogIndex());
         out.int64(m.getCommitIndex()).int32(m.getLogEntries().size());
-        m.getLogEntries().forEach(entry -> RaftModelCodec.write(out, entry));
+        m.getLogEntries().forEach(entry -> RaftEntryAndSnapshotCodec.write(out, entry));
         out.int64(m.getQuerySequenceNumber()).int64(m.getFlowControlSequenceNumber());
       }
       case AppendEntriesSuccessResponse m ->
@@ -120,10 +119,10 @@ final class RaftCodec {
         .int32(m.getTotalSnapshotChunkCount())
         .flag(chunk != null);
     if (chunk != null) {
-      RaftModelCodec.write(out, chunk);
+      RaftEntryAndSnapshotCodec.write(out, chunk);
     }
     out.members(m.getSnapshottedMembers());
-    RaftModelCodec.write(out, m.getGroupMembersView());
+    RaftEntryAndSnapshotCodec.write(out, m.getGroupMembersView());
     out.int64(m.getQuerySequenceNumber()).int64(m.getFlowControlSequenceNumber());
   }
 
@@ -141,7 +140,7 @@ final class RaftCodec {
       }
       var message = message(in);
       in.end();
-      return RaftMemberEndpoint.member(message.getSender()).equals(self)
+      return MicroRaftMemberId.member(message.getSender()).equals(self)
           ? new Incoming.Foreign()
           : new Incoming.Message(message);
     } catch (BufferUnderflowException | IllegalArgumentException e) {
@@ -197,9 +196,9 @@ final class RaftCodec {
               .setSnapshotTerm(in.term())
               .setSnapshotIndex(in.count())
               .setTotalSnapshotChunkCount(in.int32())
-              .setSnapshotChunk(in.flag() ? RaftModelCodec.chunk(in) : null)
+              .setSnapshotChunk(in.flag() ? RaftEntryAndSnapshotCodec.chunk(in) : null)
               .setSnapshottedMembers(in.members())
-              .setGroupMembersView(RaftModelCodec.view(in))
+              .setGroupMembersView(RaftEntryAndSnapshotCodec.view(in))
               .setQuerySequenceNumber(in.count())
               .setFlowControlSequenceNumber(in.count())
               .build();
@@ -266,7 +265,7 @@ final class RaftCodec {
     var size = in.size(MIN_ENTRY_BYTES);
     var entries = new ArrayList<LogEntry>(size);
     for (var i = 0; i < size; i++) {
-      entries.add(RaftModelCodec.entry(in));
+      entries.add(RaftEntryAndSnapshotCodec.entry(in));
     }
     return entries;
   }

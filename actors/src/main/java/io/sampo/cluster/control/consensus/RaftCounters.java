@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 
-/** Raft counters that persist across node restarts within the process. Thread-safe. */
+/**
+ * Counters of Raft activity. They keep their values when the MicroRaft node is restarted within
+ * this process. Thread-safe.
+ */
 final class RaftCounters {
   final LongAdder sent = new LongAdder();
   final LongAdder received = new LongAdder();
@@ -16,15 +19,16 @@ final class RaftCounters {
   final LongAdder flushes = new LongAdder();
   final LongAdder elections = new LongAdder();
   final LongAdder restarts = new LongAdder();
-  private final Map<MicroRaftWorkaround, LongAdder> hits = new EnumMap<>(MicroRaftWorkaround.class);
+  private final Map<MicroRaftWorkaroundFlag, LongAdder> hits =
+      new EnumMap<>(MicroRaftWorkaroundFlag.class);
 
   RaftCounters() {
-    for (var guard : MicroRaftWorkaround.values()) {
+    for (var guard : MicroRaftWorkaroundFlag.values()) {
       hits.put(guard, new LongAdder());
     }
   }
 
-  void hit(MicroRaftWorkaround guard) {
+  void hit(MicroRaftWorkaroundFlag guard) {
     var hit = hits.get(guard);
     if (hit != null) {
       hit.increment();

@@ -47,8 +47,8 @@ public interface RaftGroup {
   CompletionStage<Void> transferLeadership(MemberId to);
 
   /**
-   * Snapshots the state machine and compacts the log. Does nothing within a few entries of the
-   * previous or next automatic snapshot.
+   * Snapshots the state machine and compacts the log. Does nothing if the log index is within a few
+   * entries of the previous snapshot or of the next automatic snapshot.
    */
   CompletionStage<Void> snapshot();
 

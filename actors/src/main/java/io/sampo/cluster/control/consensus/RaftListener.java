@@ -2,7 +2,6 @@ package io.sampo.cluster.control.consensus;
 
 /** Receives Raft events for metrics. Callbacks must not block or throw. */
 public interface RaftListener {
-  /** A listener that ignores all events. */
   RaftListener NONE = new RaftListener() {};
 
   /** Reports the latency of a durable write to the Raft store. */

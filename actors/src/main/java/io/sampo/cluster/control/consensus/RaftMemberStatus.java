@@ -40,7 +40,6 @@ public record RaftMemberStatus(
     steady = Set.copyOf(steady);
   }
 
-  /** The member's Raft role. */
   public enum Role {
     LEADER,
     CANDIDATE,

@@ -5,16 +5,19 @@ import java.time.Duration;
 /**
  * The configurable Raft parameters.
  *
- * @param leaderTimeout the leader timeout, 100 ms to 60 s: a follower starts an election and a
- *     leader without quorum steps down after this long. Should be equal on all members; otherwise
- *     the longest dominates
+ * @param leaderTimeout the time without contact after which a follower starts an election and a
+ *     leader steps down, from 100 ms to 60 s. It should be equal on all members; otherwise the
+ *     longest value takes effect
  * @param compactEntries entries between snapshots; 0 means the maximum of about a million
  */
 public record RaftSettings(Duration leaderTimeout, int compactEntries) {
   private static final Duration MIN_LEADER_TIMEOUT = Duration.ofMillis(100);
   private static final Duration MAX_LEADER_TIMEOUT = Duration.ofSeconds(60);
 
-  /** The most entries between snapshots. The preallocated in-memory log then takes 4 MiB. */
+  /**
+   * The maximum number of log entries between Raft snapshots. At this limit, the preallocated
+   * in-memory log takes 4 MiB.
+   */
   static final int MAX_COMPACT_ENTRIES = 1 << 20;
 
   public RaftSettings {
@@ -31,7 +34,7 @@ public record RaftSettings(Duration leaderTimeout, int compactEntries) {
     }
   }
 
-  RaftTiming timing() {
-    return RaftTiming.of(leaderTimeout);
+  MicroRaftTimeConverter timing() {
+    return MicroRaftTimeConverter.of(leaderTimeout);
   }
 }

@@ -16,7 +16,7 @@ final class RaftStatusPublisher {
   private volatile RaftMemberStatus view;
 
   /** The latest term for which this member has seen a leader. */
-  private int ledTerm;
+  private int lastTermWithLeader;
 
   RaftStatusPublisher(RaftMemberStatus first, RaftCounters counters, RaftListener events) {
     this.view = first;
@@ -78,8 +78,8 @@ final class RaftStatusPublisher {
   }
 
   private void countLeader(RaftMemberStatus next) {
-    if (next.leader().isPresent() && next.term() != ledTerm) {
-      ledTerm = next.term();
+    if (next.leader().isPresent() && next.term() != lastTermWithLeader) {
+      lastTermWithLeader = next.term();
       events.leaderElected();
     }
   }

@@ -1,6 +1,6 @@
 package io.sampo.cluster.control.consensus;
 
-import static io.sampo.cluster.control.consensus.RaftModelCodec.MODELS;
+import static io.sampo.cluster.control.consensus.RaftEntryAndSnapshotCodec.MODELS;
 
 import io.microraft.RaftEndpoint;
 import io.microraft.model.log.LogEntry;
@@ -12,7 +12,9 @@ import java.util.Collection;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes Raft store values: a version byte, then a {@link RaftModelCodec} structure. */
+/**
+ * Encodes Raft store values: a version byte, then a {@link RaftEntryAndSnapshotCodec} structure.
+ */
 final class RaftStoreCodec {
   private static final int VERSION = 1;
 
@@ -45,7 +47,7 @@ final class RaftStoreCodec {
 
   static byte[] view(RaftGroupMembersView view) {
     var out = writer();
-    RaftModelCodec.write(out, view);
+    RaftEntryAndSnapshotCodec.write(out, view);
     return out.toBytes();
   }
 
@@ -77,13 +79,13 @@ final class RaftStoreCodec {
 
   static byte[] entry(LogEntry entry) {
     var out = writer();
-    RaftModelCodec.write(out, entry);
+    RaftEntryAndSnapshotCodec.write(out, entry);
     return out.toBytes();
   }
 
   static byte[] chunk(SnapshotChunk chunk) {
     var out = writer();
-    RaftModelCodec.write(out, chunk);
+    RaftEntryAndSnapshotCodec.write(out, chunk);
     return out.toBytes();
   }
 }

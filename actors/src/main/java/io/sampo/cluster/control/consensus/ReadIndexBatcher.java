@@ -24,7 +24,10 @@ final class ReadIndexBatcher<T> {
     this.ask = ask;
   }
 
-  /** Queues a request and returns true if it must wait for the round in flight. */
+  /**
+   * Queues a leadership check. Returns true if a quorum round trip is already in progress, in which
+   * case the request waits for the next one.
+   */
   boolean add(T request) {
     var waits = roundInFlight;
     waiting.add(request);

@@ -4,8 +4,8 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.operations.recovery.RecoveryScheduler;
 import io.sampo.cluster.operations.resharding.ReshardingActor;
+import io.sampo.cluster.operations.resharding.ReshardingClusterClient;
 import io.sampo.cluster.operations.resharding.ReshardingEvent;
-import io.sampo.cluster.operations.resharding.ReshardingPort;
 import io.sampo.shard.model.ReplicaState;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,10 +26,11 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * waking it.
  */
 public final class CollectionSupervisor {
-  /** How often the catalog and the recovery backoffs are checked between wake-ups. */
+  /**
+   * How often the supervisor checks for catalog changes and for replica recoveries that are due.
+   */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
-  /** The messages that a collection's supervisor actor accepts. */
   public sealed interface Command {
     /** Starts the collection's pending workflows once this peer's catalog reaches the index. */
     record Wake(long catalogIndex, ActorRef<Done> replyTo) implements Command {}
@@ -55,7 +56,7 @@ public final class CollectionSupervisor {
   public record Dependencies(
       Catalog catalog,
       RecoveryScheduler.Dependencies recoveries,
-      ReshardingPort reshardings,
+      ReshardingClusterClient reshardings,
       Supplier<ScheduledWork> scheduled,
       Duration idleTimeout) {}
 
@@ -73,7 +74,10 @@ public final class CollectionSupervisor {
         || entry.shards().values().stream().anyMatch(set -> set.containsValue(ReplicaState.DEAD));
   }
 
-  /** Creates the supervisor. It stops on failure; the coordinator's next wake-up replaces it. */
+  /**
+   * Creates the supervisor actor. The actor stops if it fails, and the coordinator's next wake-up
+   * message starts a new one.
+   */
   static Behavior<Command> create(
       UUID collection, Dependencies dependencies, Consumer<ActorRef<Command>> passivate) {
     return Behaviors.setup(

@@ -8,7 +8,7 @@ import io.sampo.cluster.control.catalog.ReshardingReplicaStateRules;
 import io.sampo.cluster.control.journal.RaftJournalExtension;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.PeerId;
-import io.sampo.transfer.port.TransferPort;
+import io.sampo.transfer.port.ShardTransferClusterClient;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -39,7 +39,6 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 public final class Coordinator
     extends EventSourcedBehavior<Coordinator.Command, CatalogChange, CatalogState> {
 
-  /** The coordinator's messages. */
   public sealed interface Command {
     /** Executes a request, unless it was already executed or its deadline has passed. */
     record Execute(CoordinatorRequest request, ActorRef<Response> replyTo) implements Command {}
@@ -57,10 +56,15 @@ public final class Coordinator
 
   /** The collaborators that run transfers and wake collection supervisors in a cluster. */
   public record Helpers(
-      TransferPort transfers, TransferMetrics metrics, SupervisorShardRegion supervisors) {}
+      ShardTransferClusterClient transfers,
+      TransferMetrics metrics,
+      CollectionSupervisorShardRegion supervisors) {}
 
   private enum Tend implements Command {
-    /** A periodic tick that restarts stopped transfers and wakes the supervisors that have work. */
+    /**
+     * A periodic timer message. It makes the coordinator restart stopped transfer actors and wake
+     * the supervisors of collections with pending work.
+     */
     TEND
   }
 
@@ -75,19 +79,20 @@ public final class Coordinator
   private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
   private final Clocks clocks;
-  private final Optional<TransferSpawner<Command>> transfers;
-  private final Optional<CollectionSupervisorWaker> supervisors;
+  private final Optional<TransferActorManager<Command>> transfers;
+  private final Optional<CollectionSupervisorKeepAlive> supervisors;
   private final Optional<TransferMetrics> metrics;
-  private final PeerProtocolCheck readers;
+  private final ProtocolVersionCheck readers;
   private final long maxCollections;
 
   /**
-   * Creates a coordinator that takes over the journal from any previous owner.
+   * Creates the coordinator actor. On startup it becomes the journal's only writer, which fences
+   * any previous coordinator.
    *
    * @param helpers empty on a standalone node
    */
   public static Behavior<Command> create(
-      Clocks clocks, Optional<Helpers> helpers, PeerProtocolCheck readers, long maxCollections) {
+      Clocks clocks, Optional<Helpers> helpers, ProtocolVersionCheck readers, long maxCollections) {
     Behavior<Command> behavior =
         Behaviors.setup(
             context -> {
@@ -108,15 +113,15 @@ public final class Coordinator
       TimerScheduler<Command> timers,
       Clocks clocks,
       Optional<Helpers> helpers,
-      PeerProtocolCheck readers,
+      ProtocolVersionCheck readers,
       long maxCollections) {
     super(PersistenceId.ofUniqueId(PERSISTENCE_ID), RESTART);
     this.context = context;
     this.timers = timers;
     this.clocks = clocks;
-    this.transfers = helpers.map(found -> new TransferSpawner<>(context, found.transfers()));
+    this.transfers = helpers.map(found -> new TransferActorManager<>(context, found.transfers()));
     this.supervisors =
-        helpers.map(found -> new CollectionSupervisorWaker(context, found.supervisors()));
+        helpers.map(found -> new CollectionSupervisorKeepAlive(context, found.supervisors()));
     this.metrics = helpers.map(Helpers::metrics);
     this.readers = readers;
     this.maxCollections = maxCollections;

@@ -6,27 +6,27 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.consensus.RaftGroup;
-import io.sampo.cluster.control.metadata.LogCodec;
+import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.Rejection;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 
 /**
- * Rejects metadata changes that some peer could not read, apply or hold in memory. A command is
- * checked because it must be sent to the coordinator. The resulting change is checked because it
- * cannot be removed once it is in the Raft log.
+ * Rejects metadata changes that some peer could not read, apply or hold in memory. There are two
+ * checks: the command is checked before it is sent to the coordinator, and the resulting change
+ * before it is irrevocably appended to the Raft log.
  */
 final class MetadataChangeLimits {
   /** Maximum command size, so that it fits in a Pekko remoting frame with its envelope. */
   static final int MAX_COMMAND_BYTES = 900 << 10;
 
   private static final int MAX_PACKED_BYTES =
-      RaftGroup.MAX_OPERATION_BYTES - LogCodec.ENTRY_OVERHEAD_BYTES;
+      RaftGroup.MAX_OPERATION_BYTES - RaftLogEntryCodec.ENTRY_OVERHEAD_BYTES;
 
   /**
    * The maximum uncompressed size of a catalog change. Even a small update can reach this limit,
-   * because its change contains all the metadata that the collection has accumulated.
+   * because the log entry holds the collection's complete metadata rather than a diff.
    */
   private static final int MAX_CHANGE_BYTES = 4 << 20;
 
@@ -42,7 +42,7 @@ final class MetadataChangeLimits {
   private MetadataChangeLimits() {}
 
   /** Returns an error if the command is too large, or some peer could not parse it. */
-  static Optional<Rejection> rejection(CatalogCommand command, PeerProtocolCheck readers) {
+  static Optional<Rejection> rejection(CatalogCommand command, ProtocolVersionCheck readers) {
     var json = CatalogCodec.write(command, CatalogCommand.class);
     if (json.length > MAX_COMMAND_BYTES) {
       return Optional.of(tooLarge(command, "%d bytes", json.length, MAX_COMMAND_BYTES));
@@ -52,7 +52,10 @@ final class MetadataChangeLimits {
 
   /** Returns the error if the command's resulting change must not enter the Raft log. */
   static Optional<Rejection> rejection(
-      CatalogState state, CatalogCommand command, CatalogChange change, PeerProtocolCheck readers) {
+      CatalogState state,
+      CatalogCommand command,
+      CatalogChange change,
+      ProtocolVersionCheck readers) {
     var error = change.outcome().refusal();
     if (error != null && error.text().codePoints().count() > MAX_ERROR_CHARS) {
       var text = error.text();
@@ -60,11 +63,11 @@ final class MetadataChangeLimits {
           new Rejection.BadRequest(
               text.substring(0, text.offsetByCodePoints(0, MAX_ERROR_CHARS)) + "..."));
     }
-    var json = LogCodec.json(change);
+    var json = RaftLogEntryCodec.json(change);
     if (json.length > MAX_CHANGE_BYTES) {
       return Optional.of(tooLarge(command, "%d bytes", json.length, MAX_CHANGE_BYTES));
     }
-    int packedBytes = LogCodec.packedBytes(json);
+    int packedBytes = RaftLogEntryCodec.packedBytes(json);
     if (packedBytes > MAX_PACKED_BYTES) {
       return Optional.of(tooLarge(command, "%d bytes when packed", packedBytes, MAX_PACKED_BYTES));
     }
@@ -72,7 +75,7 @@ final class MetadataChangeLimits {
   }
 
   private static Optional<Rejection> unreadableValues(
-      CatalogCommand command, byte[] json, PeerProtocolCheck readers) {
+      CatalogCommand command, byte[] json, ProtocolVersionCheck readers) {
     return MetadataJsonValidator.fault(json)
         .map(fault -> invalid(command, fault))
         .or(
@@ -85,7 +88,7 @@ final class MetadataChangeLimits {
   private static Optional<Rejection> unreadableBy(
       String olderPeer, CatalogCommand command, byte[] json) {
     var content =
-        MetadataJsonValidator.isReadByEarlierBuilds(json)
+        MetadataJsonValidator.isReadableByOlderReleases(json)
             ? newFeature(command)
             : Optional.of("an integer above 2^63 - 1 or a very long key");
     return content.map(
@@ -99,23 +102,26 @@ final class MetadataChangeLimits {
   private static Optional<String> newFeature(CatalogCommand command) {
     return command instanceof CatalogCommand.StartResharding start && start.changedShards() > 1
         ? Optional.of("a resharding by more than one shard")
-        : VersionGatedSettings.in(command).map(name -> "the setting `" + name + "`");
+        : VersionGatedSettingsDetector.in(command).map(name -> "the setting `" + name + "`");
   }
 
-  /** Decodes and applies the change as every peer will. */
+  /**
+   * Test-runs a change by decoding and applying it, as every peer will after the commit. Returns
+   * the error if that fails.
+   */
   private static Optional<Rejection> dryRun(
       CatalogState state, CatalogCommand command, byte[] json) {
     CatalogState next;
     try {
-      next = CatalogStateMachine.evolve(state, LogCodec.readChange(json));
+      next = CatalogStateMachine.evolve(state, RaftLogEntryCodec.readChange(json));
     } catch (UncheckedIOException e) {
       return Optional.of(invalid(command, String.valueOf(e.getMessage())));
     }
     if (!addsUserMetadata(command)) {
       return Optional.empty();
     }
-    long bytes = UserMetadataSize.bytes(next);
-    return bytes > MAX_USER_METADATA_BYTES && bytes > UserMetadataSize.bytes(state)
+    long bytes = UserMetadataSizeEstimator.bytes(next);
+    return bytes > MAX_USER_METADATA_BYTES && bytes > UserMetadataSizeEstimator.bytes(state)
         ? Optional.of(
             new Rejection.BadRequest(
                 ("Aliases, cluster metadata keys and collection metadata would take about %d bytes"

@@ -11,10 +11,13 @@ import java.util.Optional;
 
 /** Validates the JSON of a command or change before it is proposed to Raft. */
 final class MetadataJsonValidator {
-  /** A request's maximum nesting depth, plus room for the enclosing records. */
+  /**
+   * The maximum JSON nesting depth: the limit for client requests, plus the levels added by the
+   * catalog records that wrap them.
+   */
   private static final int MAX_DEPTH = Payloads.MAX_DEPTH + 16;
 
-  /** A parser factory with the limits under which older releases read the log. */
+  /** A JSON parser factory with the same limits that older releases use to read the Raft log. */
   private static final JsonFactory LEGACY_PARSERS = new JsonFactory();
 
   private static final JsonFactory CURRENT =
@@ -49,7 +52,7 @@ final class MetadataJsonValidator {
   }
 
   /** Returns whether peers of the oldest supported release can read the JSON. */
-  static boolean isReadByEarlierBuilds(byte[] json) {
+  static boolean isReadableByOlderReleases(byte[] json) {
     try (var parser = LEGACY_PARSERS.createParser(json)) {
       for (var token = parser.nextToken(); token != null; token = parser.nextToken()) {
         if (token == JsonToken.VALUE_NUMBER_INT

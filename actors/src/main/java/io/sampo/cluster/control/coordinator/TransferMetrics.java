@@ -21,7 +21,7 @@ public final class TransferMetrics {
   private enum Outcome {
     FINISHED,
     ABORTED,
-    /** Restarted with another method between the same peers. */
+    /** The transfer was replaced by one that uses another method between the same peers. */
     REPLACED
   }
 

@@ -2,9 +2,9 @@ package io.sampo.cluster.control.formation;
 
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.RaftGroup;
-import io.sampo.cluster.control.formation.ControlClusterStateMachine.Action;
-import io.sampo.cluster.control.formation.ControlClusterStateMachine.Observation;
-import io.sampo.cluster.control.formation.ControlClusterStateMachine.Stage;
+import io.sampo.cluster.control.formation.PekkoClusterJoinStateMachine.Action;
+import io.sampo.cluster.control.formation.PekkoClusterJoinStateMachine.Observation;
+import io.sampo.cluster.control.formation.PekkoClusterJoinStateMachine.Stage;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Manages this peer's membership in the control cluster, the Pekko cluster that hosts the
  * coordinator. It restarts the actor system whenever the peer is downed. One thread carries out the
- * decisions of {@link ControlClusterStateMachine} and {@link DowningRule} ten times per second, and
- * every wait has a timeout.
+ * decisions of {@link PekkoClusterJoinStateMachine} and {@link DowningRule} ten times per second,
+ * and every wait has a timeout.
  *
  * @param <T> the message type of the cluster singleton
  */
@@ -74,7 +74,7 @@ public final class ControlPlane<T> implements AutoCloseable {
       Supplier<ActorSystem<Void>> systems,
       Function<ActorSystem<Void>, ActorRef<T>> singleton,
       RaftGroup group,
-      ControlClusterLog log,
+      PekkoMembershipDecisionStore log,
       PeerLivenessTracker liveness,
       BooleanSupplier eligible,
       LongSupplier nanoTime,
@@ -83,7 +83,10 @@ public final class ControlPlane<T> implements AutoCloseable {
   /** A control plane actor system and its proxy to the singleton. */
   public record Hosted<T>(ActorSystem<Void> system, ActorRef<T> singleton) {}
 
-  /** One actor system of this peer and its Pekko cluster membership; replaced when downed. */
+  /**
+   * One actor system of this peer, with its Pekko cluster membership. A downed actor system cannot
+   * rejoin, so it is replaced by a new instance.
+   */
   private static final class Incarnation<T> {
     final Hosted<T> hosted;
     final Cluster cluster;
@@ -148,12 +151,12 @@ public final class ControlPlane<T> implements AutoCloseable {
 
   /** Returns true if this peer is Up in the Pekko cluster that hosts the coordinator. */
   public boolean isIn() {
-    return ControlClusterStateMachine.isIn(seen());
+    return PekkoClusterJoinStateMachine.isIn(seen());
   }
 
   /** Returns another member of the coordinator's Pekko cluster, to relay requests through. */
   public Optional<MemberId> relayPeer() {
-    return ControlClusterStateMachine.relayPeer(seen());
+    return PekkoClusterJoinStateMachine.relayPeer(seen());
   }
 
   /** Returns the oldest member, on which Pekko runs singletons; empty unless this peer is Up. */
@@ -235,8 +238,8 @@ public final class ControlPlane<T> implements AutoCloseable {
     var seen = seen(now, stage, nanos);
     var action =
         dependencies.eligible().getAsBoolean()
-            ? ControlClusterStateMachine.decide(seen)
-            : ControlClusterStateMachine.stayOutside(seen);
+            ? PekkoClusterJoinStateMachine.decide(seen)
+            : PekkoClusterJoinStateMachine.stayOutside(seen);
     act(now, action, seen.heartbeats(), nanos);
     if (stage == Stage.UP && seen.raft().leads()) {
       down(now, nanos);
@@ -404,7 +407,7 @@ public final class ControlPlane<T> implements AutoCloseable {
   }
 
   private void end(Incarnation<T> incarnation) {
-    await(RemotingShutdown.end(incarnation.hosted.system()), TERMINATION_TIMEOUT);
+    await(ActorSystemTerminator.end(incarnation.hosted.system()), TERMINATION_TIMEOUT);
   }
 
   private <V> Optional<V> await(CompletionStage<V> stage) {

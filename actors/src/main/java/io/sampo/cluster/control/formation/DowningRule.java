@@ -9,13 +9,16 @@ import java.util.Set;
 final class DowningRule {
   private DowningRule() {}
 
-  /** An unreachable Pekko member that belongs to no known peer is downed after this long. */
+  /**
+   * How long an unreachable Pekko cluster member is tolerated before it is downed, if it cannot be
+   * matched to any known peer.
+   */
   private static final Duration UNKNOWN_UNREACHABLE = Duration.ofSeconds(4);
 
   /**
    * A Pekko cluster member that the Raft leader may down.
    *
-   * @param owner the peer that runs it, if a heartbeat has ever said so
+   * @param owner the peer that runs the member, if known from a heartbeat
    * @param announced the actor system uid in the peer's current heartbeat, if any
    * @param lost true if the peer counts as failed
    * @param unreachableFor how long Pekko has considered it unreachable; empty if reachable

@@ -43,7 +43,6 @@ public record Heartbeat(
 
   private static final int FORMAT = 1;
 
-  /** Creates a heartbeat for a peer that is warm and not in recovery mode. */
   public Heartbeat(
       MemberId from,
       long clockMillis,

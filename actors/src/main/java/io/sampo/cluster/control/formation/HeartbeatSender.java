@@ -61,7 +61,10 @@ public final class HeartbeatSender implements AutoCloseable {
             .start(() -> run(beat));
   }
 
-  /** Sends a heartbeat early, to spread a new catalog index. Thread-safe and non-blocking. */
+  /**
+   * Sends an extra heartbeat soon, so that other peers quickly learn this peer's new catalog index.
+   * Thread-safe and non-blocking.
+   */
   public void soon() {
     earlyRequests.release();
   }

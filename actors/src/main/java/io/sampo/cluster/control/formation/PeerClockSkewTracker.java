@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
 /**
- * Tracks the peers' wall clocks from heartbeats and derives the cluster time that bounds this
- * peer's timestamps. Thread-safe.
+ * Tracks the peers' wall clocks from heartbeats and derives a cluster-wide time. That time is used
+ * for write timestamps if the local clock is too far off. Thread-safe.
  *
  * <p>The cluster time is the median clock of all live peers, including this one. With an even count
  * the earlier clock wins, because a timestamp from the future does lasting damage. Each clock is

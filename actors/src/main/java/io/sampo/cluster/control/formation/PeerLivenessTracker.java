@@ -25,16 +25,25 @@ public final class PeerLivenessTracker {
   /** After a pause of this process, no peer is declared failed for this long. */
   private static final Duration GRACE = Duration.ofMillis(700);
 
-  /** How long after a start or pause this peer awaits heartbeats before assuming a partition. */
+  /**
+   * How long this peer waits for heartbeats after it starts or resumes from a process pause. After
+   * that, it assumes a network partition.
+   */
   private static final Duration WAKE_UP_GRACE = Duration.ofSeconds(3);
 
   /** A peer whose Raft thread has not run for this long is declared failed. */
   private static final Duration RAFT_STALL_TIMEOUT = Duration.ofSeconds(8);
 
-  /** A peer without a Raft leader for this many failure timeouts is declared failed. */
+  /**
+   * A peer is declared failed if it reports having no Raft leader for this multiple of the failure
+   * timeout.
+   */
   private static final int MAX_LEADERLESS_TIMEOUTS = 3;
 
-  /** The window for estimating clock offsets. A clock change takes effect after two windows. */
+  /**
+   * The length of the sampling window for estimating a peer's clock offset. If a clock is changed,
+   * the estimate reflects that within two windows.
+   */
   private static final Duration CLOCK_WINDOW = Duration.ofSeconds(5);
 
   /**
@@ -74,7 +83,10 @@ public final class PeerLivenessTracker {
       this.windowFromNanos = nowNanos;
     }
 
-    /** Shifts the timestamps so that a local pause does not count as the peer's silence. */
+    /**
+     * Advances the recorded heartbeat times by the length of a local process pause, so that the
+     * pause does not make the other peer look unresponsive.
+     */
     void shift(long gapNanos, long nowNanos) {
       nanos += gapNanos;
       ledNanos += gapNanos;
@@ -181,25 +193,25 @@ public final class PeerLivenessTracker {
   }
 
   /**
-   * Returns false if this process was paused and the stall listeners have not run yet. A request
-   * can arrive in that gap.
+   * Returns false if this process has just resumed from a pause, such as a long GC, and the pause
+   * listeners have not run yet. Requests can arrive before those listeners run.
    */
   public boolean isAwake(long nowNanos) {
     return !beats || nowNanos - beatNanos <= STALL.toNanos();
   }
 
   /** Returns true within 3 seconds after this process started or resumed from a pause. */
-  public boolean hasJustWoken(long nowNanos) {
+  public boolean hasJustResumed(long nowNanos) {
     return !beats || !isAwake(nowNanos) || nowNanos - wokeNanos < WAKE_UP_GRACE.toNanos();
   }
 
   /**
-   * Returns true if every live member has sent a heartbeat since this process resumed. The first
-   * ones to arrive may be stale, having waited in a socket buffer.
+   * Returns true if every live member has sent a new heartbeat since this process resumed from a
+   * pause. Old heartbeats that waited in a socket buffer during the pause do not count.
    *
    * @param clockMillis this peer's wall clock
    */
-  public synchronized boolean hasHeardAllSinceWaking(long nowNanos, long clockMillis) {
+  public synchronized boolean hasFreshHeartbeatsSinceResume(long nowNanos, long clockMillis) {
     long wokeMillis = clockMillis - Duration.ofNanos(nowNanos - wokeNanos).toMillis();
     return isAwake(nowNanos)
         && (stalls == 0
@@ -292,7 +304,7 @@ public final class PeerLivenessTracker {
     return stalls;
   }
 
-  /** Returns the longest gap between two ticks. */
+  /** Returns the longest interval observed between two runs of the heartbeat timer. */
   public synchronized Duration maxGap() {
     return Duration.ofNanos(maxGapNanos);
   }

@@ -1,7 +1,7 @@
 /**
- * The control cluster that hosts the coordinator: failure detection, and forming, joining and
- * downing under Raft's direction. It uses the Raft status and heartbeats, and is independent of the
- * catalog.
+ * Manages the control cluster, which is the Pekko cluster that hosts the coordinator. It detects
+ * failed peers, and uses the Raft status and heartbeats to decide when to form the cluster, join it
+ * or down a member. Independent of the catalog.
  */
 @NullMarked
 package io.sampo.cluster.control.formation;

@@ -2,8 +2,8 @@ package io.sampo.cluster.control.journal;
 
 import com.typesafe.config.Config;
 import io.sampo.cluster.control.catalog.CatalogChange;
+import io.sampo.cluster.control.metadata.RaftApplyResult;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
-import io.sampo.cluster.control.metadata.RaftLogResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -54,8 +54,8 @@ public final class RaftJournal extends AsyncWriteJournal {
   }
 
   private static Iterable<Optional<Exception>> responded(
-      RaftLogResult response, List<Optional<Exception>> accepted) {
-    if (response instanceof RaftLogResult.Done) {
+      RaftApplyResult response, List<Optional<Exception>> accepted) {
+    if (response instanceof RaftApplyResult.Done) {
       return accepted;
     }
     throw new IllegalStateException("the journal was taken over: " + response);

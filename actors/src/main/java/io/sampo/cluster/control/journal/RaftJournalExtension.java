@@ -1,8 +1,8 @@
 package io.sampo.cluster.control.journal;
 
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.RaftApplyResult;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
-import io.sampo.cluster.control.metadata.RaftLogResult;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -79,32 +79,32 @@ public final class RaftJournalExtension implements Extension {
   }
 
   /** Makes this coordinator the journal's only writer and waits until all entries are applied. */
-  CompletionStage<RaftLogResult.Acquired> acquire() {
+  CompletionStage<RaftApplyResult.Acquired> acquire() {
     return log()
         .submit(new RaftLogOperation.Acquire(held, connected(self)), LIMIT)
         .thenCompose(
             logged ->
                 switch (logged.response()) {
-                  case RaftLogResult.Acquired acquired -> {
+                  case RaftApplyResult.Acquired acquired -> {
                     held = acquired.epoch();
                     rejections = 0;
                     yield log().awaitApplied(logged.index(), LIMIT).thenApply(_ -> acquired);
                   }
-                  case RaftLogResult.Fenced(var epoch) -> {
+                  case RaftApplyResult.Fenced(var epoch) -> {
                     rejected();
                     yield CompletableFuture.failedFuture(
                         new IllegalStateException("the journal was taken over, epoch " + epoch));
                   }
-                  case RaftLogResult.Done _, RaftLogResult.Conflict _ ->
+                  case RaftApplyResult.Done _, RaftApplyResult.Conflict _ ->
                       CompletableFuture.failedFuture(
                           new IllegalStateException("no answer to an acquisition: " + logged));
                 });
   }
 
   /**
-   * Counts a fencing rejection. Once the limit is reached, this coordinator may take over the
-   * journal by force. This is safe because a replaced coordinator is stopped before it reaches the
-   * limit.
+   * Records that this coordinator was rejected as the journal's writer because its epoch is
+   * outdated. After enough rejections it may take over by force. This is safe because a coordinator
+   * that was really replaced is stopped before then.
    */
   private synchronized void rejected() {
     if (++rejections >= MAX_FENCED_ATTEMPTS) {

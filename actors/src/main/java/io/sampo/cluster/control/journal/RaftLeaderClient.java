@@ -11,7 +11,7 @@ public interface RaftLeaderClient {
    * Proposes an operation on the leader. Fails with a {@code ConsensusException}, of kind {@code
    * UNKNOWN} if no response arrives.
    *
-   * @return the log index and a {@code RaftLogResult}
+   * @return the log index and a {@code RaftApplyResult}
    */
   CompletionStage<RaftGroup.Applied> propose(MemberId leader, byte[] operation, Duration limit);
 }

@@ -4,10 +4,10 @@ import io.sampo.cluster.control.consensus.ConsensusException;
 import io.sampo.cluster.control.consensus.ConsensusException.Kind;
 import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.consensus.RaftListener;
-import io.sampo.cluster.control.metadata.LogCodec;
+import io.sampo.cluster.control.metadata.RaftApplyResult;
+import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
-import io.sampo.cluster.control.metadata.RaftLogResult;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,7 +28,7 @@ public final class RaftProposalClient {
   private final RaftListener listener;
 
   /** The log index and result of a committed operation. */
-  public record Logged(long index, RaftLogResult response) {}
+  public record Logged(long index, RaftApplyResult response) {}
 
   /** Creates a client. The listener receives commit latencies, on any thread. */
   public RaftProposalClient(
@@ -48,7 +48,8 @@ public final class RaftProposalClient {
     var result = new CompletableFuture<Logged>();
     long beginNanos = nanoTime.getAsLong();
     attempt(
-        new Proposal(LogCodec.write(operation), beginNanos, beginNanos + limit.toNanos(), result));
+        new Proposal(
+            RaftLogEntryCodec.write(operation), beginNanos, beginNanos + limit.toNanos(), result));
     return result;
   }
 
@@ -80,10 +81,10 @@ public final class RaftProposalClient {
             listener.committed(nanoTime.getAsLong() - proposal.beginNanos());
             proposal
                 .result()
-                .complete(new Logged(applied.index(), (RaftLogResult) applied.answer()));
+                .complete(new Logged(applied.index(), (RaftApplyResult) applied.answer()));
           } else if (isFinal(failure)
               || nanoTime.getAsLong() + PAUSE.toNanos() > proposal.deadlineNanos()) {
-            proposal.result().completeExceptionally(Failures.cause(failure));
+            proposal.result().completeExceptionally(FutureExceptionUnwrapper.cause(failure));
           } else {
             CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(() -> attempt(proposal));
@@ -92,7 +93,7 @@ public final class RaftProposalClient {
   }
 
   private static boolean isFinal(Throwable failure) {
-    return !(Failures.cause(failure) instanceof ConsensusException consensus)
+    return !(FutureExceptionUnwrapper.cause(failure) instanceof ConsensusException consensus)
         || consensus.kind() == Kind.REFUSED;
   }
 }

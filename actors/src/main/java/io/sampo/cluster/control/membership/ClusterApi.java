@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * default to ten seconds.
  */
 public interface ClusterApi {
-  /** Returns this peer's view of the cluster, or empty on a standalone node. */
+  /** Returns the cluster status as this peer sees it, or empty on a standalone node. */
   Optional<ClusterStatus> status();
 
   /** Triggers a Raft snapshot of the metadata. */

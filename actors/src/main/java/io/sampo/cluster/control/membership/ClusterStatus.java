@@ -1,6 +1,6 @@
 package io.sampo.cluster.control.membership;
 
-import io.sampo.cluster.control.metadata.RaftSendFailures;
+import io.sampo.cluster.control.metadata.RaftSendFailureStats;
 import io.sampo.storage.model.PeerId;
 import java.time.Instant;
 import java.util.Map;
@@ -11,14 +11,14 @@ import java.util.SortedMap;
  * The response of {@code GET /cluster} in distributed mode.
  *
  * @param peers all known peers
- * @param sendFailures failed Raft messages by peer URI
+ * @param sendFailures the Raft messages that could not be delivered, by peer URI
  */
 public record ClusterStatus(
     PeerId self,
     SortedMap<PeerId, Peer> peers,
     RaftInfo raft,
     ConsensusThread thread,
-    Map<String, RaftSendFailures> sendFailures) {
+    Map<String, RaftSendFailureStats> sendFailures) {
 
   /** A peer's peer-to-peer URI with a trailing slash, its API version, and whether it votes. */
   public record Peer(String uri, String version, boolean voter) {}

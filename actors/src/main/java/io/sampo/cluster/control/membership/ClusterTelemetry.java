@@ -1,7 +1,7 @@
 package io.sampo.cluster.control.membership;
 
-import io.sampo.shard.model.ReplicaHistory;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.VersionVectorSummary;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardKey;
 import java.util.List;
@@ -17,10 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClusterTelemetry(
     SortedMap<String, List<Shard>> collections, SortedMap<PeerId, Peer> peers) {
-  /** A shard with its optional key and its replicas on the peers that responded. */
+  /** The telemetry of one shard: its shard key, if any, and the replicas whose peers responded. */
   public record Shard(int id, @Nullable ShardKey key, List<Replica> replicas) {}
 
-  /** The state and size that a peer reports for its replica. Older peers report no history. */
+  /**
+   * The state and size that a peer reports for its replica. Peers on older releases omit the
+   * version vector summary.
+   */
   public record Replica(
       PeerId peer,
       ReplicaState state,
@@ -31,9 +34,9 @@ public record ClusterTelemetry(
       long points,
       long vectors,
       Map<String, Long> vectorsByName,
-      @Nullable ReplicaHistory history) {}
+      @Nullable VersionVectorSummary history) {}
 
-  /** A peer, with details if it responded. */
+  /** The telemetry of one peer. The details are absent if the peer did not respond. */
   public record Peer(String uri, Optional<Details> details) {}
 
   /** The version and Raft status that a peer reports. */

@@ -24,7 +24,6 @@ public record CollectionClusterInfo(
     List<TransferEntry> transfers,
     Map<Long, TransferProgress> progress,
     @Nullable ReshardingEntry resharding) {
-  /** Creates a response for a collection that is not being resharded. */
   public CollectionClusterInfo(
       PeerId self,
       int shardCount,
@@ -39,7 +38,6 @@ public record CollectionClusterInfo(
     return new CollectionClusterInfo(self, shardCount, local, remote, transfers, told, resharding);
   }
 
-  /** A replica on this peer. */
   public record LocalShard(int shard, @Nullable ShardKey key, long points, ReplicaState state) {}
 
   /** A replica on another peer. */

@@ -2,7 +2,7 @@ package io.sampo.cluster.control.membership;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.consensus.RaftGroup;
-import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.membership.ClusterStatus.ConsensusThread;
 import io.sampo.cluster.control.membership.ClusterStatus.RaftInfo;
 import io.sampo.cluster.control.membership.ClusterTelemetry.Details;
@@ -11,11 +11,11 @@ import io.sampo.cluster.control.membership.ClusterTelemetry.Replica;
 import io.sampo.cluster.control.membership.ClusterTelemetry.Shard;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.control.metadata.RaftSendFailures;
+import io.sampo.cluster.control.metadata.RaftSendFailureStats;
 import io.sampo.cluster.operations.balance.BalanceMode;
 import io.sampo.cluster.operations.balance.BalanceReport;
 import io.sampo.cluster.operations.balance.Balancer;
-import io.sampo.cluster.operations.balance.core.Voters;
+import io.sampo.cluster.operations.balance.core.RaftVoterLiveness;
 import io.sampo.cluster.operations.schedule.StoredSchedule;
 import io.sampo.cluster.operations.upkeep.CatalogQuotaStore;
 import io.sampo.shard.model.ReplicaState;
@@ -23,7 +23,7 @@ import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,14 +52,14 @@ public final class DistributedClusterApi implements ClusterApi {
       PeerId self,
       RaftGroup group,
       ClusterStateHolder metadata,
-      MetadataGateway gateway,
+      MetadataCommandClient gateway,
       PeerStatusService status,
       ReadinessCheck readiness,
-      CollectionClusterReporter report,
+      CollectionClusterInfoProvider report,
       Balancer balancer,
-      Supplier<Voters> voters,
+      Supplier<RaftVoterLiveness> voters,
       TransferProgressTracker transfers,
-      Supplier<Map<String, RaftSendFailures>> sendFailures) {}
+      Supplier<Map<String, RaftSendFailureStats>> sendFailures) {}
 
   public DistributedClusterApi(Dependencies dependencies) {
     this.dependencies = dependencies;
@@ -81,7 +81,7 @@ public final class DistributedClusterApi implements ClusterApi {
                     new PeerId(peer),
                     new ClusterStatus.Peer(
                         known.uri() + "/", known.version(), voters.contains(known.memberId()))));
-    var failures = new HashMap<String, RaftSendFailures>();
+    var failures = new HashMap<String, RaftSendFailureStats>();
     dependencies.sendFailures().get().forEach((uri, failed) -> failures.put(uri + "/", failed));
     return Optional.of(
         new ClusterStatus(
@@ -175,7 +175,7 @@ public final class DistributedClusterApi implements ClusterApi {
     }
     return done.exceptionallyCompose(
         failure ->
-            Failures.cause(failure) instanceof RejectedException rejected
+            FutureExceptionUnwrapper.cause(failure) instanceof RejectedException rejected
                     && rejected.rejection() instanceof Rejection.Internal
                 ? rejected(
                     new Rejection.Internal(

@@ -41,7 +41,10 @@ public final class JoinClient {
    */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
-  /** How long a starting peer waits for others to say whether it was removed from the cluster. */
+  /**
+   * The timeout of the startup query in which a peer asks the others whether it has been removed
+   * from the cluster.
+   */
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
 
   private final PeerNetwork network;

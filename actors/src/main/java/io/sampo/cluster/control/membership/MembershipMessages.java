@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.metadata.PeerRegistry;
-import io.sampo.shard.model.ReplicaHistory;
+import io.sampo.shard.model.VersionVectorSummary;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -77,7 +77,10 @@ final class MembershipMessages {
     }
   }
 
-  /** A replica's state and size. {@code searchedBytes} is its search load; 0 from older peers. */
+  /**
+   * A replica's state and size. {@code searchedBytes} counts the vector bytes that searches have
+   * compared; peers on older releases report 0.
+   */
   record ReplicaReport(
       int shard,
       String state,
@@ -89,7 +92,7 @@ final class MembershipMessages {
       long vectors,
       Map<String, Long> vectorsByName,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) long searchedBytes,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ReplicaHistory history) {}
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable VersionVectorSummary history) {}
 
   static byte[] write(Object form) {
     try {

@@ -4,7 +4,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.MembershipChange;
 import io.sampo.cluster.control.consensus.RaftGroup;
-import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinReply;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
@@ -53,8 +53,8 @@ public final class MembershipService implements AutoCloseable {
   private final Executor joins;
 
   /**
-   * The join requests in progress. A retry shares the result of the pending request, so that it
-   * does not delay other joining peers.
+   * The join requests in progress. A retried request reuses the pending result instead of being
+   * queued again, which would delay other joining peers.
    */
   private final Map<JoinRequest, CompletableFuture<JoinReply>> pendingJoins =
       new ConcurrentHashMap<>();
@@ -72,7 +72,7 @@ public final class MembershipService implements AutoCloseable {
   public record Dependencies(
       RaftGroup group,
       RaftProposalClient log,
-      MetadataGateway gateway,
+      MetadataCommandClient gateway,
       ClusterStateHolder metadata,
       PeerNetwork network,
       UUID cluster,
@@ -178,7 +178,7 @@ public final class MembershipService implements AutoCloseable {
     var peers = dependencies.metadata().state().peers();
     if (peers.uriOf(dependencies.group().view().self()).isEmpty()) {
       // The joining peer needs this leader's address, which is not in the peer registry yet.
-      throw new IllegalStateException("this peer is only just entering the book of peers itself");
+      throw new IllegalStateException("this peer is still joining the cluster");
     }
     var holder = peers.at(request.uri()).filter(other -> !other.equals(peer));
     if (holder.isPresent()) {
@@ -212,7 +212,9 @@ public final class MembershipService implements AutoCloseable {
     if (peers.of(peer).isEmpty()
         && Balancer.draining(dependencies.metadata().catalog().state()).contains(peer)) {
       // Clear the drain flag left from the peer's removal, so the peer is not drained again.
-      await(dependencies.gateway().execute(Balancer.endOfDrain(peer), STEP_TIMEOUT), STEP_TIMEOUT);
+      await(
+          dependencies.gateway().execute(Balancer.cancelDrainCommand(peer), STEP_TIMEOUT),
+          STEP_TIMEOUT);
     }
     await(
         dependencies

@@ -16,8 +16,8 @@ import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.model.ReplicaHistory;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.VersionVectorSummary;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.shard.ShardInfo;
@@ -112,7 +112,7 @@ public final class PeerStatusService {
   }
 
   /** Fetches replica sizes and search load from all responsive peers. */
-  public CompletionStage<List<ReplicaLoadReport>> replicaUses(Duration limit) {
+  public CompletionStage<List<ReplicaLoadReport>> replicaLoads(Duration limit) {
     return all(LEVEL_OF_REPLICAS, limit)
         .thenApply(
             reports -> {
@@ -211,7 +211,7 @@ public final class PeerStatusService {
                 .filter(found -> found.damage().isEmpty());
         if (state.isPresent() && replica.isPresent()) {
           var vectors = entry.config().params().vectors().byName().keySet();
-          var history = ReplicaHistory.of(entry.uuid(), shard, replica.get().versionVector());
+          var history = VersionVectorSummary.of(entry.uuid(), shard, replica.get().versionVector());
           mine.add(
               report(
                   shard,
@@ -238,7 +238,7 @@ public final class PeerStatusService {
       Set<String> vectors,
       ShardInfo info,
       ShardStats stats,
-      ReplicaHistory history) {
+      VersionVectorSummary history) {
     var byName = new TreeMap<String, Long>();
     vectors.forEach(name -> byName.put(name, 0L));
     byName.putAll(stats.vectorsByName());

@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * The readiness check. A peer becomes ready once the running peers can reach it, it has applied
- * their commit index, and its replicas are healthy. It then stays ready for as long as it is a
- * member and applies the Raft log.
+ * Implements the readiness probe. A peer becomes ready when the other running peers can reach it,
+ * it has caught up with their Raft commit index, and its replicas are healthy. It then stays ready
+ * as long as it remains a member and keeps applying the Raft log.
  */
 public final class ReadinessCheck {
   private static final Duration PERIOD = Duration.ofMillis(100);
@@ -60,11 +60,11 @@ public final class ReadinessCheck {
 
   /** Completes with true as soon as the peer is ready, or with false after the timeout. */
   CompletionStage<Boolean> within(Duration longest) {
-    if (!takesPart()) {
+    if (!isParticipating()) {
       return CompletableFuture.completedFuture(false);
     }
     return ready
-        .thenApply(_ -> takesPart())
+        .thenApply(_ -> isParticipating())
         .completeOnTimeout(false, longest.toMillis(), TimeUnit.MILLISECONDS);
   }
 
@@ -72,7 +72,7 @@ public final class ReadinessCheck {
    * Returns false if the peer was removed or its consensus has stopped or failed, since its
    * metadata is then stale.
    */
-  private boolean takesPart() {
+  private boolean isParticipating() {
     return consensus.isHealthy()
         && !dependencies.metadata().state().peers().wasRemoved(dependencies.group().view().self());
   }
@@ -136,15 +136,16 @@ public final class ReadinessCheck {
   }
 
   /**
-   * Returns true if the local replica does not block readiness. A readable replica must be serving,
-   * and a recovering one must have finished, unless no Active replica exists to recover from.
+   * Returns true if the local replica is healthy enough for this peer to report ready. A replica
+   * whose state allows reads must be serving them. A replica that needs recovery blocks readiness,
+   * unless there is no Active replica to recover from.
    */
   private boolean isHealthy(CollectionEntry entry, ShardId shard) {
     return entry
         .stateAt(dependencies.self(), shard)
         .map(
             state ->
-                (state.isHealthy() || (state.isTransferLike() && !entry.hasActive(shard)))
+                (state.isHealthy() || (state.isReceivingTransfer() && !entry.hasActive(shard)))
                     && (!(state.servesReads() || state == ReplicaState.RESHARDING)
                         || dependencies
                             .replicas()

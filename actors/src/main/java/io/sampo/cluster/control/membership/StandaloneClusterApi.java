@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements the cluster API on a standalone node, rejecting operations that need a cluster. */
 public final class StandaloneClusterApi implements ClusterApi {
-  private final CollectionClusterReporter report;
+  private final CollectionClusterInfoProvider report;
   private final CompletionStage<Void> loaded;
   private final BooleanSupplier appliesMetadata;
 
@@ -29,7 +29,7 @@ public final class StandaloneClusterApi implements ClusterApi {
    * @param appliesMetadata true while the node's single-member Raft log is healthy
    */
   public StandaloneClusterApi(
-      CollectionClusterReporter report,
+      CollectionClusterInfoProvider report,
       CompletionStage<Void> loaded,
       BooleanSupplier appliesMetadata) {
     this.appliesMetadata = appliesMetadata;

@@ -1,7 +1,7 @@
 package io.sampo.cluster.control.membership;
 
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.transfer.files.FileProgress;
+import io.sampo.transfer.files.FileTransferProgress;
 import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;
 import java.util.Locale;
@@ -15,10 +15,9 @@ import java.util.Optional;
  * @param files bytes transferred; empty if unknown or not a snapshot transfer
  */
 public record TransferProgress(
-    Stage stage, Duration took, Optional<Records> records, Optional<FileProgress> files) {
+    Stage stage, Duration took, Optional<Records> records, Optional<FileTransferProgress> files) {
   private static final double MEGABYTE = 1e6;
 
-  /** Creates the progress of a transfer that copies no files. */
   public TransferProgress(Stage stage, Duration took, Optional<Records> records) {
     this(stage, took, records, Optional.empty());
   }
@@ -36,7 +35,10 @@ public record TransferProgress(
     }
   }
 
-  /** A transfer's progress in points: {@code done} at the target, {@code all} at the source. */
+  /**
+   * A transfer's progress. {@code done} is the target's point count, and {@code all} is the
+   * source's.
+   */
   public record Records(long done, long all) {}
 
   /** Derives a transfer's progress from its method, the target's state and the point counts. */
@@ -54,7 +56,7 @@ public record TransferProgress(
 
   /** Derives a snapshot transfer's progress from the target's state and its file progress. */
   static TransferProgress ofFiles(
-      ReplicaState target, Duration took, Optional<FileProgress> files) {
+      ReplicaState target, Duration took, Optional<FileTransferProgress> files) {
     return new TransferProgress(
         target == ReplicaState.PARTIAL ? Stage.SYNCING : Stage.TRANSFERRING,
         took,
@@ -78,7 +80,7 @@ public record TransferProgress(
     return text.toString();
   }
 
-  private void addFiles(StringBuilder text, FileProgress come) {
+  private void addFiles(StringBuilder text, FileTransferProgress come) {
     if (come.ofBytes() > 0) {
       text.append(
           String.format(

@@ -11,8 +11,8 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
-import io.sampo.transfer.files.FileClient;
-import io.sampo.transfer.files.FileProgress;
+import io.sampo.transfer.files.FileTransferProgress;
+import io.sampo.transfer.files.ReplicaFileClient;
 import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;
 import java.util.HashMap;
@@ -30,14 +30,17 @@ import java.util.function.LongSupplier;
  * target. Thread-safe.
  */
 public final class TransferProgressTracker {
-  /** The progress request timeout is short, so that a dead peer does not delay the report. */
+  /**
+   * The timeout for fetching transfer progress from a peer. It is short, so that a dead peer does
+   * not delay the report.
+   */
   private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(500);
 
   private final Catalog catalog;
   private final ReplicaRegistry here;
   private final RemoteShardClient others;
   private final PeerId self;
-  private final FileClient files;
+  private final ReplicaFileClient files;
   private final LongSupplier nanoTime;
   private final Map<Long, Long> startNanos = new ConcurrentHashMap<>();
 
@@ -45,7 +48,7 @@ public final class TransferProgressTracker {
       Catalog catalog,
       ReplicaRegistry here,
       RemoteShardClient others,
-      FileClient files,
+      ReplicaFileClient files,
       PeerId self,
       LongSupplier nanoTime) {
     this.catalog = catalog;
@@ -114,7 +117,8 @@ public final class TransferProgressTracker {
   }
 
   /** Fetches the target's file progress, or empty if it does not respond. */
-  private CompletionStage<Optional<FileProgress>> fileProgress(PeerId target, ReplicaId replica) {
+  private CompletionStage<Optional<FileTransferProgress>> fileProgress(
+      PeerId target, ReplicaId replica) {
     return files
         .progress(target, replica, REQUEST_TIMEOUT)
         .toCompletableFuture()

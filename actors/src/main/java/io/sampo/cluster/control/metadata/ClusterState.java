@@ -6,11 +6,14 @@ import io.sampo.cluster.control.catalog.CatalogState;
 public record ClusterState(
     CatalogState catalog,
     PeerRegistry peers,
-    ControlClusterGeneration formation,
-    JournalHead journal) {
+    PekkoClusterGeneration formation,
+    CoordinatorJournalState journal) {
   public static final ClusterState EMPTY =
       new ClusterState(
-          CatalogState.EMPTY, PeerRegistry.NONE, ControlClusterGeneration.NONE, JournalHead.NONE);
+          CatalogState.EMPTY,
+          PeerRegistry.NONE,
+          PekkoClusterGeneration.NONE,
+          CoordinatorJournalState.NONE);
 
   /** Returns the state of a peer that has joined but has not received the log yet. */
   public static ClusterState of(PeerRegistry peers) {
@@ -21,11 +24,11 @@ public record ClusterState(
     return new ClusterState(catalog, changed, formation, journal);
   }
 
-  ClusterState with(ControlClusterGeneration changed) {
+  ClusterState with(PekkoClusterGeneration changed) {
     return new ClusterState(catalog, peers, changed, journal);
   }
 
-  ClusterState with(JournalHead changed) {
+  ClusterState with(CoordinatorJournalState changed) {
     return new ClusterState(catalog, peers, formation, changed);
   }
 }

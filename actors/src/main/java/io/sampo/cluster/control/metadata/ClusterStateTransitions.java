@@ -13,20 +13,20 @@ public final class ClusterStateTransitions {
   private ClusterStateTransitions() {}
 
   /** The state after an operation, and the operation's result. */
-  public record Step(ClusterState state, RaftLogResult response) {}
+  public record Step(ClusterState state, RaftApplyResult response) {}
 
   public static Step apply(ClusterState state, RaftLogOperation operation) {
     return switch (operation) {
       case Acquire acquire -> acquire(state, acquire);
       case Append append -> append(state, append);
       case Announce(var peer) when state.peers().isSuperseded(peer.memberId()) ->
-          new Step(state, new RaftLogResult.Conflict(peer.memberId().incarnation()));
+          new Step(state, new RaftApplyResult.Conflict(peer.memberId().incarnation()));
       case Announce(var peer) ->
-          new Step(state.with(state.peers().with(peer)), new RaftLogResult.Done());
+          new Step(state.with(state.peers().with(peer)), new RaftApplyResult.Done());
       case Form(var formation) when formation.number() == state.formation().number() + 1 ->
-          new Step(state.with(formation), new RaftLogResult.Done());
-      case Form _ -> new Step(state, new RaftLogResult.Conflict(state.formation().number()));
-      case Lost _ -> new Step(state, new RaftLogResult.Done());
+          new Step(state.with(formation), new RaftApplyResult.Done());
+      case Form _ -> new Step(state, new RaftApplyResult.Conflict(state.formation().number()));
+      case Lost _ -> new Step(state, new RaftApplyResult.Done());
     };
   }
 
@@ -34,17 +34,17 @@ public final class ClusterStateTransitions {
     var head = state.journal();
     var held = acquire.held();
     if (held != null && held != head.epoch() && !acquire.by().equals(head.holder())) {
-      return new Step(state, new RaftLogResult.Fenced(head.epoch()));
+      return new Step(state, new RaftApplyResult.Fenced(head.epoch()));
     }
     var acquired = head.acquired(acquire.by());
     return new Step(
-        state.with(acquired), new RaftLogResult.Acquired(acquired.epoch(), acquired.sequence()));
+        state.with(acquired), new RaftApplyResult.Acquired(acquired.epoch(), acquired.sequence()));
   }
 
   private static Step append(ClusterState state, Append append) {
     var head = state.journal();
     if (append.epoch() != head.epoch()) {
-      return new Step(state, new RaftLogResult.Fenced(head.epoch()));
+      return new Step(state, new RaftApplyResult.Fenced(head.epoch()));
     }
     if (append.previous() != head.sequence()) {
       boolean repeated =
@@ -52,7 +52,8 @@ public final class ClusterStateTransitions {
               && append.previous() == head.previous()
               && append.previous() + append.changes().size() == head.sequence();
       return new Step(
-          state, repeated ? new RaftLogResult.Done() : new RaftLogResult.Conflict(head.sequence()));
+          state,
+          repeated ? new RaftApplyResult.Done() : new RaftApplyResult.Conflict(head.sequence()));
     }
     var catalog = state.catalog();
     var peers = state.peers();
@@ -70,6 +71,6 @@ public final class ClusterStateTransitions {
             peers,
             state.formation(),
             head.appended(append.writer(), append.changes().size()));
-    return new Step(next, new RaftLogResult.Done());
+    return new Step(next, new RaftApplyResult.Done());
   }
 }

@@ -12,7 +12,7 @@ import java.util.zip.GZIPOutputStream;
  * shrink to about a tenth. The gzip magic byte distinguishes them from plain JSON.
  */
 final class LogEntryCompression {
-  /** Smaller entries are not compressed. */
+  /** The minimum size at which a log entry is compressed. */
   static final int MIN_BYTES = 60 << 10;
 
   private static final byte PACKED = 0x1F;

@@ -1,8 +1,8 @@
 package io.sampo.cluster.control.metadata;
 
 import io.sampo.cluster.control.consensus.MicroRaftGroup;
-import io.sampo.cluster.control.consensus.RaftEnvironment;
 import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.control.consensus.RaftGroupDependencies;
 import io.sampo.cluster.control.consensus.RaftListener;
 import io.sampo.cluster.control.consensus.RaftSettings;
 import io.sampo.cluster.control.consensus.RaftStartMode;
@@ -26,7 +26,7 @@ public final class MetadataRaftGroupFactory {
     return MicroRaftGroup.start(
         start,
         settings,
-        new RaftEnvironment(
+        new RaftGroupDependencies(
             () -> LevelDbStore.open(folder),
             store -> new MetadataStateMachine(store, metadata),
             transport,

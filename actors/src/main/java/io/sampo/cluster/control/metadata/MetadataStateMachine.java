@@ -15,7 +15,7 @@ import java.util.Optional;
 public final class MetadataStateMachine implements RaftStateMachine {
   private final MetadataStore store;
   private final ClusterStateHolder metadata;
-  private final Optional<JoinAdmission> admission;
+  private final Optional<JoiningPeerInitialState> admission;
   private ClusterState state;
   private long applied;
 
@@ -37,9 +37,9 @@ public final class MetadataStateMachine implements RaftStateMachine {
   public Object apply(long index, byte[] operation) {
     if (index <= applied) {
       // Skip a replayed entry. It is already applied, and no caller waits for its result.
-      return new RaftLogResult.Done();
+      return new RaftApplyResult.Done();
     }
-    var step = ClusterStateTransitions.apply(state, LogCodec.readOperation(operation));
+    var step = ClusterStateTransitions.apply(state, RaftLogEntryCodec.readOperation(operation));
     take(index, step.state());
     return step.response();
   }
@@ -51,7 +51,7 @@ public final class MetadataStateMachine implements RaftStateMachine {
 
   @Override
   public List<byte[]> snapshot() {
-    var bytes = LogCodec.bytes(new Snapshot(applied, state), Snapshot.class);
+    var bytes = RaftLogEntryCodec.bytes(new Snapshot(applied, state), Snapshot.class);
     var chunks = new ArrayList<byte[]>();
     for (int from = 0; from < bytes.length; from += MAX_CHUNK_BYTES) {
       chunks.add(Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + MAX_CHUNK_BYTES)));
@@ -66,11 +66,14 @@ public final class MetadataStateMachine implements RaftStateMachine {
     }
     var bytes = new ByteArrayOutputStream();
     chunks.forEach(bytes::writeBytes);
-    var snapshot = LogCodec.read(bytes.toByteArray(), Snapshot.class);
+    var snapshot = RaftLogEntryCodec.read(bytes.toByteArray(), Snapshot.class);
     take(Math.max(index, snapshot.applied()), snapshot.state());
   }
 
-  /** Replaces the state outside of the log, when a peer forces a new cluster. */
+  /**
+   * Overwrites the state directly, without a Raft log entry. Used when an operator reinitializes
+   * this peer as a new cluster.
+   */
   public void replace(ClusterState next) {
     take(Math.max(1, applied), next);
   }

@@ -24,7 +24,7 @@ import java.util.function.Function;
  *
  * <pre>
  * c c name  → collection     c a alias → collection name     c k key → JSON     c h → the rest
- * c j → the {@link JoinAdmission} of a peer that joined
+ * c j → the {@link JoiningPeerInitialState} of a peer that joined
  * </pre>
  */
 public final class MetadataStore {
@@ -45,7 +45,7 @@ public final class MetadataStore {
       new IdentityHashMap<>();
 
   /**
-   * The small, frequently changing part of the state.
+   * The small, frequently changing part of the cluster state, which is stored under a single key.
    *
    * @param applied the index of the last log entry reflected in the store
    */
@@ -54,8 +54,8 @@ public final class MetadataStore {
       long index,
       RecentCommandOutcomes outcomes,
       PeerRegistry peers,
-      ControlClusterGeneration formation,
-      JournalHead journal) {}
+      PekkoClusterGeneration formation,
+      CoordinatorJournalState journal) {}
 
   /** The same JSON as {@link Head}, but with the recent command results already serialized. */
   private record WrittenHead(
@@ -63,8 +63,8 @@ public final class MetadataStore {
       long index,
       WrittenOutcomes outcomes,
       PeerRegistry peers,
-      ControlClusterGeneration formation,
-      JournalHead journal) {}
+      PekkoClusterGeneration formation,
+      CoordinatorJournalState journal) {}
 
   private record WrittenOutcomes(List<RawValue> latest) {}
 
@@ -81,11 +81,11 @@ public final class MetadataStore {
     if (bytes == null) {
       return new Stored(0, ClusterState.EMPTY);
     }
-    var head = LogCodec.read(bytes, Head.class);
+    var head = RaftLogEntryCodec.read(bytes, Head.class);
     var catalog =
         new CatalogState(
             head.index(),
-            map(COLLECTION, value -> LogCodec.read(value, CollectionEntry.class)),
+            map(COLLECTION, value -> RaftLogEntryCodec.read(value, CollectionEntry.class)),
             map(ALIAS, value -> new String(value, UTF_8)),
             map(KEY, value -> new String(value, UTF_8)),
             head.outcomes());
@@ -96,24 +96,30 @@ public final class MetadataStore {
   /** Loads only the peer registry, without reading any collection. */
   public PeerRegistry peers() {
     var bytes = store.get(HEAD);
-    var peers = bytes == null ? PeerRegistry.NONE : LogCodec.read(bytes, Head.class).peers();
+    var peers =
+        bytes == null ? PeerRegistry.NONE : RaftLogEntryCodec.read(bytes, Head.class).peers();
     return admission().map(joined -> joined.visible(ClusterState.of(peers)).peers()).orElse(peers);
   }
 
   /** Durably replaces the stored state with the member id and peer list received on joining. */
-  public void admit(JoinAdmission admission) {
+  public void admit(JoiningPeerInitialState admission) {
     var changes = new KeyValueBatch();
     store.scan(new byte[] {PREFIX}, (key, _) -> changes.delete(key));
-    store.write(changes.put(ADMISSION, LogCodec.bytes(admission, JoinAdmission.class)), true);
+    store.write(
+        changes.put(ADMISSION, RaftLogEntryCodec.bytes(admission, JoiningPeerInitialState.class)),
+        true);
   }
 
   /** Returns the member id and peer list received on joining; empty on the cluster's first peer. */
-  Optional<JoinAdmission> admission() {
+  Optional<JoiningPeerInitialState> admission() {
     return Optional.ofNullable(store.get(ADMISSION))
-        .map(bytes -> LogCodec.read(bytes, JoinAdmission.class));
+        .map(bytes -> RaftLogEntryCodec.read(bytes, JoiningPeerInitialState.class));
   }
 
-  /** Writes the difference between two states. It survives a process crash but is not fsynced. */
+  /**
+   * Stores the changes from {@code before} to {@code after}. The write is not fsynced, so it
+   * survives a process crash but not necessarily a power failure.
+   */
   public void save(ClusterState before, ClusterState after, long applied) {
     var changes = new KeyValueBatch();
     var old = before.catalog();
@@ -123,7 +129,7 @@ public final class MetadataStore {
         COLLECTION,
         old.collections(),
         now.collections(),
-        entry -> LogCodec.bytes(entry, CollectionEntry.class));
+        entry -> RaftLogEntryCodec.bytes(entry, CollectionEntry.class));
     differences(changes, ALIAS, old.aliases(), now.aliases(), MetadataStore::text);
     differences(changes, KEY, old.keys(), now.keys(), MetadataStore::text);
     var head =
@@ -134,7 +140,7 @@ public final class MetadataStore {
             after.peers(),
             after.formation(),
             after.journal());
-    changes.put(HEAD, LogCodec.bytes(head, WrittenHead.class));
+    changes.put(HEAD, RaftLogEntryCodec.bytes(head, WrittenHead.class));
     store.write(changes, false);
   }
 
@@ -147,7 +153,8 @@ public final class MetadataStore {
       if (json == null) {
         json =
             new RawValue(
-                new String(LogCodec.bytes(known, RecentCommandOutcomes.Known.class), UTF_8));
+                new String(
+                    RaftLogEntryCodec.bytes(known, RecentCommandOutcomes.Known.class), UTF_8));
       }
       savedOutcomes.put(known, json);
       latest.add(json);

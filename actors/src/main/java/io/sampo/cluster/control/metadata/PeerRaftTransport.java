@@ -26,7 +26,7 @@ public final class PeerRaftTransport implements RaftTransport {
   private final InstantSource clock;
   private final LongSupplier nanoTime;
   private final Map<MemberId, PeerAddress> places = new ConcurrentHashMap<>();
-  private final Map<String, RaftSendFailures> failures = new ConcurrentHashMap<>();
+  private final Map<String, RaftSendFailureStats> failures = new ConcurrentHashMap<>();
 
   public PeerRaftTransport(
       PeerNetwork network,
@@ -64,8 +64,8 @@ public final class PeerRaftTransport implements RaftTransport {
       var why = "no heartbeat for " + age.get().toMillis() + " ms";
       failures.merge(
           uri.get(),
-          new RaftSendFailures(1, why, clock.instant()),
-          (before, now) -> new RaftSendFailures(before.count() + 1, why, now.latest()));
+          new RaftSendFailureStats(1, why, clock.instant()),
+          (before, now) -> new RaftSendFailureStats(before.count() + 1, why, now.latest()));
     } else {
       failures.remove(uri.get());
     }
@@ -78,7 +78,7 @@ public final class PeerRaftTransport implements RaftTransport {
   }
 
   /** Returns the send failures of currently unreachable peers, by URI. */
-  public Map<String, RaftSendFailures> failures() {
+  public Map<String, RaftSendFailureStats> failures() {
     return Map.copyOf(failures);
   }
 }

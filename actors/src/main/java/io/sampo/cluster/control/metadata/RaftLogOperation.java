@@ -17,8 +17,8 @@ public sealed interface RaftLogOperation {
   record Acquire(@Nullable Long held, UUID by) implements RaftLogOperation {}
 
   /**
-   * Appends changes to the journal if the epoch is current and {@code previous} is the last
-   * sequence number.
+   * Appends catalog changes to the coordinator's journal. Succeeds only if {@code epoch} is the
+   * current fencing token and {@code previous} is the journal's last sequence number.
    *
    * @param writer a random id per coordinator incarnation
    * @param previous the sequence number that the first change follows
@@ -34,10 +34,14 @@ public sealed interface RaftLogOperation {
   record Announce(PeerRegistry.Peer peer) implements RaftLogOperation {}
 
   /**
-   * Starts a new generation of the coordinator's Pekko cluster. Generations must be consecutive.
+   * Records that the Pekko cluster that hosts the coordinator was formed from scratch. Each such
+   * formation is numbered, and the number must be one higher than the previous one.
    */
-  record Form(ControlClusterGeneration formation) implements RaftLogOperation {}
+  record Form(PekkoClusterGeneration formation) implements RaftLogOperation {}
 
-  /** Reports an unreachable member: a no-op whose commit proves the proposer has a quorum. */
+  /**
+   * Reports an unreachable member. The entry changes no state; committing it only proves that the
+   * proposer has a quorum.
+   */
   record Lost(long member) implements RaftLogOperation {}
 }

@@ -1,6 +1,6 @@
 package io.sampo.cluster.control.placement;
 
-import io.sampo.storage.filter.RingHash;
+import io.sampo.storage.filter.PointIdShardingHash;
 import io.sampo.storage.hash.SipHash;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.PointId;
@@ -16,7 +16,10 @@ import java.util.Collection;
 public final class HashRing {
   private static final int VIRTUAL_NODES = 100;
 
-  /** Ring positions in unsigned order, with the sign bit flipped for a signed binary search. */
+  /**
+   * The sorted hash positions of the virtual nodes. The hashes are unsigned, so their sign bit is
+   * flipped to make Java's signed binary search work.
+   */
   private final long[] positions;
 
   private final ShardId[] owners;
@@ -39,7 +42,7 @@ public final class HashRing {
 
   /** Returns the shard that owns a point. The ring must not be empty. */
   public ShardId owner(PointId id) {
-    int found = Arrays.binarySearch(positions, RingHash.of(id));
+    int found = Arrays.binarySearch(positions, PointIdShardingHash.of(id));
     int at = found >= 0 ? found : -found - 1;
     return owners[at == owners.length ? 0 : at];
   }

@@ -60,7 +60,7 @@ public final class ReplicaPlacement {
     return placement;
   }
 
-  /** The finaliser of SplitMix64 (Steele, Lea, Flood 2014). */
+  /** Scrambles the bits of a value with the SplitMix64 finalizer (Steele, Lea, Flood 2014). */
   private static long mix(long value) {
     long z = (value ^ (value >>> 30)) * 0xbf58476d1ce4e5b9L;
     z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;

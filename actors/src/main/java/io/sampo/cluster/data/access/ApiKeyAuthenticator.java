@@ -52,7 +52,7 @@ public final class ApiKeyAuthenticator {
   }
 
   /** Returns true if clients may authenticate with a JWT. */
-  public boolean admitTokens() {
+  public boolean acceptsJwts() {
     return tokens != null;
   }
 
@@ -69,7 +69,9 @@ public final class ApiKeyAuthenticator {
    * @param existence checks that the point required by a JWT's {@code value_exists} claim exists
    */
   public CompletionStage<AuthResult> authenticate(
-      Optional<String> apiKey, Optional<String> authorization, ValueExistsLookup existence) {
+      Optional<String> apiKey,
+      Optional<String> authorization,
+      JwtValueExistsClaimValidator existence) {
     if (!areRequired()) {
       return ADMITTED;
     }

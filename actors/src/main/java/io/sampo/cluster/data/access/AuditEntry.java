@@ -7,13 +7,14 @@ import java.util.Map;
 /**
  * An entry of the audit log, with Qdrant's field names and values.
  *
- * @param fields the values by name, for those of {@link #FIELDS} that the request had
+ * @param fields the field values by name; a field in {@link #FIELDS} is omitted if the request has
+ *     no value for it
  */
 public record AuditEntry(Instant timestamp, Map<String, String> fields) {
   public static final List<String> FIELDS =
       List.of("api", "auth_type", "subject", "remote", "collection", "result", "status");
 
-  /** Returns the total length of the values. */
+  /** Returns the total number of characters in this entry's field values. */
   public int characters() {
     return fields.values().stream().mapToInt(String::length).sum();
   }

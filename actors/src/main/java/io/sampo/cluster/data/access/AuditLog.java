@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Records each request with its client and outcome. Thread-safe. */
 public interface AuditLog extends AutoCloseable {
-  /** The disabled audit log. */
-  AuditLog NONE = new NoAuditLog();
+  AuditLog NONE = new NoOpAuditLog();
 
   /** Returns true if auditing is on. Callers can skip identifying the client otherwise. */
   boolean isKept();

@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.access;
 
-/** The result of authenticating a client. */
 public sealed interface AuthResult {
   /** The client sent no credentials. */
   AuthResult WITHOUT_KEY =

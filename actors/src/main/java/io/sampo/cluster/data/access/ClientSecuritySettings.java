@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.access;
 
-import io.sampo.storage.model.UsageAccount;
-import io.sampo.storage.shard.InMemoryUsageAccount;
+import io.sampo.storage.model.HardwareUsageCounter;
+import io.sampo.storage.shard.InMemoryHardwareUsageCounter;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClientSecuritySettings(
     ApiKeyAuthenticator keys,
-    ValueExistsLookup existence,
+    JwtValueExistsClaimValidator existence,
     Optional<Supplier<SSLEngine>> tls,
     AuditLog audit,
     boolean reportsUsage) {
@@ -44,7 +44,7 @@ public record ClientSecuritySettings(
   }
 
   /** Returns new hardware usage counters for a request; {@code null} if reporting is off. */
-  public @Nullable UsageAccount newAccount() {
-    return reportsUsage ? new InMemoryUsageAccount() : null;
+  public @Nullable HardwareUsageCounter newAccount() {
+    return reportsUsage ? new InMemoryHardwareUsageCounter() : null;
   }
 }

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param subject the JWT's {@code sub} claim
  */
 public record Credentials(Kind kind, @Nullable String subject) {
-  /** The type of credentials. */
   public enum Kind {
     NOTHING,
     API_KEY,

@@ -10,8 +10,9 @@ public final class ErrorTextTruncator {
   private ErrorTextTruncator() {}
 
   /**
-   * Returns the text, shortened in the middle if its UTF-8 form exceeds {@code maxBytes}. Both ends
-   * are retained, because an error usually quotes the input between its subject and its reason.
+   * Returns the text, shortened in the middle if its UTF-8 form exceeds {@code maxBytes}. The start
+   * and the end are kept, because the long part of an error message is usually quoted input in the
+   * middle.
    */
   public static String abbreviate(String text, int maxBytes) {
     if (text.length() <= maxBytes && text.getBytes(StandardCharsets.UTF_8).length <= maxBytes) {

@@ -41,7 +41,7 @@ final class JwtAuthenticator {
         .build();
   }
 
-  CompletionStage<AuthResult> authenticate(String token, ValueExistsLookup existence) {
+  CompletionStage<AuthResult> authenticate(String token, JwtValueExistsClaimValidator existence) {
     DecodedJWT verified;
     try {
       verified = verify(JWT.decode(token));

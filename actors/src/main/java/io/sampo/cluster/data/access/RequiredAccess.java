@@ -8,7 +8,10 @@ public enum RequiredAccess {
   ANY(false, false, false),
   /** Requires read access to a collection and its points. */
   READ(false, false, false),
-  /** Requires access to a collection's shards and snapshots. */
+  /**
+   * Requires read access to a collection, to view its shards and snapshots. A token limited to
+   * points is not enough.
+   */
   INSPECT(false, false, true),
   /** Requires write access to a collection's points. */
   CHANGE_POINTS(true, false, false),
@@ -16,10 +19,10 @@ public enum RequiredAccess {
   CHANGE_COLLECTION(true, false, true),
   /** Requires global read access, for the node or all collections. */
   READ_ALL(false, true, false),
-  /** Requires global manage access, to create or delete collections or change the cluster. */
+  /** Requires full admin (manage) rights, to create or delete collections or change the cluster. */
   MANAGE(true, true, false);
 
-  /** The largest body or message that an {@link #OPEN} endpoint accepts. */
+  /** The largest request body or gRPC message that an endpoint without authentication accepts. */
   public static final int MAX_OPEN_REQUEST_BYTES = 4096;
 
   private final boolean changes;
@@ -37,13 +40,16 @@ public enum RequiredAccess {
     return changes;
   }
 
-  /** Returns true if the request requires global access. */
-  boolean isEverywhere() {
+  /** Returns true if the request needs rights to the whole node, not just to some collections. */
+  boolean requiresGlobalAccess() {
     return everywhere;
   }
 
-  /** Returns true if the request needs access to shards, indexes or snapshots, not only points. */
-  boolean isBeyondPoints() {
+  /**
+   * Returns true if the request concerns shards, indexes or snapshots, so that a token limited to
+   * points is not enough.
+   */
+  boolean requiresMoreThanPointAccess() {
     return beyondPoints;
   }
 }

@@ -55,7 +55,7 @@ public sealed interface Rights {
       if (need == RequiredAccess.OPEN || need == RequiredAccess.ANY) {
         return Optional.empty();
       }
-      if (need.isEverywhere() || collection == null) {
+      if (need.requiresGlobalAccess() || collection == null) {
         return Optional.of("Global access is required");
       }
       var level = levels.get(collection);
@@ -65,7 +65,7 @@ public sealed interface Rights {
       if (need.changes() && level == Level.READ) {
         return Optional.of("Write access to collection " + collection + " is required");
       }
-      return need.isBeyondPoints() && level == Level.POINTS
+      return need.requiresMoreThanPointAccess() && level == Level.POINTS
           ? Optional.of("Only points access is allowed for collection " + collection)
           : Optional.empty();
     }

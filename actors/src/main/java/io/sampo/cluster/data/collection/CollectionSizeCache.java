@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.collection;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.data.strict.DataSize;
+import io.sampo.cluster.data.strict.PointCountAndBytes;
 import io.sampo.cluster.data.strict.StrictMode;
 import io.sampo.storage.model.RejectedException;
 import java.util.Map;
@@ -13,29 +13,30 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Caches size estimates for collections with strict mode size limits: the size last reported by the
- * shards plus the writes admitted since. The estimate is refreshed before a write is rejected, and
- * periodically because other peers admit writes too. Thread-safe.
+ * Caches the estimated size of each collection that has a strict mode size limit. An estimate is
+ * the size that the shards last reported, plus the writes accepted since then. It is refreshed
+ * before any write is rejected. It is also refreshed periodically, because other peers accept
+ * writes too. Thread-safe.
  */
 final class CollectionSizeCache {
   /** The number of writes after which an estimate is refreshed. */
   static final int MAX_WRITES_PER_ESTIMATE = 32;
 
-  private final Function<CollectionEntry, CompletionStage<DataSize>> shards;
+  private final Function<CollectionEntry, CompletionStage<PointCountAndBytes>> shards;
   private final Map<UUID, Estimate> known = new ConcurrentHashMap<>();
 
-  private record Estimate(DataSize most, int changes) {
-    Estimate and(DataSize growth) {
+  private record Estimate(PointCountAndBytes most, int changes) {
+    Estimate and(PointCountAndBytes growth) {
       return new Estimate(most.plus(growth), changes + 1);
     }
   }
 
-  CollectionSizeCache(Function<CollectionEntry, CompletionStage<DataSize>> shards) {
+  CollectionSizeCache(Function<CollectionEntry, CompletionStage<PointCountAndBytes>> shards) {
     this.shards = shards;
   }
 
   /** Adds a write's {@code growth} to the estimated size; fails if a size limit is reached. */
-  CompletionStage<Void> admit(CollectionEntry entry, StrictMode mode, DataSize growth) {
+  CompletionStage<Void> admit(CollectionEntry entry, StrictMode mode, PointCountAndBytes growth) {
     var last = known.get(entry.uuid());
     if (last != null
         && last.changes() < MAX_WRITES_PER_ESTIMATE
@@ -45,7 +46,8 @@ final class CollectionSizeCache {
     }
     return shards
         .apply(entry)
-        .exceptionally(_ -> DataSize.NONE) // the write itself reports an unreachable shard
+        .exceptionally(
+            _ -> PointCountAndBytes.NONE) // if a shard is down, the write will fail later
         .thenAccept(
             held -> {
               known.put(entry.uuid(), new Estimate(held.plus(growth), 0));

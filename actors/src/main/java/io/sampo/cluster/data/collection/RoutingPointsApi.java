@@ -1,24 +1,24 @@
 package io.sampo.cluster.data.collection;
 
-import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
+import io.sampo.cluster.data.collection.api.GroupOrBatchResultPage;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.api.QueryBatchRequest;
 import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.cluster.data.collection.api.ResultPage;
-import io.sampo.cluster.data.collection.read.FacetAndMatrixExecutor;
+import io.sampo.cluster.data.collection.read.FacetAndDistanceMatrixExecutor;
 import io.sampo.cluster.data.collection.read.GroupQueryExecutor;
-import io.sampo.cluster.data.collection.read.PagedRead;
 import io.sampo.cluster.data.collection.read.QueryExecutor;
 import io.sampo.cluster.data.collection.read.RequestVectorValidator;
 import io.sampo.cluster.data.collection.read.ReshardingReadRetrier;
-import io.sampo.cluster.data.collection.read.ResultPageJoiner;
+import io.sampo.cluster.data.collection.read.ResultPageConcatenator;
 import io.sampo.cluster.data.collection.read.RetrieveAndScrollExecutor;
 import io.sampo.cluster.data.collection.read.ScatterGather;
+import io.sampo.cluster.data.collection.read.StreamingReadResourceTracker;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.collection.write.ShardUpdateDispatcher;
-import io.sampo.cluster.data.strict.DataSize;
-import io.sampo.shard.actor.SystemScheduler;
-import io.sampo.shard.actor.WriteBacklog;
+import io.sampo.cluster.data.strict.PointCountAndBytes;
+import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.shard.actor.WriteBackpressure;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.DistanceMatrix;
 import io.sampo.storage.model.FacetHit;
@@ -38,7 +38,7 @@ import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,13 +57,13 @@ final class RoutingPointsApi implements PointsApi {
   private static final int SCROLL_STEP = 500;
 
   private final RoutingTable routes;
-  private final WriteBacklog backlog;
+  private final WriteBackpressure backlog;
   private final ShardUpdateDispatcher updates;
   private final ReshardingReadRetrier reshardingRetrier;
   private final RetrieveAndScrollExecutor records;
   private final QueryExecutor queries;
   private final GroupQueryExecutor grouped;
-  private final FacetAndMatrixExecutor aggregations;
+  private final FacetAndDistanceMatrixExecutor aggregations;
   private final Duration searchTimeout;
 
   /**
@@ -74,19 +74,20 @@ final class RoutingPointsApi implements PointsApi {
    */
   RoutingPointsApi(
       RoutingTable routes,
-      WriteBacklog backlog,
+      WriteBackpressure backlog,
       ClusterMembershipView peers,
       LongSupplier seeds,
       Executor reads,
       Duration searchTimeout) {
     this.routes = routes;
     this.backlog = backlog;
-    this.updates = new ShardUpdateDispatcher(routes, SystemScheduler.INSTANCE);
-    this.reshardingRetrier = new ReshardingReadRetrier(routes, peers, SystemScheduler.INSTANCE);
+    this.updates = new ShardUpdateDispatcher(routes, SystemClockScheduler.INSTANCE);
+    this.reshardingRetrier =
+        new ReshardingReadRetrier(routes, peers, SystemClockScheduler.INSTANCE);
     this.records = new RetrieveAndScrollExecutor(routes, reshardingRetrier);
     this.queries = new QueryExecutor(routes, seeds, reads);
     this.grouped = new GroupQueryExecutor(queries, records);
-    this.aggregations = new FacetAndMatrixExecutor(routes, seeds, reads);
+    this.aggregations = new FacetAndDistanceMatrixExecutor(routes, seeds, reads);
     this.searchTimeout = searchTimeout;
   }
 
@@ -96,7 +97,10 @@ final class RoutingPointsApi implements PointsApi {
     return admit(collection, options).thenCompose(_ -> write(collection, request, options));
   }
 
-  /** Applies backpressure once per request, so that a rejected batch has written nothing. */
+  /**
+   * Waits until write backpressure allows the request. The check runs once for a whole batch, so
+   * that backpressure never rejects a partly written batch.
+   */
   private CompletionStage<Void> admit(String collection, WriteOptions options) {
     return catchingRejection(
         () -> backlog.admit(routes.of(collection).entry().uuid(), options.timeout()));
@@ -110,7 +114,7 @@ final class RoutingPointsApi implements PointsApi {
           var rings = target.writers(request.shardKey());
           RequestVectorValidator.writable(target.entry().config().params(), request);
           if (options.usage() != null) {
-            DataSize.charge(request, options.usage());
+            PointCountAndBytes.charge(request, options.usage());
           }
           return updates.write(target, rings, request, options);
         });
@@ -142,7 +146,7 @@ final class RoutingPointsApi implements PointsApi {
       String collection, ReadRequest.Retrieve request, ReadOptions options) {
     return records
         .retrieve(collection, request, options, begin("Retrieve", options))
-        .thenCompose(page -> ResultPageJoiner.records(page, options.memory()));
+        .thenCompose(page -> ResultPageConcatenator.records(page, options.memory()));
   }
 
   @Override
@@ -157,7 +161,7 @@ final class RoutingPointsApi implements PointsApi {
       String collection, ReadRequest.Scroll request, ReadOptions options) {
     return records
         .scroll(collection, request, options, begin("Scroll", options), Integer.MAX_VALUE)
-        .thenCompose(page -> ResultPageJoiner.scroll(page, options.memory()));
+        .thenCompose(page -> ResultPageConcatenator.scroll(page, options.memory()));
   }
 
   @Override
@@ -177,7 +181,7 @@ final class RoutingPointsApi implements PointsApi {
         () ->
             ScatterGather.over(routes.of(collection).readers(request.shardKey(), options), options)
                 .ask(
-                    _ -> new ShardRead.Count(filter(request.filter()), request.exact()),
+                    _ -> new ShardReadRequest.Count(filter(request.filter()), request.exact()),
                     (_, count) -> count,
                     deadline("Count", options))
                 .thenApply(counts -> counts.stream().mapToLong(Long::longValue).sum()));
@@ -192,7 +196,7 @@ final class RoutingPointsApi implements PointsApi {
         () ->
             queries
                 .query(collection, request, options, read)
-                .thenCompose(page -> ResultPageJoiner.hits(page, options.memory())));
+                .thenCompose(page -> ResultPageConcatenator.hits(page, options.memory())));
   }
 
   @Override
@@ -210,11 +214,11 @@ final class RoutingPointsApi implements PointsApi {
         () ->
             grouped
                 .query(collection, request, options, read)
-                .thenCompose(page -> ResultPageJoiner.groups(page, options.memory())));
+                .thenCompose(page -> ResultPageConcatenator.groups(page, options.memory())));
   }
 
   @Override
-  public CompletionStage<ResultPage<GroupOrBatchPage<PointGroup>>> queryGroupsPages(
+  public CompletionStage<ResultPage<GroupOrBatchResultPage<PointGroup>>> queryGroupsPages(
       String collection, GroupRequest request, ReadOptions options) {
     return stream(collection, options, read -> grouped.query(collection, request, options, read));
   }
@@ -236,7 +240,7 @@ final class RoutingPointsApi implements PointsApi {
         () ->
             aggregations
                 .matrix(collection, request, options, read)
-                .thenCompose(page -> ResultPageJoiner.matrix(page, options.memory())));
+                .thenCompose(page -> ResultPageConcatenator.matrix(page, options.memory())));
   }
 
   @Override
@@ -255,11 +259,11 @@ final class RoutingPointsApi implements PointsApi {
         () ->
             queries
                 .batch(collection, batch, options, read)
-                .thenCompose(page -> ResultPageJoiner.batch(page, options.memory())));
+                .thenCompose(page -> ResultPageConcatenator.batch(page, options.memory())));
   }
 
   @Override
-  public CompletionStage<ResultPage<GroupOrBatchPage<QueryResult>>> queryBatchPages(
+  public CompletionStage<ResultPage<GroupOrBatchResultPage<QueryResult>>> queryBatchPages(
       String collection, QueryBatchRequest batch, ReadOptions options) {
     return stream(collection, options, read -> queries.batch(collection, batch, options, read));
   }
@@ -267,13 +271,13 @@ final class RoutingPointsApi implements PointsApi {
   private <T> CompletionStage<ResultPage<T>> stream(
       String collection,
       ReadOptions options,
-      Function<PagedRead, CompletionStage<ResultPage<T>>> query) {
+      Function<StreamingReadResourceTracker, CompletionStage<ResultPage<T>>> query) {
     var read = begin("Query", options);
     return reshardingRetrier.pages(collection, () -> query.apply(read)).thenCompose(read::stream);
   }
 
-  private PagedRead begin(String operation, ReadOptions options) {
-    return new PagedRead(deadline(operation, options));
+  private StreamingReadResourceTracker begin(String operation, ReadOptions options) {
+    return new StreamingReadResourceTracker(deadline(operation, options));
   }
 
   private Deadline deadline(String operation, ReadOptions options) {

@@ -2,18 +2,18 @@ package io.sampo.cluster.data.collection;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
+import io.sampo.cluster.data.collection.api.GroupOrBatchResultPage;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.api.QueryBatchRequest;
 import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.data.collection.write.UpdateSemaphore;
-import io.sampo.cluster.data.collection.write.VisibilityWait;
-import io.sampo.cluster.data.strict.DataSize;
+import io.sampo.cluster.data.collection.write.WriteVisibilityWaiter;
+import io.sampo.cluster.data.strict.PointCountAndBytes;
 import io.sampo.cluster.data.strict.RateLimits;
 import io.sampo.cluster.data.strict.RequestCost;
 import io.sampo.cluster.data.strict.StrictMode;
-import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
+import io.sampo.cluster.operations.upkeep.QuotaAndIssueServices;
 import io.sampo.storage.model.DistanceMatrix;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.FacetRequest;
@@ -54,22 +54,22 @@ final class StrictModePointsApi implements PointsApi {
 
   private final PointsApi points;
   private final Dependencies dependencies;
-  private final RateLimitCharger charges;
+  private final RequestRateLimiter charges;
 
   /** The collaborators of the strict mode, rate limit and quota checks. */
   record Dependencies(
       Catalog catalog,
       RateLimits rates,
       CollectionSizeCache sizes,
-      VisibilityWait visibility,
-      QuotasAndIssues upkeep,
+      WriteVisibilityWaiter visibility,
+      QuotaAndIssueServices upkeep,
       Optional<UpdateSemaphore> permits,
       LongSupplier nanoTime) {}
 
   StrictModePointsApi(PointsApi points, Dependencies dependencies) {
     this.points = points;
     this.dependencies = dependencies;
-    this.charges = new RateLimitCharger(points, dependencies.rates());
+    this.charges = new RequestRateLimiter(points, dependencies.rates());
     dependencies
         .catalog()
         .listenToCollections(
@@ -106,7 +106,10 @@ final class StrictModePointsApi implements PointsApi {
         read);
   }
 
-  /** Checks and runs queries, whose rate limit cost depends on their vectors. */
+  /**
+   * Checks queries against strict mode and the rate limit, then runs them. Their rate limit cost
+   * depends on their vectors.
+   */
   private <T> CompletionStage<T> search(
       String collection,
       ReadOptions options,
@@ -233,8 +236,11 @@ final class StrictModePointsApi implements PointsApi {
     if (strict.isEmpty() || !strict.get().limitsSizes()) {
       return change.get();
     }
-    var growth = requests.stream().map(DataSize::of).reduce(DataSize.NONE, DataSize::plus);
-    return growth.equals(DataSize.NONE)
+    var growth =
+        requests.stream()
+            .map(PointCountAndBytes::of)
+            .reduce(PointCountAndBytes.NONE, PointCountAndBytes::plus);
+    return growth.equals(PointCountAndBytes.NONE)
         ? change.get()
         : dependencies.sizes().admit(found, strict.get(), growth).thenCompose(_ -> change.get());
   }
@@ -340,7 +346,7 @@ final class StrictModePointsApi implements PointsApi {
   }
 
   @Override
-  public CompletionStage<ResultPage<GroupOrBatchPage<PointGroup>>> queryGroupsPages(
+  public CompletionStage<ResultPage<GroupOrBatchResultPage<PointGroup>>> queryGroupsPages(
       String collection, GroupRequest request, ReadOptions options) {
     return guard(
         collection, request, options, () -> points.queryGroupsPages(collection, request, options));
@@ -393,7 +399,7 @@ final class StrictModePointsApi implements PointsApi {
   }
 
   @Override
-  public CompletionStage<ResultPage<GroupOrBatchPage<QueryResult>>> queryBatchPages(
+  public CompletionStage<ResultPage<GroupOrBatchResultPage<QueryResult>>> queryBatchPages(
       String collection, QueryBatchRequest batch, ReadOptions options) {
     return guard(
         collection, batch, options, () -> points.queryBatchPages(collection, batch, options));

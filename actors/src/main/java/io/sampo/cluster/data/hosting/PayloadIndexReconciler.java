@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconciles the payload indexes of local replicas with the catalog, for changes missed while the
- * peer was down or in recovery mode. It runs a few seconds after each catalog change, so that the
- * original request normally applies the change first.
+ * Creates and drops payload indexes on local replicas so that they match the catalog. This repairs
+ * changes that were missed while the peer was down or in recovery mode. It runs a few seconds after
+ * each catalog change, so that the client's request normally applies the change first.
  */
 public final class PayloadIndexReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(PayloadIndexReconciler.class);

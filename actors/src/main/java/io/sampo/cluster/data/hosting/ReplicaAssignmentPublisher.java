@@ -3,8 +3,8 @@ package io.sampo.cluster.data.hosting;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.shard.actor.DesiredReplica;
-import io.sampo.shard.actor.ReplicaHost;
+import io.sampo.shard.actor.LocalReplicaAssignment;
+import io.sampo.shard.actor.LocalReplicaManager;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -18,7 +18,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Derives from the catalog which replicas this peer must host, and sends them to the replica host.
+ * Derives from the catalog which replicas this peer must host, and sends the list to the actor that
+ * opens and removes them.
  *
  * @param optimizers this peer's overrides of the collections' optimizer settings
  * @param isOnDisk tests whether a replica has data on the local disk
@@ -28,18 +29,18 @@ public record ReplicaAssignmentPublisher(
     ShardFolders folders,
     PeerId self,
     OptimizersConfig optimizers,
-    Consumer<ReplicaHost.Command.SetDesired> host,
-    RemovedReplicaDrainer departing,
-    Predicate<DesiredReplica> isOnDisk) {
+    Consumer<LocalReplicaManager.Command.SetDesired> host,
+    DeferredReplicaDeleter departing,
+    Predicate<LocalReplicaAssignment> isOnDisk) {
   /**
-   * Sends the replica host the replicas that it must keep open. Synchronized, because the host
-   * follows the last message that it receives.
+   * Tells the local replica manager which replicas to keep open. Synchronized, so that an older
+   * list cannot arrive after a newer one.
    *
-   * @param outcome completed by the host once it has opened and removed replicas accordingly
+   * @param outcome completed once replicas have been opened and removed accordingly
    */
   public synchronized void publish(CompletableFuture<Void> outcome) {
     var state = catalog.state();
-    List<DesiredReplica> wanted = new ArrayList<>();
+    List<LocalReplicaAssignment> wanted = new ArrayList<>();
     for (var entry : state.collections().values()) {
       for (var shard : entry.shardIds()) {
         entry
@@ -47,7 +48,7 @@ public record ReplicaAssignmentPublisher(
             .ifPresent(
                 replica ->
                     wanted.add(
-                        new DesiredReplica(
+                        new LocalReplicaAssignment(
                             entry.replica(shard),
                             folders.of(entry, shard),
                             config(entry, shard),
@@ -61,7 +62,7 @@ public record ReplicaAssignmentPublisher(
             () -> leftOver(state),
             state,
             () -> publish(new CompletableFuture<>())));
-    host.accept(new ReplicaHost.Command.SetDesired(wanted, outcome));
+    host.accept(new LocalReplicaManager.Command.SetDesired(wanted, outcome));
   }
 
   /**
@@ -77,7 +78,7 @@ public record ReplicaAssignmentPublisher(
   }
 
   /** Returns the replicas that are on the local disk but not assigned to this peer. */
-  private List<DesiredReplica> leftOver(CatalogState state) {
+  private List<LocalReplicaAssignment> leftOver(CatalogState state) {
     return state.collections().values().stream()
         .flatMap(
             entry ->
@@ -85,7 +86,7 @@ public record ReplicaAssignmentPublisher(
                     .filter(shard -> entry.stateAt(self, shard).isEmpty())
                     .map(
                         shard ->
-                            new DesiredReplica(
+                            new LocalReplicaAssignment(
                                 entry.replica(shard),
                                 folders.of(entry, shard),
                                 config(entry, shard),

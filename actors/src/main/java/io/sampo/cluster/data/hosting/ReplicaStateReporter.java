@@ -3,9 +3,9 @@ package io.sampo.cluster.data.hosting;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.shard.actor.LocalReplicaManager;
 import io.sampo.shard.actor.ReplicaHandle;
-import io.sampo.shard.actor.ReplicaHost;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Submits the transitions from {@link LocalReplicaTransitions} for this peer's replicas to the
- * coordinator, and retries until they are committed.
+ * Submits the transitions from {@link LocalReplicaTransitionPlanner} for this peer's replicas to
+ * the coordinator, and retries until they are committed.
  */
 public final class ReplicaStateReporter {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaStateReporter.class);
@@ -30,8 +30,8 @@ public final class ReplicaStateReporter {
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final Catalog catalog;
-  private final MetadataGateway gateway;
-  private final ActorRef<ReplicaHost.Command> host;
+  private final MetadataCommandClient gateway;
+  private final ActorRef<LocalReplicaManager.Command> host;
   private final PeerId self;
   private final boolean listener;
   private final boolean opensShards;
@@ -41,8 +41,8 @@ public final class ReplicaStateReporter {
 
   public ReplicaStateReporter(
       Catalog catalog,
-      MetadataGateway gateway,
-      ActorRef<ReplicaHost.Command> host,
+      MetadataCommandClient gateway,
+      ActorRef<LocalReplicaManager.Command> host,
       PeerId self,
       boolean listener,
       boolean opensShards,
@@ -64,7 +64,8 @@ public final class ReplicaStateReporter {
   }
 
   private void report(CollectionEntry entry) {
-    var due = LocalReplicaTransitions.due(entry, self, listener, shard -> isBroken(entry, shard));
+    var due =
+        LocalReplicaTransitionPlanner.due(entry, self, listener, shard -> isBroken(entry, shard));
     if (due.isEmpty() || !busy.add(entry.uuid())) {
       return;
     }
@@ -92,13 +93,16 @@ public final class ReplicaStateReporter {
         && replicas.find(entry.replica(shard)).flatMap(ReplicaHandle::damage).isPresent();
   }
 
-  /** Waits for the replicas to open if they are to become Active; other transitions do not wait. */
+  /**
+   * If the change makes replicas Active, waits until they are open. For any other change, completes
+   * immediately.
+   */
   private CompletableFuture<Void> opened(
       CollectionEntry entry, CatalogCommand.SetReplicaStates change) {
     var opened = new CompletableFuture<Void>();
     if (change.to().isActive()) {
       host.tell(
-          new ReplicaHost.Command.Await(
+          new LocalReplicaManager.Command.Await(
               change.shards().stream().map(entry::replica).toList(), opened));
     } else {
       opened.complete(null);

@@ -1,8 +1,8 @@
 package io.sampo.cluster.data.hosting;
 
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.WriteOnceFiles;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
@@ -22,8 +22,9 @@ record ShardFolderOwnerMarker(Disk disk, ShardFolders folders) {
   private static final String MARKER = "collection-";
 
   /**
-   * Assigns the folder to the collection. Another owner's files move to {@code orphans/}, and move
-   * back if that owner claims the folder again, as can happen while the Raft log is replayed.
+   * Marks the collection as the owner of a shard folder. If the folder holds another collection's
+   * files, they are moved to {@code orphans/}. They are moved back if that collection claims the
+   * folder again, which can happen during Raft log replay.
    */
   void claim(Path folder, UUID collection) {
     var own = MARKER + collection;
@@ -34,7 +35,7 @@ record ShardFolderOwnerMarker(Disk disk, ShardFolders folders) {
     var orphan = orphan(folder, own);
     if (!disk.exists(folder) && disk.exists(orphan)) {
       disk.createFolder(folder.resolveSibling(""));
-      WriteOnceFiles.publish(orphan, folder);
+      ImmutableFileOperations.publish(orphan, folder);
       return;
     }
     try {
@@ -46,7 +47,7 @@ record ShardFolderOwnerMarker(Disk disk, ShardFolders folders) {
   }
 
   private Optional<String> marker(Path folder) {
-    return WriteOnceFiles.isFolder(folder)
+    return ImmutableFileOperations.isFolder(folder)
         ? disk.list(folder).stream().filter(name -> name.startsWith(MARKER)).findFirst()
         : Optional.empty();
   }
@@ -54,7 +55,7 @@ record ShardFolderOwnerMarker(Disk disk, ShardFolders folders) {
   private void moveAside(Path folder, String marker) {
     var orphan = orphan(folder, marker);
     disk.createFolder(orphan.resolveSibling(""));
-    WriteOnceFiles.publish(folder, orphan);
+    ImmutableFileOperations.publish(folder, orphan);
     LOG.warn(
         "{} held a shard of another collection of the same name. It was moved to {}; delete it if"
             + " that collection was deleted",

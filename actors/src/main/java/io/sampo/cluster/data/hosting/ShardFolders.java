@@ -1,13 +1,13 @@
 package io.sampo.cluster.data.hosting;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.storage.io.FileNames;
+import io.sampo.storage.io.PortableFileNames;
 import io.sampo.storage.model.ShardId;
 import java.nio.file.Path;
 
 /**
  * The folder layout of a node's shards: {@code collections/<folder>/<shard>}, where the folder is
- * the {@linkplain FileNames#portable portable encoding} of the collection's name.
+ * the {@linkplain PortableFileNames#portable portable encoding} of the collection's name.
  */
 public record ShardFolders(Path storage) {
   Path collections() {
@@ -15,7 +15,7 @@ public record ShardFolders(Path storage) {
   }
 
   Path of(CollectionEntry entry) {
-    return collections().resolve(FileNames.portable(entry.name()));
+    return collections().resolve(PortableFileNames.portable(entry.name()));
   }
 
   Path of(CollectionEntry entry, ShardId shard) {

@@ -3,11 +3,14 @@ package io.sampo.cluster.data.hosting;
 import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.port.RetainedWalReader;
 import io.sampo.storage.journal.JournalExtension;
-import io.sampo.storage.journal.RetainedReadResult;
+import io.sampo.storage.journal.WalHistoryReadResult;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Reads a replica's past operations from its WAL, even those that a restart would not replay. */
+/**
+ * Reads a replica's past operations from its WAL, including flushed operations that are retained
+ * only for other replicas to catch up.
+ */
 public final class WalOperationReader implements RetainedWalReader {
   private final JournalExtension log;
 
@@ -25,9 +28,9 @@ public final class WalOperationReader implements RetainedWalReader {
     try {
       var end = log.history(persistenceId, from, to, (_, event) -> sink.test((ReplicaEvent) event));
       return switch (end) {
-        case RetainedReadResult.Complete(var last) -> last >= to;
-        case RetainedReadResult.Stopped _ -> true;
-        case RetainedReadResult.NotRetained _ -> false;
+        case WalHistoryReadResult.Complete(var last) -> last >= to;
+        case WalHistoryReadResult.Stopped _ -> true;
+        case WalHistoryReadResult.NotRetained _ -> false;
       };
     } catch (RuntimeException e) {
       throw e;

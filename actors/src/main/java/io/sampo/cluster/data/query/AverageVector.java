@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 final class AverageVector {
   private AverageVector() {}
 
-  /** Returns 2 · mean(positive) − mean(negative), or mean(positive) alone, not normalized. */
+  /**
+   * Returns the query vector 2 · mean(positive) − mean(negative). Without negative examples,
+   * returns mean(positive). The result is not normalized.
+   */
   static VectorValue of(List<VectorValue> positive, List<VectorValue> negative) {
     if (Stream.concat(positive.stream(), negative.stream())
         .anyMatch(VectorValue.Multi.class::isInstance)) {
@@ -27,8 +30,9 @@ final class AverageVector {
   }
 
   /**
-   * Returns the weight of one example, so that the sum is 2 · mean(positive) − mean(negative), or
-   * mean(positive) without negatives.
+   * Returns the weight of one example in the weighted sum that forms the query vector. That sum
+   * equals 2 · mean(positive) − mean(negative), or mean(positive) if there are no negative
+   * examples.
    */
   private static float weight(List<?> list, boolean isPositive, boolean isAlone) {
     return (isPositive ? isAlone ? 1f : 2f : -1f) / list.size();
@@ -73,7 +77,10 @@ final class AverageVector {
     }
   }
 
-  /** Concatenates multivectors, which have no mean. Rows of negative examples are negated. */
+  /**
+   * Combines multivector examples by concatenating their rows, because multivectors cannot be
+   * averaged. The rows of negative examples are negated.
+   */
   private static VectorValue rows(List<VectorValue> positive, List<VectorValue> negative) {
     var parts = new ArrayList<float[]>();
     positive.forEach(matrix -> parts.add(matrix(matrix).flat()));

@@ -8,7 +8,7 @@ import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.vector.ScoreConversion;
+import io.sampo.storage.vector.SimilarityToScoreConverter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -63,7 +63,6 @@ public final class DistanceMatrixComputer {
     scores = new float[blockCells];
   }
 
-  /** Returns the total number of cells. */
   public long size() {
     return (long) ids.size() * cellsPerRow;
   }
@@ -99,14 +98,17 @@ public final class DistanceMatrixComputer {
         Arrays.sort(keys);
         for (int i = 0; i < cellsPerRow; i++, at++) {
           columns[at] = (int) keys[i];
-          scores[at] = ScoreConversion.displayed(distance, similarities[columns[at]]);
+          scores[at] = SimilarityToScoreConverter.displayed(distance, similarities[columns[at]]);
         }
       }
     }
     blockStart = start;
   }
 
-  /** Packs a key that sorts by descending similarity, then by column (the low 32 bits). */
+  /**
+   * Packs a similarity and a column index into one long. Sorting these values orders by descending
+   * similarity, then by column. The column is in the low 32 bits.
+   */
   private static long sortKey(float similarity, int column) {
     int bits = Float.floatToIntBits(-similarity);
     bits ^= (bits >> 31) & Integer.MAX_VALUE;

@@ -12,7 +12,10 @@ public sealed interface Fusion {
   /** Returns each hit's contribution to the fused score; {@code list} is the index of its list. */
   float[] scores(List<ScoredPoint> hits, int list);
 
-  /** Reciprocal rank fusion (RRF), with one weight per list; no weights means 1 for all. */
+  /**
+   * Reciprocal rank fusion (RRF). {@code weights} has one entry per ranked list; if it is empty,
+   * every list has weight 1.
+   */
   record ReciprocalRank(long k, List<Float> weights) implements Fusion {
     private static final long DEFAULT_K = 2;
 
@@ -34,8 +37,9 @@ public sealed interface Fusion {
   }
 
   /**
-   * Distribution-based score fusion (DBSF): normalizes each list to its mean ± 3σ, and multiplies
-   * it by its weight; no weights means 1 for all.
+   * Distribution-based score fusion (DBSF). Each list's scores are normalized using the range mean
+   * ± 3σ, then multiplied by the list's weight. If {@code weights} is empty, every list has weight
+   * 1.
    */
   record DistributionBased(List<Float> weights) implements Fusion {
     private static final float UNDECIDED = 0.5f;
@@ -65,7 +69,10 @@ public sealed interface Fusion {
     }
   }
 
-  /** Fuses the lists, best first. A point takes all fields but the score from its first hit. */
+  /**
+   * Fuses the lists into one, sorted by descending fused score. If a point is in several lists, its
+   * other fields come from its first occurrence.
+   */
   default List<ScoredPoint> merge(List<List<ScoredPoint>> lists) {
     var sums = new LinkedHashMap<PointId, ScoredPoint>();
     for (int list = 0; list < lists.size(); list++) {

@@ -9,7 +9,7 @@ import io.sampo.storage.model.PointGroup;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ScoredPoint;
-import io.sampo.storage.shard.HeapSizes;
+import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -22,9 +22,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the groups of a grouped query in rounds with growing limits. Early rounds discover
- * enough groups and later rounds fill them. It stops when no further hit can improve the result, so
- * the groups are exact.
+ * Builds the result of a group-by query by running the query repeatedly, with a higher limit in
+ * each round. Early rounds find enough distinct groups, and later rounds find more hits for those
+ * groups. It stops when no further hit can improve the result, so the groups are exact.
  *
  * <p>A query with a prefetch sees only the prefetch's candidates, so a higher limit finds no more.
  * Each of its rounds takes all candidates and excludes the hits of earlier rounds, and the number
@@ -36,10 +36,16 @@ public final class GroupCollector {
 
   private static final int MAX_LIMIT = Integer.MAX_VALUE - 1;
 
-  /** With a prefetch, the maximum number of rounds to discover groups, and again to fill them. */
+  /**
+   * The maximum number of query rounds in each phase of a group-by query with a prefetch. The first
+   * phase finds groups, and the second fills them with hits.
+   */
   private static final int MAX_PREFETCH_ROUNDS = 5;
 
-  /** Estimated heap per group through to the response, excluding its hits and id text. */
+  /**
+   * The estimated heap size of one group, including its copy in the response. Its hits and the text
+   * of its id are counted separately.
+   */
   private static final long GROUP_BYTES = 400;
 
   private final JsonPath groupBy;
@@ -50,7 +56,10 @@ public final class GroupCollector {
   private final Reservation memory;
   private final Map<PointGroup.Id, Map<PointId, ScoredPoint>> groups = new LinkedHashMap<>();
 
-  /** The ids returned by earlier rounds; used only with a prefetch. */
+  /**
+   * The point ids that earlier rounds of the grouped query returned. Tracked only if the query has
+   * a prefetch.
+   */
   private final Set<PointId> seen = new HashSet<>();
 
   private int limit;
@@ -114,13 +123,13 @@ public final class GroupCollector {
   public void add(List<ScoredPoint> hits) {
     for (var hit : hits) {
       if (overPrefetch && seen.add(hit.id())) {
-        memory.grow(HeapSizes.HIT_BYTES);
+        memory.grow(ResultHeapSizeEstimator.HIT_BYTES);
       }
       var bare = hit.bare();
       for (var id : ids.of(Objects.requireNonNullElse(hit.payload(), Payload.EMPTY))) {
         var group = group(id);
         if (group != null && group.size() < size && group.putIfAbsent(hit.id(), bare) == null) {
-          memory.grow(HeapSizes.RANKED_HIT_BYTES);
+          memory.grow(ResultHeapSizeEstimator.RANKED_HIT_BYTES);
         }
       }
     }
@@ -185,7 +194,9 @@ public final class GroupCollector {
         .toList();
   }
 
-  /** Returns conditions that match points with at least one value outside the known groups. */
+  /**
+   * Returns filter conditions that match points with a group-by value that is not in {@code known}.
+   */
   private List<Condition> others(Set<PointGroup.Id> known) {
     var conditions = new ArrayList<Condition>();
     var texts = texts(known);

@@ -4,16 +4,16 @@ import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointGroup;
 import io.sampo.storage.payload.Cbor;
-import io.sampo.storage.payload.PathReader;
+import io.sampo.storage.payload.PayloadPathEvaluator;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
 /** Extracts a point's group ids: one for each string or integer at the {@code group_by} path. */
 final class GroupIdExtractor {
-  private final PathReader path;
+  private final PayloadPathEvaluator path;
 
   GroupIdExtractor(JsonPath groupBy) {
-    path = new PathReader(groupBy);
+    path = new PayloadPathEvaluator(groupBy);
   }
 
   /**
@@ -23,10 +23,13 @@ final class GroupIdExtractor {
   Set<PointGroup.Id> of(Payload payload) {
     var ids = new LinkedHashSet<PointGroup.Id>();
     var outcome = path.visit(payload.cbor(), 0, (bytes, at) -> !addAll(bytes, at, ids));
-    return outcome == PathReader.Outcome.STOPPED ? Set.of() : ids;
+    return outcome == PayloadPathEvaluator.Outcome.STOPPED ? Set.of() : ids;
   }
 
-  /** Adds the CBOR value or array at offset {@code at}; false if a value cannot be a group id. */
+  /**
+   * Adds the CBOR value at offset {@code at} to {@code ids}; for an array, adds each element.
+   * Returns false if a value is not a valid group id.
+   */
   private static boolean addAll(byte[] bytes, int at, Set<PointGroup.Id> ids) {
     if (!Cbor.isArray(bytes, at)) {
       return add(bytes, at, ids);

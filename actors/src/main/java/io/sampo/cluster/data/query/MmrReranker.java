@@ -4,7 +4,7 @@ import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.vector.ScoreConversion;
+import io.sampo.storage.vector.SimilarityToScoreConverter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -56,7 +56,7 @@ public record MmrReranker(String using, Distance distance, float share) {
   }
 
   private float value(ScoredPoint hit, float nearestChosen) {
-    float relevance = ScoreConversion.inner(distance, hit.score());
+    float relevance = SimilarityToScoreConverter.inner(distance, hit.score());
     return nearestChosen == Float.NEGATIVE_INFINITY
         ? relevance
         : (1 - share) * relevance - share * nearestChosen;

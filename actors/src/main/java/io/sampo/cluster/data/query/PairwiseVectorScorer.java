@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * off-heap. Confined to one thread.
  */
 final class PairwiseVectorScorer implements AutoCloseable {
-  /** Sparse vectors compared per deadline check; a comparison costs about as much as a check. */
+  /**
+   * The number of sparse vector comparisons between deadline checks. A check costs about as much as
+   * a comparison, so checking every time would be wasteful.
+   */
   private static final int SPARSE_CHECK_EVERY = 64;
 
   private final Arena arena = Arena.ofConfined();
@@ -45,7 +48,10 @@ final class PairwiseVectorScorer implements AutoCloseable {
     return rows;
   }
 
-  /** Fills {@code similarities} (higher is closer) for every vector against vector {@code with}. */
+  /**
+   * Compares every vector with the vector at index {@code with}, and writes the results to {@code
+   * similarities}. Higher values mean more similar.
+   */
   void compare(int with, float[] similarities, Deadline deadline) {
     deadline.check();
     if (rows != null && vectors.get(with) instanceof VectorValue.Dense(var values)) {

@@ -14,10 +14,10 @@ import io.sampo.storage.model.VectorInput;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.search.QueryVectorValidator;
-import io.sampo.storage.shard.QueryExamples;
-import io.sampo.storage.shard.SearchByExampleVectors;
-import io.sampo.storage.shard.TextSearch;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.RecommendQueryVectors;
+import io.sampo.storage.shard.ShardRecommendRequest;
+import io.sampo.storage.shard.ShardTextSearchRequest;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
@@ -109,7 +109,10 @@ public final class QueryPlan {
     return (int) Math.min(Integer.MAX_VALUE - 1L, (long) request.limit() + offset(request));
   }
 
-  /** Returns the number of top hits to skip: 0 for a plain random sample, which is unordered. */
+  /**
+   * Returns the number of top hits to skip. A plain random sample has no order, so its offset is
+   * ignored.
+   */
   public static int offset(QueryRequest request) {
     return request.query() instanceof Query.Sample && request.prefetch().isEmpty()
         ? 0
@@ -219,17 +222,20 @@ public final class QueryPlan {
       case Query.Recommend recommend -> recommend(asked, recommend, filter);
       case Query.Discover(var target, var pairs) ->
           byExamples(
-              asked, new QueryExamples.Discover(value(asked, target), pairs(asked, pairs)), filter);
+              asked,
+              new RecommendQueryVectors.Discover(value(asked, target), pairs(asked, pairs)),
+              filter);
       case Query.Context(var pairs) ->
-          byExamples(asked, new QueryExamples.Context(pairs(asked, pairs)), filter);
+          byExamples(asked, new RecommendQueryVectors.Context(pairs(asked, pairs)), filter);
       case Query.RelevanceFeedback(var target, var feedback, var a, var b, var c) ->
           byExamples(
               asked,
-              new QueryExamples.Feedback(value(asked, target), rated(asked, feedback), a, b, c),
+              new RecommendQueryVectors.Feedback(
+                  value(asked, target), rated(asked, feedback), a, b, c),
               filter);
       case Query.Text(var text, var k, var b) ->
           new ShardQuery.Ranked(
-              new TextSearch(
+              new ShardTextSearchRequest(
                   JsonPath.of(asked.using()),
                   text,
                   Objects.requireNonNullElse(k, DEFAULT_K),
@@ -255,14 +261,17 @@ public final class QueryPlan {
         }
         yield nearest(asked, AverageVector.of(positive, negative), filter);
       }
-      case BEST_SCORE -> byExamples(asked, new QueryExamples.BestScore(positive, negative), filter);
-      case SUM_SCORES -> byExamples(asked, new QueryExamples.SumScores(positive, negative), filter);
+      case BEST_SCORE ->
+          byExamples(asked, new RecommendQueryVectors.BestScore(positive, negative), filter);
+      case SUM_SCORES ->
+          byExamples(asked, new RecommendQueryVectors.SumScores(positive, negative), filter);
     };
   }
 
-  private static ShardQuery byExamples(Prefetch asked, QueryExamples examples, Filter filter) {
+  private static ShardQuery byExamples(
+      Prefetch asked, RecommendQueryVectors examples, Filter filter) {
     return new ShardQuery.ByExamples(
-        new SearchByExampleVectors(
+        new ShardRecommendRequest(
             asked.using(),
             examples,
             filter,
@@ -275,18 +284,18 @@ public final class QueryPlan {
     return inputs.stream().map(input -> value(asked, input)).toList();
   }
 
-  private List<QueryExamples.Pair> pairs(Prefetch asked, List<Query.ContextPair> pairs) {
+  private List<RecommendQueryVectors.Pair> pairs(Prefetch asked, List<Query.ContextPair> pairs) {
     return pairs.stream()
         .map(
             pair ->
-                new QueryExamples.Pair(
+                new RecommendQueryVectors.Pair(
                     value(asked, pair.positive()), value(asked, pair.negative())))
         .toList();
   }
 
-  private List<QueryExamples.Rated> rated(Prefetch asked, List<Query.Feedback> feedback) {
+  private List<RecommendQueryVectors.Rated> rated(Prefetch asked, List<Query.Feedback> feedback) {
     return feedback.stream()
-        .map(item -> new QueryExamples.Rated(value(asked, item.example()), item.score()))
+        .map(item -> new RecommendQueryVectors.Rated(value(asked, item.example()), item.score()))
         .toList();
   }
 
@@ -294,7 +303,7 @@ public final class QueryPlan {
     // Prefetch results are few, so rescore them exactly.
     var params = asked.prefetch().isEmpty() ? asked.params() : exact(asked.params());
     return new ShardQuery.Nearest(
-        new VectorSearch(
+        new ShardVectorSearchRequest(
             asked.using(), vector, filter, params, asked.scoreThreshold(), asked.limit()),
         vectors.distance(asked.using()).largerIsBetter());
   }

@@ -6,7 +6,7 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PrefetchResult;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.HeapSizes;
+import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -36,7 +36,9 @@ public sealed interface QueryStage {
     };
   }
 
-  /** Returns false if the scores of this stage's hits are only placeholders. */
+  /**
+   * Returns true if this stage computes real scores. Otherwise its hits carry placeholder scores.
+   */
   default boolean isScored() {
     return switch (this) {
       case Find(var request, _) -> request.isScored();
@@ -135,7 +137,8 @@ public sealed interface QueryStage {
           .memory()
           .grow(
               hits.size()
-                  * (HeapSizes.RANKED_HIT_BYTES + lists.size() * HeapSizes.PREFETCH_RESULT_BYTES));
+                  * (ResultHeapSizeEstimator.RANKED_HIT_BYTES
+                      + lists.size() * ResultHeapSizeEstimator.PREFETCH_RESULT_BYTES));
       var results = HashMap.<PointId, List<PrefetchResult>>newHashMap(hits.size());
       hits.forEach(
           hit ->

@@ -5,18 +5,17 @@ import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorSelector;
-import io.sampo.storage.shard.SearchByExampleVectors;
-import io.sampo.storage.shard.ShardRead;
-import io.sampo.storage.shard.TextSearch;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ShardRecommendRequest;
+import io.sampo.storage.shard.ShardTextSearchRequest;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.util.List;
 
 /** The part of a query stage that each shard executes on its own points. */
 public sealed interface ShardQuery {
-  /** Returns the filter that restricts the search. */
   Filter filter();
 
-  /** Returns false if the query only lists points. */
+  /** Returns true if the query scores points, and false if it only lists them. */
   default boolean isScored() {
     return switch (this) {
       case Nearest _, Scored _ -> true;
@@ -27,7 +26,10 @@ public sealed interface ShardQuery {
   /** Lists points in id order, without scores. */
   record ById(Filter filter) implements ShardQuery {}
 
-  /** Lists points ordered by a payload field, once per value. */
+  /**
+   * Lists points ordered by a payload field. A point with several values in the field appears once
+   * for each value.
+   */
   record Ordered(OrderBy order, Filter filter) implements ShardQuery {}
 
   /** Samples random points, reproducibly for a given seed. */
@@ -35,21 +37,23 @@ public sealed interface ShardQuery {
 
   /** A query in which higher scores are always better, regardless of the distance metric. */
   sealed interface Scored extends ShardQuery {
-    /** Builds the read request for one shard. */
-    ShardRead<List<ScoredPoint>> read(Filter filter, int limit);
+    ShardReadRequest<List<ScoredPoint>> read(Filter filter, int limit);
   }
 
-  /** A recommend, discover, context or feedback search; the caller sets the limit per read. */
-  record ByExamples(SearchByExampleVectors search) implements Scored {
+  /**
+   * A recommend, discover, context or feedback search. The result limit is supplied later, when the
+   * shard request is built.
+   */
+  record ByExamples(ShardRecommendRequest search) implements Scored {
     @Override
     public Filter filter() {
       return search.filter();
     }
 
     @Override
-    public ShardRead.ByExamples read(Filter filter, int limit) {
-      return new ShardRead.ByExamples(
-          new SearchByExampleVectors(
+    public ShardReadRequest.ByExamples read(Filter filter, int limit) {
+      return new ShardReadRequest.ByExamples(
+          new ShardRecommendRequest(
               search.using(),
               search.examples(),
               filter,
@@ -59,17 +63,20 @@ public sealed interface ShardQuery {
     }
   }
 
-  /** A full-text search ranked by BM25; the caller sets the limit per read. */
-  record Ranked(TextSearch search) implements Scored {
+  /**
+   * A full-text search ranked by BM25. The result limit is supplied later, when the shard request
+   * is built.
+   */
+  record Ranked(ShardTextSearchRequest search) implements Scored {
     @Override
     public Filter filter() {
       return search.filter();
     }
 
     @Override
-    public ShardRead.SearchText read(Filter filter, int limit) {
-      return new ShardRead.SearchText(
-          new TextSearch(
+    public ShardReadRequest.SearchText read(Filter filter, int limit) {
+      return new ShardReadRequest.SearchText(
+          new ShardTextSearchRequest(
               search.field(),
               search.text(),
               search.k(),
@@ -81,25 +88,26 @@ public sealed interface ShardQuery {
     }
   }
 
-  /** A nearest-neighbor search; the caller sets the limit per read. */
-  record Nearest(VectorSearch search, boolean largerIsBetter) implements ShardQuery {
+  /**
+   * A nearest-neighbor search. The result limit is supplied later, when the shard request is built.
+   */
+  record Nearest(ShardVectorSearchRequest search, boolean largerIsBetter) implements ShardQuery {
     @Override
     public Filter filter() {
       return search.filter();
     }
 
-    /** Builds the read request for one shard. */
-    public ShardRead.Search read(
+    public ShardReadRequest.Search read(
         Filter filter, int limit, PayloadSelector payload, VectorSelector vectors) {
       var asked =
-          new VectorSearch(
+          new ShardVectorSearchRequest(
               search.using(),
               search.query(),
               filter,
               search.params(),
               search.scoreThreshold(),
               limit);
-      return new ShardRead.Search(asked, payload, vectors);
+      return new ShardReadRequest.Search(asked, payload, vectors);
     }
 
     /** Merges the shards' hits into the overall top {@code limit}. */

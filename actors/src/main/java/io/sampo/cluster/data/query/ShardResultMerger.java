@@ -22,8 +22,8 @@ public final class ShardResultMerger {
   private ShardResultMerger() {}
 
   /**
-   * Returns the top hits, best first. Ties go to the larger id, or to the smaller id if lower
-   * scores are better.
+   * Merges the shards' hits and returns the best {@code limit}, best first. On equal scores, the
+   * larger id wins if {@code largerIsBetter} is true, and the smaller id otherwise.
    */
   public static List<ScoredPoint> best(
       List<List<ScoredPoint>> shards, boolean largerIsBetter, int limit) {
@@ -94,7 +94,10 @@ public final class ShardResultMerger {
     return distinct(lists, order, ScoredPoint::id, limit);
   }
 
-  /** Merges by order value, then id, in the given direction. A point appears once per value. */
+  /**
+   * Merges the shards' points, sorted by their order_by value and then by id. A point with several
+   * values appears once for each value.
+   */
   public static List<PointRecord> ordered(
       List<List<PointRecord>> shards, OrderBy.Direction direction, int limit) {
     if (shards.size() == 1) {

@@ -11,15 +11,18 @@ import org.apache.pekko.util.ByteString;
 
 /** Keeps a request's memory reserved until its response has been sent or abandoned. */
 public final class ResponseMemoryReleaser {
-  /** A response up to this size goes to the socket at once, and needs no reservation after that. */
+  /**
+   * Responses up to this size are written to the socket immediately, so their memory reservation is
+   * released without waiting for the send.
+   */
   public static final int MAX_UNTRACKED_BYTES = 512 << 10;
 
   /** A client that stops reading its response for this long is disconnected. */
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * A response's memory is released if sending has not started within this time, because the server
-   * silently skips the response of a disconnected client.
+   * The time after which a response's memory is released if sending has not started. This prevents
+   * a leak: if the client has disconnected, the HTTP server discards the response without notice.
    */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(2);
 
@@ -37,8 +40,9 @@ public final class ResponseMemoryReleaser {
   }
 
   /**
-   * Passes a streamed response through, and closes {@code memory} when it ends in any way. A stream
-   * that holds no memory, such as a file, has no stall timeout.
+   * Returns a pass-through flow that closes {@code memory} when the response stream completes,
+   * fails or is cancelled. The timeout for stalled clients applies only if the stream holds memory,
+   * so file downloads are exempt.
    */
   public static Flow<ByteString, ByteString, NotUsed> streaming(Reservation memory) {
     var flow = closing(memory);

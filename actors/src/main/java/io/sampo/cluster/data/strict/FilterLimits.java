@@ -113,7 +113,10 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
     };
   }
 
-  /** Rejects a formula condition that lacks a payload index, with {@code help} as the hint. */
+  /**
+   * Rejects a condition in a score formula if its field has no suitable payload index. {@code help}
+   * is added to the error message.
+   */
   void need(Condition condition, String help) {
     leaves(condition, null, leaf -> missing(leaf, (key, need) -> reject(key, need, help)));
   }
@@ -132,7 +135,10 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
         help);
   }
 
-  /** Reports each field of a filter that lacks an index for its condition. */
+  /**
+   * Calls {@code each} for every field in the filter that has no payload index suitable for its
+   * condition.
+   */
   void missing(Filter filter, BiConsumer<JsonPath, PayloadIndexRequirement> each) {
     leaves(filter, null, leaf -> missing(leaf, each));
   }

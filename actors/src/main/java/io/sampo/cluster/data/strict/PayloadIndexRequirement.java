@@ -55,7 +55,10 @@ record PayloadIndexRequirement(List<Kind> kinds) {
     this(List.of(kinds));
   }
 
-  /** An index type with a required capability, and its label in error messages. */
+  /**
+   * A kind of payload index that a condition may need, such as an integer index with range support.
+   * Each kind has a label for error messages.
+   */
   private enum Kind {
     BOOL("bool", FieldType.BOOL, _ -> true),
     DATETIME("datetime", FieldType.DATETIME, _ -> true),
@@ -106,7 +109,11 @@ record PayloadIndexRequirement(List<Kind> kinds) {
         .collect(Collectors.joining(", ", "[", "]"));
   }
 
-  /** Returns a condition's requirement, if any. As in Qdrant, one indexed clause suffices. */
+  /**
+   * Returns the payload index types that can serve a field condition, or empty if it needs no
+   * index. If the condition has several clauses, an index for any one of them is enough, as in
+   * Qdrant.
+   */
   static Optional<PayloadIndexRequirement> of(Condition.Field field) {
     var needs = new ArrayList<PayloadIndexRequirement>();
     if (field.match() != null) {
@@ -133,7 +140,10 @@ record PayloadIndexRequirement(List<Kind> kinds) {
     return kinds.getFirst().type;
   }
 
-  /** Returns the requirement of {@code is_empty} and {@code is_null}, which any index meets. */
+  /**
+   * Returns a requirement that any payload index satisfies. Used for {@code is_empty} and {@code
+   * is_null} conditions.
+   */
   static PayloadIndexRequirement any() {
     return ANY;
   }

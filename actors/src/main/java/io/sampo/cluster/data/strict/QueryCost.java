@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the rate limit tokens that a query costs, by Qdrant's rules. Each stage that searches
- * the collection costs its vectors plus its conditions; rescoring and fusion stages are free. Each
- * point that is looked up by id costs one more.
+ * Computes a query's cost in rate limit tokens, using Qdrant's rules. A stage that searches the
+ * collection is charged for each query vector and each filter condition. Any rescoring and fusion
+ * stages are free. Each point that is looked up by id costs one extra token.
  */
 public final class QueryCost {
   /** The number of sparse vector dimensions that cost one rate limit token, as in Qdrant. */
@@ -55,7 +55,10 @@ public final class QueryCost {
     return searchTokens + (lookedUp.isEmpty() ? 0 : lookedUp.size() + searches);
   }
 
-  /** Returns the vectors referenced by id, whose size is unknown until they are read. */
+  /**
+   * Returns the query vectors that are given as point ids. Their exact cost is known only after
+   * they are fetched.
+   */
   public List<StoredVector> stored() {
     return List.copyOf(stored);
   }

@@ -10,7 +10,10 @@ import java.util.Optional;
 public final class RequestCost {
   private RequestCost() {}
 
-  /** Returns a read's rate limit cost: one token per filter in {@code stages} and per condition. */
+  /**
+   * Returns a read's rate limit cost. Each query stage costs one token, plus one for each condition
+   * of its filter.
+   */
   public static long of(List<Filter> stages) {
     return stages.stream().mapToLong(filter -> 1 + FilterLimits.conditions(filter)).sum();
   }

@@ -56,7 +56,10 @@ public final class StrictMode {
         : Optional.of(new StrictMode(config, limits, indexes));
   }
 
-  /** Returns a filter's unindexed fields, each with the index type its first condition needs. */
+  /**
+   * Returns the filter's fields that lack a suitable payload index. Each field maps to the index
+   * type needed by the first condition on that field.
+   */
   public static Map<JsonPath, FieldType> missing(Map<String, FieldSchema> indexes, Filter filter) {
     var missing = new LinkedHashMap<JsonPath, FieldType>();
     FilterLimits.of(StrictModeConfig.UNSET, indexes)
@@ -141,7 +144,10 @@ public final class StrictMode {
     filters.checkTenant(query.filter());
   }
 
-  /** Returns the query's top level as a prefetch, so that one recursion covers all stages. */
+  /**
+   * Wraps the top-level query as a prefetch, so that the same recursive check handles the query and
+   * its nested prefetches.
+   */
   static Prefetch root(QueryRequest query) {
     return new Prefetch(
         query.prefetch(),
@@ -210,8 +216,9 @@ public final class StrictMode {
   }
 
   /**
-   * Rejects a search on a vector without an HNSW graph if exact search is disabled, unless it
-   * filters by a tenant that has its own graph.
+   * Rejects a search that would need a full scan while strict mode forbids exact search. This
+   * applies if the vector has no HNSW graph, unless the filter selects a tenant that has its own
+   * graph.
    */
   private void indexed(String name, @Nullable Filter filter) {
     var vector = config.params().vectors().byName().get(name);
@@ -281,7 +288,10 @@ public final class StrictMode {
     filters.check(filter, limits.unindexedFilteringUpdate());
   }
 
-  /** Checks the size of a conditional update's filter, which needs no payload index. */
+  /**
+   * Checks the filter of a conditional update against the size limits. Such a filter may use
+   * unindexed fields.
+   */
   private void guarded(@Nullable Filter filter) {
     if (filter != null) {
       filters.checkSize(filter);
@@ -339,7 +349,7 @@ public final class StrictMode {
   }
 
   /** Returns the error if a collection of this size has reached a limit. */
-  public Optional<Rejection> full(DataSize held) {
+  public Optional<Rejection> full(PointCountAndBytes held) {
     if (reached(limits.maxPointsCount(), held.points())) {
       return full("Max points count limit of " + limits.maxPointsCount());
     }
@@ -371,7 +381,7 @@ public final class StrictMode {
     return new BigDecimal(value.toString()).stripTrailingZeros().toPlainString();
   }
 
-  /** Returns the collection's own resident memory limit, in percent. */
+  /** Returns the process memory usage, in percent, at which this collection rejects writes. */
   public @Nullable Long maxResidentMemoryPercent() {
     return limits.maxResidentMemoryPercent();
   }

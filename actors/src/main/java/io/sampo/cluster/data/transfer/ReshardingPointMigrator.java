@@ -4,17 +4,17 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;
 import io.sampo.cluster.control.placement.HashRing;
-import io.sampo.cluster.operations.resharding.MigratedPointStamps;
+import io.sampo.cluster.operations.resharding.MigratedPointVersionAdjuster;
 import io.sampo.cluster.operations.resharding.ReshardingHashRings;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.PointStamps;
+import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardId;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.transfer.points.ReplicaPointStreamer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,8 +97,8 @@ public final class ReshardingPointMigrator {
     long number = division.change().number();
     var byShard = new LinkedHashMap<ShardId, List<ReplicatedPoint>>();
     for (var state : states) {
-      var given = MigratedPointStamps.given(state, number);
-      if (given.stamps().alive() || !given.stamps().equals(PointStamps.UNKNOWN)) {
+      var given = MigratedPointVersionAdjuster.given(state, number);
+      if (given.stamps().alive() || !given.stamps().equals(PointWriteTimestamps.UNKNOWN)) {
         byShard.computeIfAbsent(division.next(state.id()), _ -> new ArrayList<>()).add(given);
       }
     }
@@ -143,7 +143,10 @@ public final class ReshardingPointMigrator {
         .orElseGet(() -> Filter.mustNot(new HashRing(all).owns(shard)));
   }
 
-  /** One time-limited pass that deletes other shards' points. It ends early if the ring changes. */
+  /**
+   * One time-limited pass that deletes the points that a shard does not own. The pass stops early
+   * if the hash ring changes.
+   */
   private final class Cleanup {
     private final ReplicaId shard;
     private final long untilNanos;
@@ -158,12 +161,12 @@ public final class ReshardingPointMigrator {
     }
 
     CompletionStage<Boolean> forget(@Nullable PointId after) {
-      return feed.read(shard, new ShardRead.ReadPointStates(after, PAGE, foreign))
+      return feed.read(shard, new ShardReadRequest.ReadPointStates(after, PAGE, foreign))
           .thenCompose(this::mark);
     }
 
     private CompletionStage<Boolean> mark(List<ReplicatedPoint> page) {
-      if (!initialEntry.isDividedLike(entry(shard))) {
+      if (!initialEntry.hasSameReshardingState(entry(shard))) {
         // The hash ring has changed, so the shard may own these points now.
         return CompletableFuture.completedFuture(false);
       }
@@ -174,7 +177,7 @@ public final class ReshardingPointMigrator {
       var marks =
           page.stream()
               .filter(state -> state.stamps().alive())
-              .map(MigratedPointStamps::forgotten)
+              .map(MigratedPointVersionAdjuster::forgotten)
               .toList();
       if (marks.isEmpty()) {
         // Nothing to delete in this page, so continue regardless of the time limit. The next call

@@ -7,8 +7,8 @@ import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.operations.balance.BalanceReport.Planned;
 import io.sampo.cluster.operations.balance.core.BalancePlanner;
 import io.sampo.cluster.operations.balance.core.BalanceStep;
+import io.sampo.cluster.operations.balance.core.RaftVoterLiveness;
 import io.sampo.cluster.operations.balance.core.TransferThrottle;
-import io.sampo.cluster.operations.balance.core.Voters;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.storage.model.PeerId;
@@ -57,17 +57,26 @@ public final class Balancer {
   private static final Duration DEFAULT_DRAIN_TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_REPORTED_STEPS = 200;
 
-  /** Steps planned per round; more than can start at once, since some are blocked by others. */
+  /**
+   * The maximum number of steps planned per balancing round. It exceeds the number that can run
+   * concurrently, because some steps have to wait for others.
+   */
   private static final int MAX_PLANNED_STEPS = 50;
 
   private final Dependencies dependencies;
   private final PeerUptimeTracker uptime;
 
-  /** New replication factors by collection, until they are stored in the cluster metadata. */
+  /**
+   * Changed replication factors, by collection id. An entry is removed once the new target replica
+   * counts are stored in the cluster metadata.
+   */
   private final Map<UUID, Integer> changed = new ConcurrentHashMap<>();
 
-  /** The last cluster state that needed no action, used to skip planning. */
-  private volatile @Nullable ClusterObservation idle;
+  /**
+   * The last observed cluster state for which the balancer had nothing to do. Planning is skipped
+   * while the state is unchanged.
+   */
+  private volatile @Nullable BalancerClusterSnapshot idle;
 
   private volatile CatalogState last;
   private ShardLoadStats weights = ShardLoadStats.UNKNOWN;
@@ -91,7 +100,7 @@ public final class Balancer {
       boolean listener,
       ClusterStateHolder metadata,
       Predicate<PeerId> isAvailable,
-      Supplier<Voters> voters,
+      Supplier<RaftVoterLiveness> voters,
       BooleanSupplier removed,
       Function<CatalogCommand, CompletionStage<Boolean>> propose,
       Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
@@ -139,7 +148,7 @@ public final class Balancer {
   }
 
   /** Updates the liveness tracker and returns the current cluster state. */
-  private synchronized ClusterObservation survey() {
+  private synchronized BalancerClusterSnapshot survey() {
     var state = dependencies.metadata().state();
     var known =
         state.peers().known().keySet().stream().map(PeerId::new).collect(Collectors.toSet());
@@ -150,7 +159,7 @@ public final class Balancer {
     var here = known.stream().filter(dependencies.isAvailable()).collect(Collectors.toSet());
     mentioned.removeAll(here);
     uptime.follow(known, here, mentioned);
-    return new ClusterObservation(
+    return new BalancerClusterSnapshot(
         state.catalog(),
         BalancerState.of(state.catalog().keys()),
         known,
@@ -160,8 +169,11 @@ public final class Balancer {
         weights);
   }
 
-  /** Publishes this peer's zone and listener flag if the metadata differs. */
-  private void publishAttributes(ClusterObservation now) {
+  /**
+   * Writes this peer's zone and listener flag to the cluster metadata, unless they are already up
+   * to date there.
+   */
+  private void publishAttributes(BalancerClusterSnapshot now) {
     var traits =
         new BalancerState.PeerAttributes(dependencies.settings().zone(), dependencies.listener());
     if (now.known().contains(dependencies.self())
@@ -173,8 +185,9 @@ public final class Balancer {
   }
 
   /**
-   * Runs one balancing round and completes once its commands are committed or rejected. Only one
-   * peer should call this, but a second is harmless because its duplicate commands are rejected.
+   * Runs one balancing round and completes once its commands are committed or rejected. Normally
+   * only one peer calls this. Concurrent calls on two peers are safe, because the coordinator
+   * rejects duplicate commands.
    */
   public CompletionStage<Void> act() {
     var now = survey();
@@ -199,12 +212,12 @@ public final class Balancer {
             .toList());
   }
 
-  private BalanceMode auto(ClusterObservation now) {
+  private BalanceMode auto(BalancerClusterSnapshot now) {
     return now.balancerState().auto().orElse(dependencies.settings().auto());
   }
 
   /** Returns commands that persist target replica counts, so they survive a failover. */
-  private List<CatalogCommand> replicaTargetCommands(ClusterObservation now) {
+  private List<CatalogCommand> replicaTargetCommands(BalancerClusterSnapshot now) {
     var commands = new ArrayList<CatalogCommand>(now.balancerState().staleKeys(now.known()));
     now.completedTargets().forEach(name -> commands.add(BalancerState.order(name, Map.of())));
     for (var entry : now.catalog().collections().values()) {
@@ -227,7 +240,7 @@ public final class Balancer {
    * Returns the command that stores target replica counts for a peer's shards, so that its replicas
    * are rebuilt elsewhere. Returns empty if the counts are already stored.
    */
-  private static Optional<CatalogCommand> replacement(ClusterObservation now, PeerId peer) {
+  private static Optional<CatalogCommand> replacement(BalancerClusterSnapshot now, PeerId peer) {
     var held = now.heldBy(peer);
     return held.keySet().stream()
             .allMatch(shard -> now.balancerState().replicaTarget(shard).isPresent())
@@ -235,7 +248,7 @@ public final class Balancer {
         : Optional.of(BalancerState.order(peer.toString(), held));
   }
 
-  private void measure(ClusterObservation before) {
+  private void measure(BalancerClusterSnapshot before) {
     long now = dependencies.nanoTime().getAsLong();
     if (now - sizedNanos >= SIZE_CACHE_TTL.toNanos()) {
       sizedNanos = now;
@@ -261,7 +274,7 @@ public final class Balancer {
     };
   }
 
-  private static String describe(BalanceStep step, ClusterObservation now) {
+  private static String describe(BalanceStep step, BalancerClusterSnapshot now) {
     var action =
         switch (step) {
           case BalanceStep.Replicate(var shard, var from, var to, _) ->
@@ -275,7 +288,7 @@ public final class Balancer {
     return action + " (" + step.why() + ")";
   }
 
-  private static String describe(ReplicaId shard, ClusterObservation now) {
+  private static String describe(ReplicaId shard, BalancerClusterSnapshot now) {
     var collection = now.catalog().collection(shard.collection()).orElseThrow();
     return "shard %s of collection %s".formatted(shard.shard(), collection.name());
   }
@@ -321,7 +334,7 @@ public final class Balancer {
         .thenApply(splits -> report(survey(), splits));
   }
 
-  private BalanceReport report(ClusterObservation now, List<ShardSplit> splits) {
+  private BalanceReport report(BalancerClusterSnapshot now, List<ShardSplit> splits) {
     var auto = auto(now);
     var repairs =
         BalancePlanner.plan(
@@ -419,17 +432,17 @@ public final class Balancer {
 
   /** Cancels draining, so that the peer retains its replicas and can receive new ones. */
   public CompletionStage<Boolean> cancelDrain(PeerId peer) {
-    return dependencies.propose().apply(endOfDrain(peer));
+    return dependencies.propose().apply(cancelDrainCommand(peer));
   }
 
   /** Returns the command that cancels draining a peer. */
-  public static CatalogCommand endOfDrain(PeerId peer) {
+  public static CatalogCommand cancelDrainCommand(PeerId peer) {
     return BalancerState.drain(peer, false);
   }
 
   /**
-   * Returns the command to commit before a peer is removed with its replicas, so that they are
-   * rebuilt elsewhere.
+   * Returns the command that makes the balancer rebuild a peer's replicas on other peers. Commit it
+   * before the peer is removed.
    */
   public Optional<CatalogCommand> replacement(PeerId peer) {
     var held = survey().heldBy(peer);
@@ -443,7 +456,6 @@ public final class Balancer {
     return !dependencies.settings().grace().isZero();
   }
 
-  /** Returns the peers being drained. */
   public static Set<PeerId> draining(CatalogState state) {
     return BalancerState.of(state.keys()).draining();
   }

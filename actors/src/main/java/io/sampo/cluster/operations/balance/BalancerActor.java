@@ -9,7 +9,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** A cluster singleton that runs balancing rounds periodically, one at a time. */
 public final class BalancerActor {
-  /** The pause between rounds. It delays each repair step, and an idle round is cheap. */
+  /**
+   * The pause between balancing rounds. It is short because every repair step waits for the next
+   * round, and a round without work is cheap.
+   */
   private static final Duration PERIOD = Duration.ofMillis(250);
 
   /** The actor's messages to itself. */

@@ -124,7 +124,10 @@ public record BalancerState(
     return replicas;
   }
 
-  /** Returns a shard's target replica count. A replication factor change takes precedence. */
+  /**
+   * Returns the stored target replica count of a shard, if any. A target set by a replication
+   * factor change overrides one set by the removal of a peer.
+   */
   Optional<Integer> replicaTarget(ReplicaId shard) {
     var own = orders.getOrDefault(shard.collection().toString(), Map.of()).get(shard);
     if (own != null) {
@@ -138,7 +141,10 @@ public record BalancerState(
     return most == 0 ? Optional.empty() : Optional.of(most);
   }
 
-  /** Returns true if target replica counts are stored for a collection UUID or peer id. */
+  /**
+   * Returns true if the cluster metadata holds target replica counts under {@code name}. The name
+   * is the id of the collection or peer that caused those targets.
+   */
   static boolean isOrdered(Map<String, String> keys, String name) {
     return keys.containsKey(REPLICA_TARGETS_PREFIX + name);
   }
@@ -186,7 +192,10 @@ public record BalancerState(
     return new SetKey(REPLICA_TARGETS_PREFIX + name, replicas.isEmpty() ? null : json.toString());
   }
 
-  /** Returns the commands that delete the keys of removed peers. */
+  /**
+   * Returns the commands that delete the balancer's metadata entries for peers that have left the
+   * cluster.
+   */
   List<SetKey> staleKeys(Set<PeerId> known) {
     var left = new HashSet<SetKey>();
     traits.keySet().stream()

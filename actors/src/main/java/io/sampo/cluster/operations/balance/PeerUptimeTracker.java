@@ -9,7 +9,10 @@ import java.util.function.LongSupplier;
 
 /** Tracks how long each peer has been reachable or unreachable. Not thread-safe. */
 final class PeerUptimeTracker {
-  /** How long a peer must be reachable before it gets replicas, in case its startup fails. */
+  /**
+   * How long a peer must be reachable before it is assigned replicas. The delay avoids transfers to
+   * a peer that fails during startup.
+   */
   private static final Duration MIN_UPTIME = Duration.ofSeconds(2);
 
   /**
@@ -55,8 +58,9 @@ final class PeerUptimeTracker {
   }
 
   /**
-   * Returns the peers that have been reachable long enough to receive replicas. Returns an empty
-   * set shortly after a membership change, unless that change added a peer and all members qualify.
+   * Returns the peers that have been reachable long enough to receive replicas. Returns none during
+   * a grace period after a membership change. If the change added a peer, that period ends as soon
+   * as all members qualify.
    */
   Set<PeerId> steady() {
     var steady = uptimes.lasting(MIN_UPTIME);

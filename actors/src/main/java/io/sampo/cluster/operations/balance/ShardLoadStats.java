@@ -21,7 +21,10 @@ record ShardLoadStats(
     Map<ReplicaId, Double> traffic) {
   static final ShardLoadStats UNKNOWN = new ShardLoadStats(0, List.of(), Map.of(), Map.of());
 
-  /** The period over which search load is averaged; long, so that bursts move no shards. */
+  /**
+   * The period over which search load is averaged. It is long, so that a short burst of searches
+   * does not trigger shard moves.
+   */
   private static final Duration AVERAGED_OVER = Duration.ofMinutes(10);
 
   /**

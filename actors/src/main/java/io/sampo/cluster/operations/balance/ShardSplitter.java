@@ -4,7 +4,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +49,7 @@ public final class ShardSplitter {
   }
 
   /** Starts the first due split of a healthy collection, unless any data is already moving. */
-  synchronized void startNext(ClusterObservation before, ShardLoadStats sizes) {
+  synchronized void startNext(BalancerClusterSnapshot before, ShardLoadStats sizes) {
     var collections = before.catalog().collections();
     if (!before.transfers().isEmpty()
         || collections.values().stream().anyMatch(CollectionEntry::movesPoints)) {
@@ -86,7 +86,10 @@ public final class ShardSplitter {
               if (failure == null) {
                 LOG.info("Balancer: {}", action);
               } else {
-                LOG.warn("Balancer could not {}: {}", action, Failures.cause(failure).getMessage());
+                LOG.warn(
+                    "Balancer could not {}: {}",
+                    action,
+                    FutureExceptionUnwrapper.cause(failure).getMessage());
               }
             });
   }

@@ -15,31 +15,34 @@ import java.util.stream.Stream;
 
 /** Searches the audit logs of all peers and merges the entries, newest first. Thread-safe. */
 public final class AuditSearch {
-  /** Limit on concurrent audit searches. Each holds megabytes per peer and may read whole files. */
+  /**
+   * The maximum number of concurrent audit log searches. Each search buffers megabytes of results
+   * per peer and may scan whole files.
+   */
   private static final int MAX_CONCURRENT_SEARCHES = 2;
 
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(10);
-  private static final PeerQueries.Type<Request, Response> QUERY =
-      new PeerQueries.Type<>(PeerRpcService.AUDIT_SEARCH, Request.class, Response.class);
+  private static final PeerBroadcastClient.Type<Request, Response> QUERY =
+      new PeerBroadcastClient.Type<>(PeerRpcService.AUDIT_SEARCH, Request.class, Response.class);
 
   private final AuditLog log;
-  private final PeerQueries peers;
+  private final PeerBroadcastClient peers;
   private final Executor executor;
-  private final ConcurrencyLimit limit =
-      new ConcurrencyLimit("audit log searches", MAX_CONCURRENT_SEARCHES);
+  private final ConcurrentTaskLimiter limit =
+      new ConcurrentTaskLimiter("audit log searches", MAX_CONCURRENT_SEARCHES);
 
   record Request(AuditQuery query, long timeoutMillis) {}
 
   record Response(List<AuditEntry> entries) {}
 
-  public AuditSearch(AuditLog log, PeerQueries peers, Executor executor) {
+  public AuditSearch(AuditLog log, PeerBroadcastClient peers, Executor executor) {
     this.log = log;
     this.peers = peers;
     this.executor = executor;
     peers.serve(QUERY, request -> limit.run(() -> local(request)));
   }
 
-  CompletionStage<ClusterResult<AuditEntry>> search(AuditQuery query, Duration timeout) {
+  CompletionStage<ClusterWideResult<AuditEntry>> search(AuditQuery query, Duration timeout) {
     var bounded = timeout.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : timeout;
     var request = new Request(query, bounded.toMillis());
     return limit.run(
@@ -56,12 +59,12 @@ public final class AuditSearch {
         () -> new Response(log.search(request.query(), deadline)), executor);
   }
 
-  private static ClusterResult<AuditEntry> merge(
-      AuditQuery query, Response local, PeerQueries.Responses<Response> remote) {
+  private static ClusterWideResult<AuditEntry> merge(
+      AuditQuery query, Response local, PeerBroadcastClient.Responses<Response> remote) {
     var newestFirst =
         Stream.concat(Stream.of(local), remote.byPeer().values().stream())
             .flatMap(response -> response.entries().stream())
             .sorted(Comparator.comparing(AuditEntry::timestamp).reversed());
-    return new ClusterResult<>(query.take(newestFirst), remote.missing());
+    return new ClusterWideResult<>(query.take(newestFirst), remote.missing());
   }
 }

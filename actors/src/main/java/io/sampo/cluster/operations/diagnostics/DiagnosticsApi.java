@@ -2,17 +2,17 @@ package io.sampo.cluster.operations.diagnostics;
 
 import io.sampo.cluster.data.access.AuditEntry;
 import io.sampo.cluster.data.access.AuditQuery;
-import io.sampo.storage.shard.ComponentMemory;
+import io.sampo.storage.shard.ShardComponentMemoryUsage;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /** The services behind the diagnostic endpoints. Thread-safe. */
 public interface DiagnosticsApi {
   /** Returns a collection's disk and memory usage, summed over all its replicas. */
-  CompletionStage<ClusterResult<ComponentMemory>> memory(String collection);
+  CompletionStage<ClusterWideResult<ShardComponentMemoryUsage>> memory(String collection);
 
   /** Returns the newest matching audit entries of all peers. Fails if this peer does not audit. */
-  CompletionStage<ClusterResult<AuditEntry>> auditEntries(AuditQuery query, Duration timeout);
+  CompletionStage<ClusterWideResult<AuditEntry>> auditEntries(AuditQuery query, Duration timeout);
 
-  LogControl logging();
+  RuntimeLoggingConfigurator logging();
 }

@@ -19,7 +19,7 @@ public record LogFilter(Level level, SortedMap<String, Level> byPrefix) {
    */
   private static final int MAX_LENGTH = 1024;
 
-  /** The levels, from the most verbose. */
+  /** The log levels, from most to least verbose. */
   public enum Level {
     TRACE,
     DEBUG,
@@ -69,7 +69,7 @@ public record LogFilter(Level level, SortedMap<String, Level> byPrefix) {
     return level;
   }
 
-  /** Returns the default level and those of all prefixes. */
+  /** Returns every log level in this filter: the default level and the per-logger overrides. */
   public Stream<Level> levels() {
     return Stream.concat(Stream.of(level), byPrefix.values().stream());
   }

@@ -4,10 +4,10 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.storage.engine.ShardMemoryReader;
+import io.sampo.storage.engine.ShardMemoryUsageCollector;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.shard.ComponentMemory;
+import io.sampo.storage.shard.ShardComponentMemoryUsage;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -20,25 +20,28 @@ import java.util.stream.Stream;
 public final class MemoryReporter {
   private static final Duration PEER_TIMEOUT = Duration.ofSeconds(30);
 
-  /** Limit on concurrent memory reports. Each probes every page of a collection's files. */
+  /**
+   * The maximum number of concurrent memory reports. A report is expensive, because it checks
+   * whether each page of a collection's files is in the page cache.
+   */
   private static final int MAX_CONCURRENT_REPORTS = 4;
 
-  private static final PeerQueries.Type<Request, Response> QUERY =
-      new PeerQueries.Type<>(PeerRpcService.MEMORY_REPORT, Request.class, Response.class);
+  private static final PeerBroadcastClient.Type<Request, Response> QUERY =
+      new PeerBroadcastClient.Type<>(PeerRpcService.MEMORY_REPORT, Request.class, Response.class);
 
   private final Catalog catalog;
   private final ReplicaRegistry replicas;
-  private final PeerQueries peers;
+  private final PeerBroadcastClient peers;
   private final Executor executor;
-  private final ConcurrencyLimit limit =
-      new ConcurrencyLimit("memory reports", MAX_CONCURRENT_REPORTS);
+  private final ConcurrentTaskLimiter limit =
+      new ConcurrentTaskLimiter("memory reports", MAX_CONCURRENT_REPORTS);
 
   record Request(UUID collection) {}
 
-  record Response(List<ComponentMemory> components) {}
+  record Response(List<ShardComponentMemoryUsage> components) {}
 
   public MemoryReporter(
-      Catalog catalog, ReplicaRegistry replicas, PeerQueries peers, Executor executor) {
+      Catalog catalog, ReplicaRegistry replicas, PeerBroadcastClient peers, Executor executor) {
     this.catalog = catalog;
     this.replicas = replicas;
     this.peers = peers;
@@ -46,7 +49,7 @@ public final class MemoryReporter {
     peers.serve(QUERY, this::local);
   }
 
-  CompletionStage<ClusterResult<ComponentMemory>> report(String nameOrAlias) {
+  CompletionStage<ClusterWideResult<ShardComponentMemoryUsage>> report(String nameOrAlias) {
     var entry =
         catalog
             .state()
@@ -61,11 +64,11 @@ public final class MemoryReporter {
                     .thenApply(remote -> merge(entry, local, remote)));
   }
 
-  private static ClusterResult<ComponentMemory> merge(
-      CollectionEntry entry, Response local, PeerQueries.Responses<Response> remote) {
+  private static ClusterWideResult<ShardComponentMemoryUsage> merge(
+      CollectionEntry entry, Response local, PeerBroadcastClient.Responses<Response> remote) {
     var all = Stream.concat(Stream.of(local), remote.byPeer().values().stream());
-    return new ClusterResult<>(
-        ComponentMemory.sum(all.flatMap(response -> response.components().stream())),
+    return new ClusterWideResult<>(
+        ShardComponentMemoryUsage.sum(all.flatMap(response -> response.components().stream())),
         remote.missing().stream().filter(peer -> entry.isOn(peer.value())).toList());
   }
 
@@ -76,9 +79,11 @@ public final class MemoryReporter {
 
   private Response measure(UUID collection) {
     return new Response(
-        ComponentMemory.sum(
+        ShardComponentMemoryUsage.sum(
             replicas.all().entrySet().stream()
                 .filter(replica -> replica.getKey().collection().equals(collection))
-                .flatMap(replica -> ShardMemoryReader.read(replica.getValue().data()).stream())));
+                .flatMap(
+                    replica ->
+                        ShardMemoryUsageCollector.read(replica.getValue().data()).stream())));
   }
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * This peer's view of its own and its cluster's health at one scrape.
+ * The health of this node and its cluster, collected for one metrics scrape.
  *
  * @param cluster empty on a standalone node
  * @param reachable this peer and all peers with a recent heartbeat

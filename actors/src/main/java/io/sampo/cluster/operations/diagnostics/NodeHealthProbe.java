@@ -26,7 +26,10 @@ public final class NodeHealthProbe {
   private final Dependencies dependencies;
   private final SingleFlight<NodeHealth> probe = new SingleFlight<>(this::collect);
 
-  /** The sources of the report; {@code executor} assembles it. */
+  /**
+   * The services from which the health report is collected. The report is built on {@code
+   * executor}.
+   */
   public record Dependencies(
       PeerId self,
       Catalog catalog,

@@ -31,13 +31,14 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaLagTracker {
   private static final Duration LOCAL_TIMEOUT = Duration.ofMillis(500);
   private static final Duration PEER_TIMEOUT = Duration.ofSeconds(1);
-  private static final PeerQueries.Type<Request, Positions> QUERY =
-      new PeerQueries.Type<>(PeerRpcService.REPLICA_POSITIONS, Request.class, Positions.class);
+  private static final PeerBroadcastClient.Type<Request, Positions> QUERY =
+      new PeerBroadcastClient.Type<>(
+          PeerRpcService.REPLICA_POSITIONS, Request.class, Positions.class);
 
   private final PeerId self;
   private final Supplier<CatalogState> catalog;
   private final ReplicaRegistry replicas;
-  private final PeerQueries peers;
+  private final PeerBroadcastClient peers;
   private Map<RemoteReplica, Long> lastKnown = Map.of();
 
   /** The number of operations by which a peer's replica is behind the local one. */
@@ -45,7 +46,10 @@ public final class ReplicaLagTracker {
 
   record Request() {}
 
-  /** The positions of a peer's open replicas, by persistence id. */
+  /**
+   * The number of operations that each open replica of a peer has received, keyed by the replica's
+   * persistence id.
+   */
   record Positions(Map<String, Long> byReplica) {
     @Nullable Long of(ReplicaId replica) {
       return byReplica.get(replica.persistenceId());
@@ -55,7 +59,10 @@ public final class ReplicaLagTracker {
   private record RemoteReplica(PeerId peer, ReplicaId id) {}
 
   public ReplicaLagTracker(
-      PeerId self, Supplier<CatalogState> catalog, ReplicaRegistry replicas, PeerQueries peers) {
+      PeerId self,
+      Supplier<CatalogState> catalog,
+      ReplicaRegistry replicas,
+      PeerBroadcastClient peers) {
     this.self = self;
     this.catalog = catalog;
     this.replicas = replicas;
@@ -63,7 +70,10 @@ public final class ReplicaLagTracker {
     peers.serve(QUERY, _ -> localPositions());
   }
 
-  /** Returns the lag of the other replicas of each shard that is active on this peer. */
+  /**
+   * Measures how many operations each remote replica is behind the local one. Covers the shards
+   * that have an active replica on this peer.
+   */
   CompletionStage<List<Lag>> measure() {
     return localPositions()
         .thenCompose(

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A change in the cluster, as one peer observed it.
  *
- * @param id counts this peer's events from 1, since its start
+ * @param id a sequence number, which restarts at 1 when this peer restarts
  * @param time when this peer learned of the change
  */
 public record ClusterEvent(long id, Instant time, Change change) {
@@ -24,7 +24,7 @@ public record ClusterEvent(long id, Instant time, Change change) {
     }
   }
 
-  /** Whether an operator may need to act. */
+  /** The severity of a cluster event, which indicates whether an operator may need to act. */
   public enum Severity {
     INFO,
     WARNING

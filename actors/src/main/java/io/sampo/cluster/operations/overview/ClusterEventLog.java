@@ -8,29 +8,32 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/** Holds the latest changes between successive observations of the cluster. Thread-safe. */
+/**
+ * An in-memory log of recent cluster events. Events are derived by comparing each observed cluster
+ * state with the previous one. Thread-safe.
+ */
 public final class ClusterEventLog {
   static final int CAPACITY = 1000;
 
   private final InstantSource clock;
   private final Deque<ClusterEvent> events = new ArrayDeque<>();
   private CatalogState catalog;
-  private PeerObservation peers;
+  private PeerLivenessSnapshot peers;
   private long lastId;
 
-  /** Creates a log that assumes that all members are up. */
+  /** Creates an empty event log. All members are initially assumed to be up. */
   public ClusterEventLog(CatalogState catalog, List<PeerId> members, InstantSource clock) {
     this.catalog = catalog;
-    this.peers = new PeerObservation(members, members, Optional.empty());
+    this.peers = new PeerLivenessSnapshot(members, members, Optional.empty());
     this.clock = clock;
   }
 
   public synchronized void observe(CatalogState next, List<PeerId> members) {
-    CatalogChangeDescriber.between(catalog, next, members).forEach(this::add);
+    CatalogDiffEventBuilder.between(catalog, next, members).forEach(this::add);
     catalog = next;
   }
 
-  public synchronized void observe(PeerObservation next) {
+  public synchronized void observe(PeerLivenessSnapshot next) {
     next.changesSince(peers).forEach(this::add);
     peers = next;
   }

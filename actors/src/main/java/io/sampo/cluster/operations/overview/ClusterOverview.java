@@ -1,7 +1,7 @@
 package io.sampo.cluster.operations.overview;
 
 import io.sampo.cluster.control.membership.ClusterStatus;
-import io.sampo.cluster.data.collection.routing.PeerReadLatency;
+import io.sampo.cluster.data.collection.routing.PeerReadLatencyReport;
 import io.sampo.storage.model.PeerId;
 import java.util.List;
 import java.util.Optional;
@@ -32,5 +32,5 @@ public record ClusterOverview(
       boolean draining,
       boolean listener,
       Optional<PeerResources> resources,
-      Optional<PeerReadLatency> reads) {}
+      Optional<PeerReadLatencyReport> reads) {}
 }

@@ -1,11 +1,13 @@
 package io.sampo.cluster.operations.overview;
 
 /**
- * The resource usage of one peer. Component names are wire format.
+ * The resource usage of one peer. The field names are part of the wire format.
  *
- * @param cpuLoad the process's share of its processors since the previous reading, from 0 to 1
+ * @param cpuLoad the fraction of the available CPU that the process has used since the previous
+ *     reading, from 0 to 1
  * @param disk the file system of the storage directory
- * @param memory the process's memory without mapped files, out of the machine's or container's
+ * @param memory the process's memory use excluding mapped files, and the total memory of the
+ *     machine or container
  */
 public record PeerResources(
     int cpus,

@@ -1,7 +1,7 @@
 package io.sampo.cluster.operations.overview;
 
 import io.sampo.cluster.operations.telemetry.RequestHistory;
-import io.sampo.cluster.operations.telemetry.ResponseCounts;
+import io.sampo.cluster.operations.telemetry.ResponseLatencyHistogram;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -9,12 +9,15 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** The responses of all peers in one interval of the {@link RequestHistory}. */
+/**
+ * The request counts and latencies of the whole cluster during one time interval of the {@link
+ * RequestHistory}.
+ */
 public record RequestIntervalStats(
-    Instant start, Map<RequestHistory.Category, ResponseCounts> counts) {
+    Instant start, Map<RequestHistory.Category, ResponseLatencyHistogram> counts) {
   /**
-   * Sums the samples per time interval. Returns every interval of the history before index {@code
-   * end}, including those without samples.
+   * Adds up the peers' request statistics for each time interval. The result covers the history up
+   * to interval number {@code end} (exclusive), including intervals without requests.
    */
   static List<RequestIntervalStats> sum(Stream<RequestHistory.Sample> samples, long end) {
     var sums =
@@ -24,7 +27,7 @@ public record RequestIntervalStats(
                 Collectors.toMap(
                     RequestHistory.Sample::category,
                     RequestHistory.Sample::counts,
-                    ResponseCounts::plus)));
+                    ResponseLatencyHistogram::plus)));
     return LongStream.range(end - RequestHistory.INTERVALS, end)
         .mapToObj(
             interval ->
@@ -34,7 +37,7 @@ public record RequestIntervalStats(
         .toList();
   }
 
-  public ResponseCounts of(RequestHistory.Category category) {
-    return counts.getOrDefault(category, ResponseCounts.NONE);
+  public ResponseLatencyHistogram of(RequestHistory.Category category) {
+    return counts.getOrDefault(category, ResponseLatencyHistogram.NONE);
   }
 }

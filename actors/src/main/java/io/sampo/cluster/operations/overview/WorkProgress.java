@@ -4,15 +4,17 @@ import io.sampo.cluster.control.membership.TransferProgress;
 import java.time.Duration;
 import java.util.Optional;
 
-/** How far a transfer or a resharding has come; {@code amount} is empty if that is unknown. */
+/**
+ * The progress of a shard transfer or a resharding. {@code amount} is empty if only the elapsed
+ * time is known.
+ */
 public record WorkProgress(Duration elapsed, Optional<Amount> amount) {
-  /** What an {@link Amount} counts. */
   public enum Unit {
     POINTS,
     BYTES
   }
 
-  /** The finished part of the work. Both numbers may be estimates. */
+  /** The completed and the total amount of work. Both numbers may be estimates. */
   public record Amount(Unit unit, long done, long total) {
     public Amount {
       done = Math.clamp(done, 0, total);

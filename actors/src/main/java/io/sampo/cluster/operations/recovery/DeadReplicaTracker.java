@@ -8,8 +8,9 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Tracks since when each replica of a shard has been Dead. A killed peer still counts as alive for
- * a while, so recovery waits for a heartbeat sent after the replica became Dead. Not thread-safe.
+ * Records when each replica of a shard was first seen Dead. Recovery starts only after the
+ * replica's peer has sent a newer heartbeat, because a crashed peer still counts as alive for a
+ * short time. Not thread-safe.
  */
 final class DeadReplicaTracker {
   private final LongSupplier nanoTime;
@@ -30,7 +31,7 @@ final class DeadReplicaTracker {
    *
    * @param silence the time since its last heartbeat
    */
-  boolean wasSeenBefore(PeerId peer, Duration silence) {
+  boolean hasHeartbeatSinceDead(PeerId peer, Duration silence) {
     var since = sinceNanos.get(peer);
     return since != null && nanoTime.getAsLong() - since > silence.toNanos();
   }

@@ -2,7 +2,7 @@ package io.sampo.cluster.operations.recovery;
 
 import io.sampo.cluster.control.catalog.CatalogCommand.RecoverReplica;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.catalog.TransferPolicy;
+import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
@@ -26,7 +26,7 @@ public final class RecoveryScheduler {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryScheduler.class);
 
   private final Dependencies dependencies;
-  private final Map<ShardId, ShardRecovery> shards = new HashMap<>();
+  private final Map<ShardId, ShardRecoveryTracker> shards = new HashMap<>();
 
   /** True while a recovery command is in flight. A collection submits one at a time. */
   private boolean proposing;
@@ -38,7 +38,7 @@ public final class RecoveryScheduler {
    * @param propose submits to the coordinator, which enforces the limits and rejects stale requests
    */
   public record Dependencies(
-      Supplier<TransferPolicy> policy,
+      Supplier<ShardTransferSettings> policy,
       Function<PeerId, Optional<Duration>> silence,
       Function<RecoverReplica, CompletionStage<Boolean>> propose,
       LongSupplier nanoTime) {}
@@ -51,7 +51,7 @@ public final class RecoveryScheduler {
   public synchronized void check(CollectionEntry entry) {
     var incomplete = new HashSet<ShardId>();
     for (var shard : entry.shardIds()) {
-      if (!ShardRecovery.incomplete(entry, shard).isEmpty()) {
+      if (!ShardRecoveryTracker.incomplete(entry, shard).isEmpty()) {
         incomplete.add(shard);
         next(entry, shard);
       }
@@ -62,7 +62,8 @@ public final class RecoveryScheduler {
   private void next(CollectionEntry entry, ShardId shard) {
     var recovery =
         shards.computeIfAbsent(
-            shard, _ -> new ShardRecovery(shard, dependencies.silence(), dependencies.nanoTime()));
+            shard,
+            _ -> new ShardRecoveryTracker(shard, dependencies.silence(), dependencies.nanoTime()));
     recovery.follow(entry);
     if (!proposing) {
       recovery
@@ -71,7 +72,7 @@ public final class RecoveryScheduler {
     }
   }
 
-  private void ask(String collection, RecoverReplica recover, ShardRecovery recovery) {
+  private void ask(String collection, RecoverReplica recover, ShardRecoveryTracker recovery) {
     proposing = true;
     dependencies
         .propose()
@@ -82,7 +83,7 @@ public final class RecoveryScheduler {
   private synchronized void responded(
       String collection,
       RecoverReplica recover,
-      ShardRecovery recovery,
+      ShardRecoveryTracker recovery,
       @Nullable Throwable failure) {
     proposing = false;
     if (failure == null) {

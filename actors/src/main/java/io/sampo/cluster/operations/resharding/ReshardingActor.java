@@ -9,14 +9,15 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Runs the {@link ReshardingDriver} of one resharding. It has no durable state: a replacement, on
- * any peer, repeats the committed stage from its start.
+ * The actor that runs the {@link ReshardingDriver} of one resharding. It has no durable state.
+ * After a failure, a new actor on any peer repeats the current stage from its start.
  */
 public final class ReshardingActor {
   private ReshardingActor() {}
 
   /** Creates an actor that resumes the collection's resharding at its current stage. */
-  public static Behavior<ReshardingEvent> create(CollectionEntry entry, ReshardingPort port) {
+  public static Behavior<ReshardingEvent> create(
+      CollectionEntry entry, ReshardingClusterClient port) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(

@@ -3,7 +3,7 @@ package io.sampo.cluster.operations.resharding;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingStage;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import io.sampo.transfer.actor.TransferActor;
 import java.time.Duration;
 import java.util.Objects;
@@ -13,25 +13,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs each committed stage of one resharding, and retries or aborts on failure. Its owner must
- * call it from one thread at a time.
+ * Drives one resharding through its stages. It runs each stage once the catalog has committed it,
+ * and retries or aborts on failure. Not thread-safe.
  */
 public final class ReshardingDriver {
   private static final Logger LOG = LoggerFactory.getLogger(ReshardingDriver.class);
 
-  /** The actor or simulation that delivers events to {@link #handle} until it is stopped. */
+  /**
+   * The runtime that hosts the resharding driver: an actor in production, or a simulation in tests.
+   * It delivers events to {@link #handle} until it is stopped.
+   */
   public interface Owner {
     /** Enqueues the event. Thread-safe. */
     void tell(ReshardingEvent event);
 
-    /** Enqueues the event after a delay. Called on the owner's thread. */
+    /** Delivers the event to the resharding driver after a delay. Called on the driver's thread. */
     void tellAfter(Duration delay, ReshardingEvent event);
 
-    /** Runs the transfer as a child, which stops with the owner. Called on the owner's thread. */
+    /**
+     * Starts the transfer as a child actor, which stops when the resharding actor stops. Called on
+     * the driver's thread.
+     */
     void spawn(TransferActor transfer);
   }
 
-  private final ReshardingPort port;
+  private final ReshardingClusterClient port;
   private final Owner owner;
   private CollectionEntry entry;
   private ReshardingHashRings rings;
@@ -44,7 +50,7 @@ public final class ReshardingDriver {
   private @Nullable String loggedFailure;
 
   /** Starts work on the current stage of the collection's resharding. */
-  public ReshardingDriver(CollectionEntry entry, ReshardingPort port, Owner owner) {
+  public ReshardingDriver(CollectionEntry entry, ReshardingClusterClient port, Owner owner) {
     this.port = port;
     this.owner = owner;
     this.entry = entry;
@@ -79,7 +85,7 @@ public final class ReshardingDriver {
     if (failures > 0 && stage == ReshardingStage.MIGRATING_POINTS) {
       // Back off first. Each handover to the new shards blocks writes, so immediate retries would
       // block them almost continuously.
-      workAfter(StageFailureAction.pause(failures));
+      workAfter(ReshardingFailureAction.pause(failures));
     } else {
       work();
     }
@@ -102,31 +108,35 @@ public final class ReshardingDriver {
     owner.tellAfter(pause, new ReshardingEvent.RetryDue(rings.change().since()));
   }
 
-  /** Reports failed work to the owner. Success shows up as the next stage in the catalog. */
+  /**
+   * Sends a failure event to this driver if {@code work} fails. Success needs no event, because it
+   * commits the next stage to the catalog.
+   */
   private void watch(CompletionStage<Void> work) {
     long since = rings.change().since();
     work.exceptionally(
         failure -> {
-          owner.tell(new ReshardingEvent.StageFailed(since, Failures.cause(failure)));
+          owner.tell(
+              new ReshardingEvent.StageFailed(since, FutureExceptionUnwrapper.cause(failure)));
           return null;
         });
   }
 
   private void failed(Throwable why) {
     var change = rings.change();
-    var next = StageFailureAction.of(change.stage(), ++failures);
-    if (!why.toString().equals(loggedFailure) || next instanceof StageFailureAction.Abort) {
+    var next = ReshardingFailureAction.of(change.stage(), ++failures);
+    if (!why.toString().equals(loggedFailure) || next instanceof ReshardingFailureAction.Abort) {
       loggedFailure = why.toString();
       LOG.warn(
           "Resharding of collection {} failed in stage {} and will {}: {}",
           entry.name(),
           change.stage().label(),
-          next instanceof StageFailureAction.Abort ? "be aborted" : "retry",
+          next instanceof ReshardingFailureAction.Abort ? "be aborted" : "retry",
           Objects.requireNonNullElse(why.getMessage(), why.getClass().getSimpleName()));
     }
     switch (next) {
-      case StageFailureAction.Retry(var pause) -> workAfter(pause);
-      case StageFailureAction.ResumeMigration() ->
+      case ReshardingFailureAction.Retry(var pause) -> workAfter(pause);
+      case ReshardingFailureAction.ResumeMigration() ->
           watch(
               port.commit(
                   new CatalogCommand.AdvanceResharding(
@@ -134,7 +144,7 @@ public final class ReshardingDriver {
                       change.number(),
                       change.since(),
                       ReshardingStage.MIGRATING_POINTS)));
-      case StageFailureAction.Abort() ->
+      case ReshardingFailureAction.Abort() ->
           watch(
               port.commit(
                   new CatalogCommand.AbortResharding(

@@ -8,13 +8,18 @@ import io.sampo.transfer.actor.TransferActor;
  * started; the driver ignores events of earlier stages.
  */
 public sealed interface ReshardingEvent {
-  /** The latest catalog entry of the collection, which may be unchanged. */
+  /**
+   * Delivers the collection's current catalog entry. The entry may be the same as in the previous
+   * event.
+   */
   record CatalogUpdated(CollectionEntry entry) implements ReshardingEvent {}
 
-  /** The work of a stage failed. */
   record StageFailed(long stageIndex, Throwable cause) implements ReshardingEvent {}
 
-  /** The work of a stage needs this transfer to be spawned as a child actor. */
+  /**
+   * Asks the driver to start a transfer as a child actor, on behalf of the running resharding
+   * stage.
+   */
   record TransferRequested(TransferActor transfer) implements ReshardingEvent {}
 
   /** The backoff before the next attempt of a stage has elapsed. */

@@ -4,7 +4,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;
 import io.sampo.cluster.control.placement.HashRing;
-import io.sampo.storage.filter.RingHash;
+import io.sampo.storage.filter.PointIdShardingHash;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
@@ -40,7 +40,10 @@ public final class ReshardingHashRings {
     return change;
   }
 
-  /** Returns the shards that lose points. They store those points until resharding ends. */
+  /**
+   * Returns the shards from which points migrate. These shards keep their copies of the points
+   * until resharding ends.
+   */
   public List<ShardId> sourceShards() {
     return change.up() ? before : change.shards();
   }
@@ -66,7 +69,7 @@ public final class ReshardingHashRings {
   }
 
   private boolean writesUseNewRing() {
-    return change.stage().readsUseNewRing() && !change.stage().holdsWrites();
+    return change.stage().readsUseNewRing() && !change.stage().blocksWrites();
   }
 
   /**
@@ -91,10 +94,13 @@ public final class ReshardingHashRings {
   public Filter leaving(ShardId giver) {
     var kept = newRing.owns(giver);
     var others = new Condition.HashIn(!kept.fromLowest(), kept.bounds());
-    return Filter.must(RingHash.both(old.owns(giver), others));
+    return Filter.must(PointIdShardingHash.both(old.owns(giver), others));
   }
 
-  /** Returns a filter for the points that the shard does not own in the current read ring. */
+  /**
+   * Returns a filter for the points that belong to other shards, according to the hash ring that
+   * currently routes reads.
+   */
   public Filter foreign(ShardId shard) {
     return Filter.mustNot((change.stage().readsUseNewRing() ? newRing : old).owns(shard));
   }

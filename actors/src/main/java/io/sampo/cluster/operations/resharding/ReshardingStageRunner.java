@@ -27,26 +27,29 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The work of each resharding stage, up to committing the next stage. Every step is idempotent. */
+/**
+ * Performs the work of one resharding stage, and then commits the next stage. Every step is
+ * idempotent.
+ */
 final class ReshardingStageRunner {
   private static final Logger LOG = LoggerFactory.getLogger(ReshardingStageRunner.class);
 
   /**
-   * Timeout of the final migration step, which blocks writes. It is short enough that the step ends
-   * before the blocked writes fail.
+   * The timeout of the final migration step, during which client writes are blocked. It is shorter
+   * than the time after which blocked writes fail.
    */
   private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(4);
 
   private final CollectionEntry entry;
   private final ReshardingHashRings rings;
-  private final ReshardingPort port;
+  private final ReshardingClusterClient port;
   private final Consumer<TransferActor> spawner;
   private final Map<ShardId, PeerId> sources = new ConcurrentHashMap<>();
 
   ReshardingStageRunner(
       CollectionEntry entry,
       ReshardingHashRings rings,
-      ReshardingPort port,
+      ReshardingClusterClient port,
       Consumer<TransferActor> spawner) {
     this.entry = entry;
     this.rings = rings;
@@ -77,7 +80,8 @@ final class ReshardingStageRunner {
             ? open(rings.targetShards())
             : CompletableFuture.<Void>completedFuture(null);
     return opened
-        // Peers that know of the resharding retain tombstones, so a retry misses no deletion.
+        // Wait until all peers know of the resharding. They then retain tombstones, so a retried
+        // migration cannot miss a deletion.
         .thenCompose(_ -> awaitStageOnAllPeers())
         .thenCompose(_ -> byPeer(rings.sourceShards(), this::migrateFrom))
         .thenCompose(_ -> indexed())
@@ -85,7 +89,10 @@ final class ReshardingStageRunner {
         .thenCompose(_ -> advance(ReshardingStage.HANDING_OVER));
   }
 
-  /** Waits until the target shards have HNSW graphs, so that searches do not scan them. */
+  /**
+   * Waits until the target shards have built their HNSW graphs, so that searches on them need no
+   * full scan.
+   */
   private CompletionStage<Void> indexed() {
     LOG.info("resharding of {}: Indexing", entry.name());
     return each(
@@ -136,7 +143,10 @@ final class ReshardingStageRunner {
     return transfer.result();
   }
 
-  /** Deletes other shards' points on one replica, then has the rest pull those deletions. */
+  /**
+   * Deletes the points that the shard does not own. One replica performs the deletion, and the
+   * other replicas then catch up from it.
+   */
   private CompletionStage<Void> clean(ShardId shard) {
     var id = entry.replica(shard);
     var source = source(shard);
@@ -146,7 +156,7 @@ final class ReshardingStageRunner {
 
   /** Returns the peers with an in-sync replica of the shard, except the migration source. */
   private List<PeerId> others(ShardId shard) {
-    return holders(shard, ReplicaState::isUpdateTruth).stream()
+    return holders(shard, ReplicaState::mayLeadWrites).stream()
         .filter(peer -> !peer.equals(source(shard)))
         .toList();
   }
@@ -171,8 +181,8 @@ final class ReshardingStageRunner {
   }
 
   /**
-   * Makes the replica that migrates a shard's points pull the other replicas' writes. An
-   * unreachable replica is marked Dead, because it might still accept writes.
+   * Brings the replica that sends a shard's migrating points up to date with the shard's other
+   * replicas. An unreachable replica is marked Dead, because it might still accept writes.
    */
   private CompletionStage<Void> gather(ShardId sourceShard) {
     return gather(
@@ -180,7 +190,11 @@ final class ReshardingStageRunner {
         peer -> become(List.of(sourceShard), peer, ReplicaState.ACTIVE, ReplicaState.DEAD));
   }
 
-  /** Makes the source pull all writes that other in-sync replicas accepted before this stage. */
+  /**
+   * Brings the replica that sends a shard's migrating points up to date: it fetches the writes that
+   * the other in-sync replicas accepted before this stage. {@code silent} is called for each peer
+   * that does not respond.
+   */
   private CompletionStage<Void> gather(
       ShardId shard, Function<PeerId, CompletionStage<Void>> silent) {
     var id = entry.replica(shard);
@@ -202,8 +216,9 @@ final class ReshardingStageRunner {
   }
 
   /**
-   * Pulls all of a shard's writes to one replica. Fails unless every replica is in sync and
-   * reachable, so that no write can surface later.
+   * Collects the writes of all of a shard's replicas on one replica. Fails unless every replica is
+   * in sync and reachable, because a missing replica could hold writes that would never be
+   * migrated.
    */
   private CompletionStage<Void> gatherAll(ShardId shard) {
     Function<PeerId, CompletionStage<Void>> lacking =
@@ -214,10 +229,10 @@ final class ReshardingStageRunner {
   }
 
   /**
-   * Completes the resharding after the switch to the new hash ring. This needs all source replicas,
-   * because a partitioned replica may hold writes that belong in a new shard. Each attempt first
-   * forwards the writes that are already available, because reads cannot see a write until it is
-   * forwarded.
+   * Completes the resharding after the switch to the new hash ring. All source replicas must be
+   * reachable, because a partitioned replica may hold writes that belong in a new shard. Each
+   * attempt first migrates the late writes that are available, because they are invisible to reads
+   * until then.
    */
   private CompletionStage<Void> finish() {
     return awaitStageOnAllPeers()
@@ -256,7 +271,10 @@ final class ReshardingStageRunner {
     return port.commit(new CatalogCommand.SetReplicaStates(entry.uuid(), shards, peer, from, to));
   }
 
-  /** Returns the peer that collects and migrates the shard's points; fixed per attempt. */
+  /**
+   * Returns the peer whose replica sends the shard's points to their new shards. The choice does
+   * not change during one attempt of a stage.
+   */
   private PeerId source(ShardId shard) {
     return sources.computeIfAbsent(shard, this::chooseSource);
   }
@@ -277,8 +295,8 @@ final class ReshardingStageRunner {
   }
 
   /**
-   * Runs work concurrently across peers but one shard at a time on each, to leave disk bandwidth
-   * for clients.
+   * Runs {@code work} for each shard. Different peers work in parallel, but each peer handles one
+   * shard at a time, to leave disk bandwidth for clients.
    */
   private CompletionStage<Void> byPeer(
       List<ShardId> shards, Function<ShardId, CompletionStage<Void>> work) {

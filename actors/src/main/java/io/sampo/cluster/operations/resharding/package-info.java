@@ -1,4 +1,7 @@
-/** Online resharding: its hash rings and driving actor. Independent of the peer protocol. */
+/**
+ * Online resharding: the old and new hash rings, and the actor that runs the stages. Independent of
+ * the peer protocol.
+ */
 @NullMarked
 package io.sampo.cluster.operations.resharding;
 

@@ -4,7 +4,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.coordinator.ScheduledWork;
 import io.sampo.cluster.operations.schedule.StoredSchedule.GoodBackup;
 import io.sampo.cluster.operations.schedule.StoredSchedule.LastRun;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -138,7 +138,7 @@ public final class BackupScheduler implements ScheduledWork {
   }
 
   private static String describe(Throwable failure) {
-    var cause = Failures.cause(failure);
+    var cause = FutureExceptionUnwrapper.cause(failure);
     var text =
         Objects.requireNonNullElseGet(cause.getMessage(), cause::toString)
             .codePoints()

@@ -2,16 +2,16 @@ package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.data.transfer.ReplicaCheckpointStore;
+import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.cluster.operations.schedule.StoredSchedule;
 import io.sampo.cluster.operations.snapshot.BackupDescriptor.CollectionBackup;
 import io.sampo.cluster.operations.snapshot.ReplicaFilePinner.PinnedShard;
-import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -111,11 +111,11 @@ record BackupCreator(
       try {
         return pinOnce(entries);
       } catch (CompletionException | RejectedException e) {
-        if (attempt == MAX_PIN_ATTEMPTS || !isTransient(Failures.cause(e))) {
+        if (attempt == MAX_PIN_ATTEMPTS || !isTransient(FutureExceptionUnwrapper.cause(e))) {
           throw e;
         }
       }
-      SystemScheduler.INSTANCE.pause(PIN_BACKOFF.multipliedBy(1L << attempt)).join();
+      SystemClockScheduler.INSTANCE.pause(PIN_BACKOFF.multipliedBy(1L << attempt)).join();
       entries = named.isEmpty() ? remaining(entries) : entries(named);
     }
   }
@@ -176,7 +176,10 @@ record BackupCreator(
     var state = catalog.state();
     return named.isEmpty()
         ? state.collections().values()
-        : named.stream().map(name -> SnapshotCatalogLookup.entry(state, name)).distinct().toList();
+        : named.stream()
+            .map(name -> SnapshotCollectionResolver.entry(state, name))
+            .distinct()
+            .toList();
   }
 
   private Collection<CollectionEntry> remaining(Collection<CollectionEntry> entries) {
@@ -250,7 +253,7 @@ record BackupCreator(
     if (!sweeper.isPending(request.pending())) {
       return false;
     }
-    var folder = ReplicaCheckpointStore.place(pinner.frozen(), request.hold());
+    var folder = ReplicaFileSnapshotStore.place(pinner.frozen(), request.hold());
     var left = new HashSet<>(request.keys());
     for (var file :
         ShardSnapshotFileEntry.of(

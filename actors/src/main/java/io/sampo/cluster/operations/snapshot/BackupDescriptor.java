@@ -114,7 +114,10 @@ record BackupDescriptor(
     }
   }
 
-  /** Checks the fields needed for listing. Settings and manifests are validated on restore. */
+  /**
+   * Returns true if the descriptor has all fields needed to list the backup. Collection settings
+   * and manifests are validated only on restore.
+   */
   private boolean isComplete() {
     return collections != null
         && aliases != null

@@ -3,14 +3,14 @@ package io.sampo.cluster.operations.snapshot;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
-import io.sampo.cluster.operations.diagnostics.PeerQueries;
+import io.sampo.cluster.operations.diagnostics.PeerBroadcastClient;
 import io.sampo.cluster.wire.PeerRpcService;
-import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class BackupPeers {
   private static final ObjectMapper JSON = CatalogCodec.newMapper();
-  private static final PeerQueries.Type<JsonNode, JsonNode> TYPE =
-      new PeerQueries.Type<>(PeerRpcService.BACKUP, JsonNode.class, JsonNode.class);
+  private static final PeerBroadcastClient.Type<JsonNode, JsonNode> TYPE =
+      new PeerBroadcastClient.Type<>(PeerRpcService.BACKUP, JsonNode.class, JsonNode.class);
 
   /** A request may copy whole shards, so normally it fails because its peer is down. */
   private static final Duration WORK_TIMEOUT = Duration.ofDays(1);
@@ -42,14 +42,14 @@ final class BackupPeers {
   private record Response(@Nullable JsonNode result, @Nullable Rejection error) {}
 
   private final PeerId self;
-  private final PeerQueries network;
+  private final PeerBroadcastClient network;
   private final ClusterMembershipView members;
   private final Function<BackupRequest<?>, CompletionStage<?>> handler;
 
   /** Creates the client; {@code handler} runs requests on this peer without blocking. */
   BackupPeers(
       PeerId self,
-      PeerQueries network,
+      PeerBroadcastClient network,
       ClusterMembershipView members,
       Function<BackupRequest<?>, CompletionStage<?>> handler) {
     this.self = self;
@@ -66,7 +66,9 @@ final class BackupPeers {
             handler
                 .apply(JSON.convertValue(json, BackupRequest.class))
                 .thenApply(result -> new Response(JSON.valueToTree(result), null))
-                .exceptionally(failure -> new Response(null, rejection(Failures.cause(failure))))
+                .exceptionally(
+                    failure ->
+                        new Response(null, rejection(FutureExceptionUnwrapper.cause(failure))))
                 .thenApply(JSON::<JsonNode>valueToTree));
   }
 
@@ -111,7 +113,8 @@ final class BackupPeers {
                 throw new RejectedException(
                     new Rejection.ShardUnavailable(
                         "peer %s does not respond: %s"
-                            .formatted(peer, Failures.cause(failure).getMessage())));
+                            .formatted(
+                                peer, FutureExceptionUnwrapper.cause(failure).getMessage())));
               }
               return result(request, json);
             });
@@ -126,7 +129,7 @@ final class BackupPeers {
     if (silentPolls == MAX_SILENT_POLLS) {
       silence.completeExceptionally(new TimeoutException("it is down"));
     } else if (!done.isDone()) {
-      SystemScheduler.INSTANCE.later(
+      SystemClockScheduler.INSTANCE.later(
           LIVENESS_POLL,
           () -> watch(peer, done, silence, members.isAlive(peer) ? 0 : silentPolls + 1));
     }
@@ -136,7 +139,7 @@ final class BackupPeers {
    * Asks all other peers. Those that fail or do not respond in time are reported as missing.
    * Blocks.
    */
-  <R> PeerQueries.Responses<R> askOthers(BackupRequest<R> request) {
+  <R> PeerBroadcastClient.Responses<R> askOthers(BackupRequest<R> request) {
     var responses =
         network
             .askOthers(TYPE, JSON.valueToTree(request), LOOKUP_TIMEOUT)
@@ -154,7 +157,7 @@ final class BackupPeers {
                 missing.add(peer);
               }
             });
-    return new PeerQueries.Responses<>(results, missing);
+    return new PeerBroadcastClient.Responses<>(results, missing);
   }
 
   private static <R> R result(BackupRequest<R> request, JsonNode json) {

@@ -118,7 +118,9 @@ final class BackupRestorer {
 
     List<RestorePlan> validate(CatalogState state, boolean retain) throws BadSnapshotException {
       SnapshotHeaderValidator.check(descriptor.header());
-      var plans = RestorePlan.check(new SnapshotScope.OfNode(), descriptor.header(), state, true);
+      var plans =
+          RestorePlan.check(
+              new ShardCollectionOrNodeRef.OfNode(), descriptor.header(), state, true);
       var stored = repository.keys(descriptor.pool());
       for (var file : descriptor.files()) {
         if (!stored.contains(file.key())) {

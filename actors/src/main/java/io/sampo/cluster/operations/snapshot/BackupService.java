@@ -1,10 +1,10 @@
 package io.sampo.cluster.operations.snapshot;
 
-import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.operations.schedule.BackupSchedules;
 import io.sampo.cluster.operations.schedule.StoredSchedule;
 import io.sampo.cluster.operations.snapshot.BackupsApi.Backup;
-import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -52,7 +52,7 @@ final class BackupService implements BackupsApi {
     this.restoreLock = restoreLock;
     this.repository = repository;
     files = snapshots.files();
-    sweeper = new BackupSweeper(repository, SystemScheduler.INSTANCE, node.ids());
+    sweeper = new BackupSweeper(repository, SystemClockScheduler.INSTANCE, node.ids());
     peers =
         new BackupPeers(
             node.self(), node.cluster().queries(), node.cluster().members(), this::handle);
@@ -182,7 +182,7 @@ final class BackupService implements BackupsApi {
   private CompletionStage<Boolean> propagated() {
     return node.cluster()
         .members()
-        .awaitCatalog(node.catalog().state().index(), MetadataGateway.DEFAULT_TIMEOUT)
+        .awaitCatalog(node.catalog().state().index(), MetadataCommandClient.DEFAULT_TIMEOUT)
         .handle((_, _) -> true);
   }
 

@@ -2,13 +2,13 @@ package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.cluster.operations.snapshot.BackupRequest.DamagedFiles;
 import io.sampo.cluster.operations.snapshot.BackupRequest.StoredShard;
-import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FreeSpace;
+import io.sampo.storage.io.FileSystemSpaceProbe;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -48,11 +48,11 @@ record BackupStaging(
     }
     var operation = shard.operation();
     if (retain && !DISK.exists(temporary.of(operation))) {
-      SystemScheduler.INSTANCE.later(
+      SystemClockScheduler.INSTANCE.later(
           STAGING_TIMEOUT, Thread::startVirtualThread, () -> discard(operation));
     }
     try (var reserved = memory.open(MemoryBudget.Use.REQUEST)) {
-      var extracted = new ExtractedShards(temporary.of(operation), reserved);
+      var extracted = new ExtractedShardsDirectory(temporary.of(operation), reserved);
       var manifest = BackupDescriptor.CollectionBackup.bytes(shard.manifest());
       var damaged =
           download(shard, extracted.read(() -> ShardSnapshotFileEntry.of(manifest)), folder);
@@ -78,7 +78,7 @@ record BackupStaging(
   private List<String> download(
       StoredShard shard, List<ShardSnapshotFileEntry> files, Path folder) {
     DISK.createFolder(folder);
-    var space = FreeSpace.of(folder);
+    var space = FileSystemSpaceProbe.of(folder);
     long size = files.stream().mapToLong(file -> file.extent().lengthBytes()).sum();
     if (size > space.usableBytes() - space.totalBytes() / RESERVED_SHARE) {
       throw new RejectedException(
@@ -91,7 +91,7 @@ record BackupStaging(
       if (!DISK.exists(to.resolveSibling(""))) {
         DISK.createFolder(to.resolveSibling(""));
       }
-      try (var out = WriteOnceFiles.write(to)) {
+      try (var out = ImmutableFileOperations.write(to)) {
         if (sharesStore) {
           copyFromStore(shard, file, out);
         } else {

@@ -2,10 +2,10 @@ package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.cluster.operations.snapshot.SnapshotStore.StoredFile;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FileNames;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.PortableFileNames;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -14,11 +14,13 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A snapshot store in a local folder. An {@link UnpackedSnapshot} counts as one file.
+ * A snapshot store in a local folder. An {@link UnpackedSnapshot} is a directory, but is presented
+ * as a single file.
  *
- * <p>The first segment of a nested name is a collection, whose folder uses the {@linkplain
- * FileNames#portable portable encoding} of its name. Lookups also check a folder with the literal
- * collection name, where older releases wrote and operators may copy snapshots.
+ * <p>In a name such as "books/one.snapshot", the first segment is a collection. Its folder is named
+ * with the {@linkplain PortableFileNames#portable portable encoding} of the collection name.
+ * Lookups also check a folder with the unencoded name, because older releases and operators may
+ * have put snapshots there.
  */
 record FolderSnapshotStore(Path folder) implements SnapshotStore {
   private static final Disk DISK = LocalDisk.INSTANCE;
@@ -28,17 +30,17 @@ record FolderSnapshotStore(Path folder) implements SnapshotStore {
    * to its portable name so that it does not also match the collection {@code books}.
    */
   static FolderSnapshotStore open(Path folder) {
-    for (var child : DISK.exists(folder) ? FileNames.children(folder) : List.<Path>of()) {
-      var name = FileNames.name(child);
-      var lowerCase = FileNames.resolve(folder, name.toLowerCase(Locale.ROOT));
-      var portable = folder.resolve(FileNames.portable(name));
+    for (var child : DISK.exists(folder) ? PortableFileNames.children(folder) : List.<Path>of()) {
+      var name = PortableFileNames.name(child);
+      var lowerCase = PortableFileNames.resolve(folder, name.toLowerCase(Locale.ROOT));
+      var portable = folder.resolve(PortableFileNames.portable(name));
       if (!lowerCase.equals(child)
-          && WriteOnceFiles.isFolder(child)
+          && ImmutableFileOperations.isFolder(child)
           && !name.endsWith(SnapshotNames.SUFFIX)
           && DISK.exists(lowerCase)
-          && FileNames.isSameFile(child, lowerCase)
+          && PortableFileNames.isSameFile(child, lowerCase)
           && !DISK.exists(portable)) {
-        WriteOnceFiles.publish(child, portable);
+        ImmutableFileOperations.publish(child, portable);
       }
     }
     return new FolderSnapshotStore(folder);
@@ -56,24 +58,27 @@ record FolderSnapshotStore(Path folder) implements SnapshotStore {
         .toList();
   }
 
-  /** Returns the candidate paths for a name. New files are written to the first. */
+  /**
+   * Returns the paths at which the named file may be stored. New files are written to the first
+   * path.
+   */
   private List<Path> places(String name) {
     int slash = name.indexOf('/');
     var collection = slash < 0 ? "" : name.substring(0, slash);
-    var portable = collection.isEmpty() ? "" : FileNames.portable(collection);
-    var current = FileNames.resolve(folder, portable + name.substring(collection.length()));
+    var portable = collection.isEmpty() ? "" : PortableFileNames.portable(collection);
+    var current = PortableFileNames.resolve(folder, portable + name.substring(collection.length()));
     return portable.equals(collection) || !hasFolder(collection)
         ? List.of(current)
-        : List.of(current, FileNames.resolve(folder, name));
+        : List.of(current, PortableFileNames.resolve(folder, name));
   }
 
   /**
-   * Returns true if a folder has exactly this name. Checks the listing, because the file system may
-   * match other spellings.
+   * Returns true if a folder with exactly this name exists. Compares against the directory listing,
+   * because the file system may be case-insensitive.
    */
   private boolean hasFolder(String collection) {
-    return !FileNames.isHashed(collection)
-        && DISK.exists(FileNames.resolve(folder, collection))
+    return !PortableFileNames.isHashed(collection)
+        && DISK.exists(PortableFileNames.resolve(folder, collection))
         && DISK.list(folder).contains(collection);
   }
 
@@ -99,11 +104,14 @@ record FolderSnapshotStore(Path folder) implements SnapshotStore {
   }
 
   private static Optional<StoredFile> describe(String name, Path file) {
-    return WriteOnceFiles.isFile(file)
+    return ImmutableFileOperations.isFile(file)
         ? Optional.of(
-            new StoredFile(name, WriteOnceFiles.size(file), WriteOnceFiles.modified(file)))
+            new StoredFile(
+                name, ImmutableFileOperations.size(file), ImmutableFileOperations.modified(file)))
         : UnpackedSnapshot.at(file)
-            .map(one -> new StoredFile(name, one.sizeBytes(), WriteOnceFiles.modified(file)));
+            .map(
+                one ->
+                    new StoredFile(name, one.sizeBytes(), ImmutableFileOperations.modified(file)));
   }
 
   @Override
@@ -113,7 +121,7 @@ record FolderSnapshotStore(Path folder) implements SnapshotStore {
 
   @Override
   public void add(Path file, String name) {
-    WriteOnceFiles.publish(file, place(name));
+    ImmutableFileOperations.publish(file, place(name));
   }
 
   @Override

@@ -2,17 +2,20 @@ package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.storage.model.Reservation;
 
-/** Reserves memory for parsing a header, manifest or backup record of untrusted size. */
+/**
+ * Estimates and reserves the heap needed to parse untrusted JSON, such as a snapshot header, a
+ * shard manifest or a backup descriptor.
+ */
 final class JsonMemoryEstimator {
   /** Estimated heap per JSON value: the tree node, its parent's entry and the mapped object. */
   private static final int BYTES_PER_VALUE = 160;
 
   /** Estimated heap per input byte: copies of the text and the strings decoded from it. */
-  private static final int BYTES_PER_BYTE = 3;
+  private static final int HEAP_BYTES_PER_INPUT_BYTE = 3;
 
   private JsonMemoryEstimator() {}
 
-  /** Returns {@code json} once the memory for its tree is reserved. */
+  /** Reserves the heap needed to parse {@code json}, and returns {@code json} unchanged. */
   static byte[] reserved(byte[] json, Reservation memory) {
     long values = 0;
     for (byte each : json) {
@@ -20,7 +23,7 @@ final class JsonMemoryEstimator {
         values++;
       }
     }
-    memory.grow(values * BYTES_PER_VALUE + (long) json.length * BYTES_PER_BYTE);
+    memory.grow(values * BYTES_PER_VALUE + (long) json.length * HEAP_BYTES_PER_INPUT_BYTE);
     return json;
   }
 }

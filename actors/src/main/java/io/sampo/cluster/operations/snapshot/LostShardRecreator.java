@@ -3,7 +3,7 @@ package io.sampo.cluster.operations.snapshot;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recreates a shard that has no usable replica as an Active replica on this peer, so that a
+ * Creates an Active replica on this peer for a shard that has no usable replica left, so that a
  * snapshot can be restored into it. Methods block.
  *
  * @param opensShards false in recovery mode, where a closed replica does not imply damage
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public record LostShardRecreator(
     PeerId self,
     Catalog catalog,
-    MetadataGateway gateway,
+    MetadataCommandClient gateway,
     ReplicaRegistry replicas,
     ClusterMembershipView peers,
     boolean opensShards) {
@@ -68,10 +68,10 @@ public record LostShardRecreator(
     boolean isHere =
         entry
                 .stateAt(self, shard)
-                .filter(state -> state.isUpdateTruth() || state == ReplicaState.INITIALIZING)
+                .filter(state -> state.mayLeadWrites() || state == ReplicaState.INITIALIZING)
                 .isPresent()
             && !is(entry.replica(shard), replica -> replica.damage().isPresent());
-    return opensShards && !isHere && !entry.isWholeBeside(self, shard);
+    return opensShards && !isHere && !entry.hasInSyncReplicaElsewhere(self, shard);
   }
 
   private boolean is(ReplicaId id, Predicate<ReplicaHandle> what) {

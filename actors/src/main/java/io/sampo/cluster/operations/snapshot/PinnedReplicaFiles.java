@@ -8,7 +8,10 @@ import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.transfer.files.RemoteFileDownloader;
 import java.nio.file.Path;
 
-/** A local or remote replica with its files pinned until it is closed. Methods block. */
+/**
+ * A point-in-time copy of a local or remote replica's files. The files are kept until this object
+ * is closed. Methods block.
+ */
 sealed interface PinnedReplicaFiles extends AutoCloseable {
   /** Returns the shard manifest, which lists the pinned files. */
   byte[] manifest();

@@ -30,7 +30,7 @@ final class ReadableShards {
    * Otherwise points may have left a shard before its files were pinned.
    */
   static boolean areUnchanged(CollectionEntry entry, CatalogState now) {
-    return now.collection(entry.uuid()).stream().allMatch(entry::isDividedLike);
+    return now.collection(entry.uuid()).stream().allMatch(entry::hasSameReshardingState);
   }
 
   static RejectedException changed() {

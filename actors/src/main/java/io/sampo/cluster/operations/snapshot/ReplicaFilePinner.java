@@ -1,7 +1,7 @@
 package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.data.transfer.ReplicaCheckpointStore;
+import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
@@ -50,7 +50,10 @@ record ReplicaFilePinner(
     }
   }
 
-  /** Pins all shards concurrently, so that they reflect about the same time. Blocks. */
+  /**
+   * Takes a point-in-time copy of every shard of the collections. The copies are taken
+   * concurrently, so that they are close together in time. Blocks.
+   */
   List<PinnedShard> hold(Collection<CollectionEntry> entries) {
     var holding = new ArrayList<CompletableFuture<PinnedShard>>();
     for (var entry : entries) {
@@ -119,13 +122,14 @@ record ReplicaFilePinner(
     if (peer.equals(self)) {
       return replicas
           .find(replica)
-          .filter(ReplicaCheckpointStore::isCurrent)
+          .filter(ReplicaFileSnapshotStore::isCurrent)
           .map(this::hold)
           .orElseGet(() -> CompletableFuture.failedFuture(failure))
           .exceptionallyCompose(why -> hold(replica, peers, why));
     }
     var files = others.orElseThrow();
-    long hold = ReplicaCheckpointStore.FIRST_HOLD | (ids.get().getMostSignificantBits() >>> 2);
+    long hold =
+        ReplicaFileSnapshotStore.FIRST_NON_TRANSFER_ID | (ids.get().getMostSignificantBits() >>> 2);
     return files
         .freeze(peer, replica, hold)
         .<PinnedReplicaFiles>thenApply(

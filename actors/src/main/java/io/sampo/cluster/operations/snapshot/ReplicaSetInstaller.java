@@ -3,7 +3,7 @@ package io.sampo.cluster.operations.snapshot;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * one's files, and adds the others again by file transfer. Replicas with old and with restored
  * points therefore never coexist, whichever step fails. Methods block.
  */
-record ReplicaSetInstaller(Catalog catalog, MetadataGateway gateway, BackupPeers peers) {
+record ReplicaSetInstaller(Catalog catalog, MetadataCommandClient gateway, BackupPeers peers) {
   private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(30);
 
   /** A dropped replica hands over its last writes for up to about a minute. */

@@ -18,7 +18,10 @@ public record RestoreOptions(
 
   /** The source of truth when the snapshot and existing replicas differ. */
   public enum Priority {
-    /** The snapshot wins. Unlike Qdrant, Sampo also restores the other replicas in this mode. */
+    /**
+     * The snapshot's data replaces the existing data. Unlike Qdrant, Sampo also updates the other
+     * replicas in this mode.
+     */
     NO_SYNC,
     /** The snapshot's data replaces that of all replicas. */
     SNAPSHOT,

@@ -17,7 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Maps one collection of a snapshot to its restore target.
+ * Describes how one collection in a snapshot is restored: into which collection, and which shards.
  *
  * @param collection the target collection
  * @param place the collection's position in the snapshot header
@@ -29,9 +29,9 @@ record RestorePlan(String collection, Content content, int place, List<Integer> 
 
   /** Plans the restore. Rejects a snapshot incompatible with existing collections or aliases. */
   static List<RestorePlan> check(
-      SnapshotScope scope, SnapshotHeader header, CatalogState state, boolean overwrites)
+      ShardCollectionOrNodeRef scope, SnapshotHeader header, CatalogState state, boolean overwrites)
       throws BadSnapshotException {
-    var all = scope instanceof SnapshotScope.OfNode;
+    var all = scope instanceof ShardCollectionOrNodeRef.OfNode;
     if (all != (header.kind() == Kind.NODE)) {
       throw new BadSnapshotException(
           all
@@ -39,7 +39,7 @@ record RestorePlan(String collection, Content content, int place, List<Integer> 
               : "it is a full snapshot, which a server restores when it starts with"
                   + " --storage-snapshot");
     }
-    if (header.kind() == Kind.PARTIAL && !(scope instanceof SnapshotScope.OfShard)) {
+    if (header.kind() == Kind.PARTIAL && !(scope instanceof ShardCollectionOrNodeRef.OfShard)) {
       throw new BadSnapshotException("it is a partial snapshot, for one shard");
     }
     var fits = new ArrayList<RestorePlan>();
@@ -47,10 +47,11 @@ record RestorePlan(String collection, Content content, int place, List<Integer> 
       var content = header.collections().get(place);
       fits.add(
           switch (scope) {
-            case SnapshotScope.OfCollection(var name) -> whole(name, content, place, state);
-            case SnapshotScope.OfNode() -> whole(content.name(), content, place, state);
-            case SnapshotScope.OfShard(var name, var shard) ->
-                one(SnapshotCatalogLookup.entry(state, name), shard, content, place);
+            case ShardCollectionOrNodeRef.OfCollection(var name) ->
+                whole(name, content, place, state);
+            case ShardCollectionOrNodeRef.OfNode() -> whole(content.name(), content, place, state);
+            case ShardCollectionOrNodeRef.OfShard(var name, var shard) ->
+                one(SnapshotCollectionResolver.entry(state, name), shard, content, place);
           });
     }
     var targets = new HashSet<String>();
@@ -87,13 +88,14 @@ record RestorePlan(String collection, Content content, int place, List<Integer> 
   }
 
   /** Rejects an invalid collection name or a missing shard before the snapshot is read. */
-  static void checkTarget(SnapshotScope scope, CatalogState state) {
-    if (scope instanceof SnapshotScope.OfCollection(var name) && state.resolve(name).isEmpty()) {
+  static void checkTarget(ShardCollectionOrNodeRef scope, CatalogState state) {
+    if (scope instanceof ShardCollectionOrNodeRef.OfCollection(var name)
+        && state.resolve(name).isEmpty()) {
       var violations = new ValidationErrors();
       violations.newCollectionName("collection_name", name);
       enforce(violations);
     } else {
-      SnapshotCatalogLookup.known(state, scope);
+      SnapshotCollectionResolver.known(state, scope);
     }
   }
 
@@ -114,7 +116,7 @@ record RestorePlan(String collection, Content content, int place, List<Integer> 
 
   private static RestorePlan one(CollectionEntry entry, ShardId shard, Content content, int place)
       throws BadSnapshotException {
-    SnapshotCatalogLookup.require(entry, shard);
+    SnapshotCollectionResolver.require(entry, shard);
     compare(entry, content);
     if (!content.shards().contains(shard.value())) {
       throw new BadSnapshotException("it does not hold shard " + shard);
@@ -124,7 +126,7 @@ record RestorePlan(String collection, Content content, int place, List<Integer> 
 
   /** Rejects a snapshot whose vector configuration or sharding differs from the collection's. */
   private static void compare(CollectionEntry entry, Content content) {
-    SnapshotCatalogLookup.requireNotResharding(entry);
+    SnapshotCollectionResolver.requireNotResharding(entry);
     if (!NewVector.of(entry.config().params()).equals(NewVector.of(content.config().params()))) {
       throw incompatible("its vectors differ");
     }
@@ -148,8 +150,9 @@ record RestorePlan(String collection, Content content, int place, List<Integer> 
   }
 
   /**
-   * Returns the shard keys with several shards whose ids differ between snapshot and collection.
-   * Their points must be redistributed, because the hash ring depends on shard ids.
+   * Returns the shard keys whose points must be redistributed on restore. These are the keys with
+   * several shards whose ids in the snapshot differ from those in the collection. The hash ring
+   * depends on the shard ids.
    */
   List<ShardKeyEntry> renumbered(CollectionEntry entry) {
     return content.keys().stream()

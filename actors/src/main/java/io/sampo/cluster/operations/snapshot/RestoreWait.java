@@ -1,6 +1,6 @@
 package io.sampo.cluster.operations.snapshot;
 
-import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -15,7 +15,7 @@ final class RestoreWait {
 
   /** Blocks until the condition holds, or fails the restore with the reason {@code otherwise}. */
   static void until(ReplicaId id, String otherwise, Duration limit, BooleanSupplier condition) {
-    var scheduler = SystemScheduler.INSTANCE;
+    var scheduler = SystemClockScheduler.INSTANCE;
     long start = scheduler.nanoTime();
     while (!condition.getAsBoolean()) {
       if (scheduler.nanoTime() - start > limit.toNanos()) {

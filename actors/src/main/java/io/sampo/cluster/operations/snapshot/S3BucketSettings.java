@@ -20,7 +20,6 @@ public record S3BucketSettings(
     prefix = folder.isEmpty() ? "" : folder + "/";
   }
 
-  /** Creates settings with long-term credentials. */
   public S3BucketSettings(
       String bucket,
       String prefix,

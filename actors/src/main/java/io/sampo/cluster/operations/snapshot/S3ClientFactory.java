@@ -70,9 +70,9 @@ final class S3ClientFactory {
     }
     // The SDK cannot parse an endpoint whose host name has an underscore. Configure a placeholder
     // endpoint, and set the real host on each request.
-    int port = SnapshotUrls.port(endpoint);
+    int port = LenientUrlParser.port(endpoint);
     var placeholder = "://localhost" + (port < 0 ? "" : ":" + port) + endpoint.getRawPath();
-    var host = new HostOverride(SnapshotUrls.host(endpoint));
+    var host = new HostOverride(LenientUrlParser.host(endpoint));
     client
         .endpointOverride(URI.create(endpoint.getScheme() + placeholder))
         .overrideConfiguration(

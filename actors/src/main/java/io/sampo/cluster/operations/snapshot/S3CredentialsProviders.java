@@ -15,7 +15,10 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentialsProvider;
 
-/** Creates the SDK's providers, which fetch a role's credentials on demand and renew them. */
+/**
+ * Creates AWS SDK credentials providers. Providers for IAM roles fetch credentials on demand and
+ * renew them automatically.
+ */
 final class S3CredentialsProviders {
   private static final Duration STS_TIMEOUT = Duration.ofSeconds(10);
 

@@ -1,6 +1,6 @@
 package io.sampo.cluster.operations.snapshot;
 
-import io.sampo.storage.io.WriteOnceFiles;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.io.IOException;
@@ -29,7 +29,10 @@ import software.amazon.awssdk.utils.Md5Utils;
 
 /** A snapshot store in an S3 bucket. Large files are streamed from disk as multipart uploads. */
 record S3SnapshotStore(S3BucketSettings settings, S3Client client) implements SnapshotStore {
-  /** Minimum part size of a multipart upload: above S3's 5 MiB, yet cheap to resend. */
+  /**
+   * The minimum part size of a multipart upload. It is above S3's minimum of 5 MiB, and small
+   * enough that resending a failed part is cheap.
+   */
   private static final long MIN_PART_BYTES = 16L << 20;
 
   private static final int MAX_PARTS = 10_000;
@@ -98,7 +101,7 @@ record S3SnapshotStore(S3BucketSettings settings, S3Client client) implements Sn
   private InputStream resuming(
       String name, ResponseInputStream<GetObjectResponse> first, long offset, long length) {
     var tag = first.response().eTag();
-    return new ResumingStream(
+    return new ResumableDownloadStream(
         first, length, read -> get(name, range(offset + read, length - read), tag));
   }
 
@@ -131,7 +134,7 @@ record S3SnapshotStore(S3BucketSettings settings, S3Client client) implements Sn
 
   @Override
   public void add(Path file, String name) {
-    long size = WriteOnceFiles.size(file);
+    long size = ImmutableFileOperations.size(file);
     if (size <= MIN_PART_BYTES) {
       put(name, part(file, 0, size));
     } else {
@@ -203,7 +206,7 @@ record S3SnapshotStore(S3BucketSettings settings, S3Client client) implements Sn
   /** Returns a request body that rereads the file range on each retry. */
   private static RequestBody part(Path file, long offsetBytes, long lengthBytes) {
     return RequestBody.fromContentProvider(
-        () -> WriteOnceFiles.read(file, offsetBytes, lengthBytes), lengthBytes, BINARY);
+        () -> ImmutableFileOperations.read(file, offsetBytes, lengthBytes), lengthBytes, BINARY);
   }
 
   @Override

@@ -5,7 +5,7 @@ import io.sampo.cluster.operations.schedule.StoredSchedule;
 import io.sampo.cluster.operations.snapshot.BackupsApi.Backup;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +26,7 @@ record ScheduledBackups(BackupService backups) implements BackupScheduler.Steps 
         .thenApply(_ -> backup)
         .exceptionallyCompose(
             failure ->
-                Failures.cause(failure) instanceof RejectedException e
+                FutureExceptionUnwrapper.cause(failure) instanceof RejectedException e
                         && e.rejection() instanceof Rejection.BadInput
                     ? backups
                         .delete(backup)

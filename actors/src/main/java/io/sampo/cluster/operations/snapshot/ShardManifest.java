@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a server's copy of a shard, so that the source server can build a partial snapshot of
- * the difference.
+ * Lists the files of a shard on one server. Another server uses this list to build a partial
+ * snapshot that contains only the missing files.
  *
  * @param files the keys of the shard's files
  * @param indexes a hash of the payload index definitions, or {@code null} if unknown
@@ -30,7 +30,10 @@ public record ShardManifest(Set<String> files, @Nullable String indexes) {
         UUID.nameUUIDFromBytes(definitions).toString());
   }
 
-  /** Returns true if this copy needs nothing from {@code source}. */
+  /**
+   * Returns true if this shard already matches {@code source}, so that no partial snapshot is
+   * needed.
+   */
   boolean isUpToDateWith(ShardManifest source) {
     return files.equals(source.files) && (indexes == null || indexes.equals(source.indexes));
   }

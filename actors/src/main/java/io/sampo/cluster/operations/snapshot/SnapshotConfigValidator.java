@@ -1,9 +1,9 @@
 package io.sampo.cluster.operations.snapshot;
 
-import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.cluster.data.collection.api.RequestValidationLimits;
 import io.sampo.cluster.data.collection.api.ValidationErrors;
 import io.sampo.cluster.data.collection.api.ValidationRule;
-import io.sampo.storage.index.field.NestedIndexPaths;
+import io.sampo.storage.index.field.NestedFieldPathResolver;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.schema.CollectionConfig;
@@ -100,7 +100,7 @@ record SnapshotConfigValidator(ValidationErrors violations) {
     var path = name.isEmpty() ? "vectors" : "vectors." + name;
     violations.vectorName(path, name);
     if (present(path, vector)) {
-      RequestLimits.VECTOR_SIZE.check(violations, path + ".size", (long) vector.size());
+      RequestValidationLimits.VECTOR_SIZE.check(violations, path + ".size", (long) vector.size());
       present(path + ".distance", vector.distance());
       hnsw(
           path + ".hnsw_config", Objects.requireNonNullElse(vector.hnswConfig(), HnswConfig.UNSET));
@@ -123,27 +123,27 @@ record SnapshotConfigValidator(ValidationErrors violations) {
   }
 
   private void hnsw(String path, HnswConfig hnsw) {
-    check(path + ".ef_construct", hnsw.efConstruct(), RequestLimits.EF_CONSTRUCT);
+    check(path + ".ef_construct", hnsw.efConstruct(), RequestValidationLimits.EF_CONSTRUCT);
     check(
         path + ".full_scan_threshold",
         hnsw.fullScanThreshold(),
-        RequestLimits.FULL_SCAN_THRESHOLD_KB);
+        RequestValidationLimits.FULL_SCAN_THRESHOLD_KB);
   }
 
   private void optimizers(OptimizersConfig config) {
     var path = "optimizers_config";
     check(config.equals(config.over(OptimizersConfig.DEFAULTS)), path, "is incomplete");
-    check(path + ".deleted_threshold", config.deletedThreshold(), RequestLimits.FRACTION);
+    check(path + ".deleted_threshold", config.deletedThreshold(), RequestValidationLimits.FRACTION);
     check(
         path + ".vacuum_min_vector_number",
         config.vacuumMinVectorNumber(),
-        RequestLimits.VACUUM_MIN_VECTORS);
+        RequestValidationLimits.VACUUM_MIN_VECTORS);
     violations.atLeast(path + ".max_segment_size", config.maxSegmentSize(), 1);
   }
 
   private void quantization(String path, @Nullable QuantizationConfig config) {
     if (config instanceof QuantizationConfig.Scalar(var quantile, _, _) && quantile != null) {
-      check(path + ".quantile", quantile.doubleValue(), RequestLimits.QUANTILE);
+      check(path + ".quantile", quantile.doubleValue(), RequestValidationLimits.QUANTILE);
     } else if (config instanceof QuantizationConfig.Product product) {
       present(path + ".compression", product.compression());
     }
@@ -159,7 +159,7 @@ record SnapshotConfigValidator(ValidationErrors violations) {
     check(
         path + "max_resident_memory_percent",
         strict.maxResidentMemoryPercent(),
-        RequestLimits.PERCENT);
+        RequestValidationLimits.PERCENT);
     limits(path + "multivector_config", strict.multivectorMaxVectors());
     limits(path + "sparse_config", strict.sparseMaxLength());
   }
@@ -192,7 +192,7 @@ record SnapshotConfigValidator(ValidationErrors violations) {
       return;
     }
     try {
-      NestedIndexPaths.check(JsonPath.of(field), schema);
+      NestedFieldPathResolver.check(JsonPath.of(field), schema);
     } catch (RejectedException | IllegalArgumentException e) {
       violations.add(path, String.valueOf(e.getMessage()));
     }
@@ -200,7 +200,7 @@ record SnapshotConfigValidator(ValidationErrors violations) {
     check(
         !Objects.equals(params.lookup(), false) || !Objects.equals(params.range(), false),
         path,
-        RequestLimits.NO_LOOKUP_OR_RANGE);
+        RequestValidationLimits.NO_LOOKUP_OR_RANGE);
     var stopwords = schema.text().stopwords();
     check(
         stopwords == null

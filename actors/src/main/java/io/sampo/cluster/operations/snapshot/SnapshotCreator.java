@@ -7,8 +7,8 @@ import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
@@ -45,7 +45,7 @@ record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path frozen) {
   private record Capture(SnapshotHeader header, List<Part> parts, List<Frozen> shards) {}
 
   /** Writes a snapshot archive to a new file. */
-  SnapshotWriter.WrittenSnapshot write(SnapshotScope scope, Path file) {
+  SnapshotWriter.WrittenSnapshot write(ShardCollectionOrNodeRef scope, Path file) {
     var folder = frozen.resolve(String.valueOf(file.getFileName()));
     try {
       var capture = capture(scope, folder);
@@ -56,7 +56,7 @@ record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path frozen) {
   }
 
   /** Creates a snapshot as a folder instead of an archive, hard-linking immutable segment files. */
-  UnpackedSnapshot link(SnapshotScope scope, Path into) {
+  UnpackedSnapshot link(ShardCollectionOrNodeRef scope, Path into) {
     var folder = frozen.resolve(String.valueOf(into.getFileName()));
     try {
       var capture = capture(scope, folder);
@@ -77,7 +77,7 @@ record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path frozen) {
 
   private static void link(ShardSnapshotFiles files, Path into) {
     DISK.createFolder(into);
-    WriteOnceFiles.link(files.manifest(), into.resolve(ShardSnapshotFileEntry.MANIFEST));
+    ImmutableFileOperations.link(files.manifest(), into.resolve(ShardSnapshotFileEntry.MANIFEST));
     for (var file : ShardSnapshotFileEntry.of(DISK.read(files.manifest()))) {
       var to = into.resolve(file.path());
       DISK.createFolder(to.resolveSibling(""));
@@ -86,11 +86,11 @@ record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path frozen) {
   }
 
   /**
-   * Writes a partial snapshot with the files that {@code known} lacks. Returns empty and writes
-   * nothing if it is up to date.
+   * Writes a partial snapshot with the files that are missing from the manifest {@code known}. If
+   * that manifest is up to date, writes nothing and returns empty.
    */
   Optional<SnapshotWriter.WrittenSnapshot> writePartial(
-      SnapshotScope.OfShard scope, ShardManifest known, Path file) {
+      ShardCollectionOrNodeRef.OfShard scope, ShardManifest known, Path file) {
     var folder = frozen.resolve(String.valueOf(file.getFileName()));
     try {
       var capture = capture(scope, folder);
@@ -114,7 +114,7 @@ record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path frozen) {
   /**
    * Hard-links the files into {@code folder}, and starts over if a resharding advances meanwhile.
    */
-  private Capture capture(SnapshotScope scope, Path folder) {
+  private Capture capture(ShardCollectionOrNodeRef scope, Path folder) {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       var state = catalog.state();
       var parts = parts(scope, state);
@@ -148,7 +148,8 @@ record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path frozen) {
     }
   }
 
-  private static SnapshotHeader header(SnapshotScope scope, CatalogState state, List<Part> parts) {
+  private static SnapshotHeader header(
+      ShardCollectionOrNodeRef scope, CatalogState state, List<Part> parts) {
     var contents =
         parts.stream()
             .map(
@@ -158,9 +159,10 @@ record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path frozen) {
                         part.replicas().keySet().stream().map(ShardId::value).sorted().toList()))
             .toList();
     return switch (scope) {
-      case SnapshotScope.OfCollection _ -> header(SnapshotHeader.Kind.COLLECTION, contents);
-      case SnapshotScope.OfShard _ -> header(SnapshotHeader.Kind.SHARD, contents);
-      case SnapshotScope.OfNode _ ->
+      case ShardCollectionOrNodeRef.OfCollection _ ->
+          header(SnapshotHeader.Kind.COLLECTION, contents);
+      case ShardCollectionOrNodeRef.OfShard _ -> header(SnapshotHeader.Kind.SHARD, contents);
+      case ShardCollectionOrNodeRef.OfNode _ ->
           new SnapshotHeader(
               SnapshotHeader.formatOf(contents),
               SnapshotHeader.Kind.NODE,
@@ -174,12 +176,12 @@ record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path frozen) {
     return new SnapshotHeader(SnapshotHeader.formatOf(contents), kind, contents, Map.of());
   }
 
-  private List<Part> parts(SnapshotScope scope, CatalogState state) {
+  private List<Part> parts(ShardCollectionOrNodeRef scope, CatalogState state) {
     return switch (scope) {
-      case SnapshotScope.OfCollection(var name) ->
-          List.of(part(SnapshotCatalogLookup.entry(state, name)));
-      case SnapshotScope.OfShard(var name, var shard) -> {
-        var entry = SnapshotCatalogLookup.entry(state, name);
+      case ShardCollectionOrNodeRef.OfCollection(var name) ->
+          List.of(part(SnapshotCollectionResolver.entry(state, name)));
+      case ShardCollectionOrNodeRef.OfShard(var name, var shard) -> {
+        var entry = SnapshotCollectionResolver.entry(state, name);
         if (!ReadableShards.of(entry).contains(shard)) {
           throw new RejectedException(
               new Rejection.BadInput(
@@ -196,7 +198,8 @@ record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path frozen) {
                                 "Shard " + shard + " is not a local or queue proxy shard")));
         yield List.of(new Part(entry, Map.of(shard, replica)));
       }
-      case SnapshotScope.OfNode() -> state.collections().values().stream().map(this::part).toList();
+      case ShardCollectionOrNodeRef.OfNode() ->
+          state.collections().values().stream().map(this::part).toList();
     };
   }
 
@@ -208,12 +211,18 @@ record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path frozen) {
     return new Part(entry, here);
   }
 
-  /** Returns the local replica if it is Active. Restoring a stale replica would lose writes. */
+  /**
+   * Returns the local replica if it is Active. Other replicas are excluded from snapshots, because
+   * they may be missing writes.
+   */
   private Optional<ReplicaHandle> complete(CollectionEntry entry, ShardId shard) {
     return replicas.find(entry.replica(shard)).filter(replica -> replica.state().isActive());
   }
 
-  /** Hard-links the files of all replicas concurrently, so they reflect about the same time. */
+  /**
+   * Takes a point-in-time copy of each replica using hard links. The copies are taken concurrently,
+   * so that they are close together in time.
+   */
   private static List<Frozen> freeze(List<Part> parts, Path folder) {
     var all = new ArrayList<CompletableFuture<Frozen>>();
     for (int i = 0; i < parts.size(); i++) {

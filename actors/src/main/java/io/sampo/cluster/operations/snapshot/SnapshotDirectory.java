@@ -77,7 +77,10 @@ record SnapshotDirectory(SnapshotStore store, String folder) {
     return entry(file(name), true);
   }
 
-  /** Adds an unpacked snapshot. It has no checksum, because its files were linked, not read. */
+  /**
+   * Adds a snapshot that is a folder of hard links rather than an archive. It has no checksum,
+   * because creating it does not read the files.
+   */
   SnapshotEntry add(UnpackedSnapshot snapshot, String name) {
     store.add(snapshot.folder(), place(name));
     return entry(file(name), false);

@@ -35,12 +35,14 @@ record SnapshotHeader(
 
   private static final ObjectMapper JSON = CatalogCodec.newMapper();
 
-  /** The scope of the snapshot. */
   enum Kind {
     COLLECTION,
     SHARD,
     NODE,
-    /** Only the files of one shard that the requesting server lacks. */
+    /**
+     * A partial snapshot of one shard, which contains only the files that the requesting server
+     * lacks.
+     */
     PARTIAL
   }
 

@@ -25,23 +25,24 @@ record SnapshotNames(PeerId self, boolean shared) {
   private static final DateTimeFormatter SECOND =
       DateTimeFormatter.ofPattern("yyyy-MM-dd-HH-mm-ss", Locale.ROOT);
 
-  static String folder(SnapshotScope scope) {
+  static String folder(ShardCollectionOrNodeRef scope) {
     return switch (scope) {
-      case SnapshotScope.OfCollection(var collection) -> shortened(collection);
-      case SnapshotScope.OfShard(var collection, var shard) ->
+      case ShardCollectionOrNodeRef.OfCollection(var collection) -> shortened(collection);
+      case ShardCollectionOrNodeRef.OfShard(var collection, var shard) ->
           shortened(collection) + "/shards/" + shard;
-      case SnapshotScope.OfNode() -> "";
+      case ShardCollectionOrNodeRef.OfNode() -> "";
     };
   }
 
-  String name(SnapshotScope scope, LocalDateTime time) {
+  String name(ShardCollectionOrNodeRef scope, LocalDateTime time) {
     var own = shared ? self + "-" : "";
     var end = SECOND.format(time) + SUFFIX;
     return switch (scope) {
-      case SnapshotScope.OfCollection(var collection) -> fitted(collection, "-" + self + "-" + end);
-      case SnapshotScope.OfShard(var collection, var shard) ->
+      case ShardCollectionOrNodeRef.OfCollection(var collection) ->
+          fitted(collection, "-" + self + "-" + end);
+      case ShardCollectionOrNodeRef.OfShard(var collection, var shard) ->
           fitted(collection, "-shard-" + shard + "-" + own + end);
-      case SnapshotScope.OfNode() -> "full-snapshot-" + own + end;
+      case ShardCollectionOrNodeRef.OfNode() -> "full-snapshot-" + own + end;
     };
   }
 

@@ -3,7 +3,7 @@ package io.sampo.cluster.operations.snapshot;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
-import io.sampo.cluster.data.collection.ShardRestoreWriter;
+import io.sampo.cluster.data.collection.RestoredPointWriter;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.operations.snapshot.SnapshotHeader.Content;
@@ -47,7 +47,7 @@ record SnapshotRestorer(
     PeerId self,
     Catalog catalog,
     CollectionsApi collections,
-    ShardRestoreWriter restoration,
+    RestoredPointWriter restoration,
     LostShardRecreator lost,
     SoleReplicaFiles files,
     EngineFactory shards) {
@@ -60,7 +60,7 @@ record SnapshotRestorer(
    * @param own pins the local replica's files, to complete a partial snapshot
    */
   SnapshotHeader extract(
-      SnapshotScope scope,
+      ShardCollectionOrNodeRef scope,
       InputStream archive,
       Path folder,
       RestoreOptions recovery,
@@ -76,7 +76,7 @@ record SnapshotRestorer(
       var wanted = fits(scope, header, recovery, in);
       reader.extract(folder);
       compareChecksum(in, recovery.checksum());
-      var extracted = new ExtractedShards(folder, memory);
+      var extracted = new ExtractedShardsDirectory(folder, memory);
       if (header.kind() == SnapshotHeader.Kind.PARTIAL) {
         extracted.complete(wanted.getFirst(), own);
       }
@@ -88,9 +88,12 @@ record SnapshotRestorer(
     }
   }
 
-  /** Plans the restore. A checksum mismatch takes precedence over an incompatibility error. */
+  /**
+   * Plans the restore, and rejects a snapshot that is incompatible with its target. If the checksum
+   * is also wrong, the checksum error is reported instead.
+   */
   private List<RestorePlan> fits(
-      SnapshotScope scope,
+      ShardCollectionOrNodeRef scope,
       SnapshotHeader header,
       RestoreOptions recovery,
       DigestInputStream archive)
@@ -109,7 +112,8 @@ record SnapshotRestorer(
   }
 
   /** Restores an extracted shard, collection or full snapshot. */
-  void restore(SnapshotScope scope, SnapshotHeader header, Path folder, RestoreOptions recovery) {
+  void restore(
+      ShardCollectionOrNodeRef scope, SnapshotHeader header, Path folder, RestoreOptions recovery) {
     try {
       var wanted = RestorePlan.check(scope, header, catalog.state(), recovery.overwrites());
       if (header.kind() == SnapshotHeader.Kind.PARTIAL) {
@@ -161,9 +165,9 @@ record SnapshotRestorer(
   }
 
   /**
-   * A collection that is ready for a snapshot's points.
+   * A collection that has been prepared to receive a snapshot's points.
    *
-   * @param keeps true for the shards whose current points take priority
+   * @param keeps returns true for shards that keep their current data instead of being restored
    */
   record Target(CollectionEntry entry, Predicate<ShardId> keeps) {}
 
@@ -186,7 +190,8 @@ record SnapshotRestorer(
     var content = wanted.content();
     var prepared = prepare(wanted, recovery);
     var entry = prepared.entry();
-    boolean takesFiles = !content.foreignPoints() && entry.indexes().equals(content.indexes());
+    boolean canRestoreByFileSwap =
+        !content.foreignPoints() && entry.indexes().equals(content.indexes());
     var renumbered = wanted.renumbered(entry);
     for (var key : renumbered) {
       var targets = entry.key(key.key()).orElseThrow().shardIds();
@@ -202,31 +207,34 @@ record SnapshotRestorer(
       if (prepared.keeps().test(target)) {
         continue;
       }
-      if (!takesFiles || !source.install(wanted, shard, entry.replica(target))) {
+      if (!canRestoreByFileSwap || !source.install(wanted, shard, entry.replica(target))) {
         try (var engine = shards.open(source.folder(wanted, shard), content.config())) {
           restoration.fill(
-              entry, target, new ShardRestoreWriter.Source(engine.view(), content.ownedBy(shard)));
+              entry, target, new RestoredPointWriter.Source(engine.view(), content.ownedBy(shard)));
         }
       }
       LOG.info("Restored shard {} of collection {}", target, entry.name());
     }
   }
 
-  /** Redistributes a shard key's points over target shards whose ids differ from the snapshot's. */
+  /**
+   * Restores a shard key's points by hashing each point to a target shard. Used when the target's
+   * shard ids differ from those in the snapshot.
+   */
   private void divide(
       RestorePlan wanted,
       ShardKeyEntry key,
       CollectionEntry entry,
       List<ShardId> targets,
       RestoreSource source) {
-    var points = new ArrayList<ShardRestoreWriter.Source>();
+    var points = new ArrayList<RestoredPointWriter.Source>();
     var opened = new ArrayList<ShardEngine>();
     try {
       for (int shard : key.shards()) {
         if (wanted.shards().contains(shard)) {
           opened.add(shards.open(source.folder(wanted, shard), wanted.content().config()));
           points.add(
-              new ShardRestoreWriter.Source(
+              new RestoredPointWriter.Source(
                   opened.getLast().view(), wanted.content().ownedBy(shard)));
         }
       }
@@ -260,7 +268,7 @@ record SnapshotRestorer(
     if (!collections.exists(name)) {
       join(restoration.create(name, content.config()));
     }
-    var entry = SnapshotCatalogLookup.entry(catalog.state(), name);
+    var entry = SnapshotCollectionResolver.entry(catalog.state(), name);
     for (ShardKeyEntry key : content.keys()) {
       if (entry.key(key.key()).isEmpty()) {
         join(
@@ -268,7 +276,7 @@ record SnapshotRestorer(
                 name, new NewShardKey(key.key(), key.shards().size(), null, null, null), null));
       }
     }
-    return SnapshotCatalogLookup.entry(catalog.state(), name);
+    return SnapshotCollectionResolver.entry(catalog.state(), name);
   }
 
   /**
@@ -286,13 +294,13 @@ record SnapshotRestorer(
                 join(restoration.createFieldIndex(entry.name(), JsonPath.of(field), schema));
               }
             });
-    return SnapshotCatalogLookup.entry(catalog.state(), entry.name());
+    return SnapshotCollectionResolver.entry(catalog.state(), entry.name());
   }
 
-  /** Drops the payload indexes that the source of a partial snapshot does not have. */
+  /** Drops the collection's payload indexes that the partial snapshot does not define. */
   private void dropOtherIndexes(RestorePlan fit) {
     for (var field :
-        SnapshotCatalogLookup.entry(catalog.state(), fit.collection()).indexes().keySet()) {
+        SnapshotCollectionResolver.entry(catalog.state(), fit.collection()).indexes().keySet()) {
       if (!fit.content().indexes().containsKey(field)) {
         join(collections.deleteFieldIndex(fit.collection(), JsonPath.of(field), WriteOptions.WAIT));
       }

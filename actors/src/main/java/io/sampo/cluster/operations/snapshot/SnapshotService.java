@@ -2,31 +2,31 @@ package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.coordinator.ScheduledWork;
-import io.sampo.cluster.data.collection.ShardRestoreWriter;
+import io.sampo.cluster.data.collection.RestoredPointWriter;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
-import io.sampo.cluster.operations.diagnostics.PeerQueries;
+import io.sampo.cluster.operations.diagnostics.PeerBroadcastClient;
 import io.sampo.cluster.operations.schedule.BackupScheduler;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi.Download;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi.Stored;
-import io.sampo.cluster.operations.telemetry.SnapshotCounts;
+import io.sampo.cluster.operations.telemetry.SnapshotOperationCounters;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.port.EngineFactory;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.WriteOnceFiles;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
-import io.sampo.storage.qdrant.QdrantData;
+import io.sampo.storage.qdrant.QdrantStorageReader;
 import io.sampo.storage.snapshot.SnapshotWriter;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
-import io.sampo.transfer.files.LocalReplicaFiles;
+import io.sampo.transfer.files.LocalReplicaFileStore;
 import io.sampo.transfer.files.RemoteFileDownloader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -78,14 +78,14 @@ public final class SnapshotService implements SnapshotsApi {
       Catalog catalog,
       ReplicaRegistry replicas,
       CollectionsApi collections,
-      ShardRestoreWriter restoration,
+      RestoredPointWriter restoration,
       LostShardRecreator lost,
-      LocalReplicaFiles files,
+      LocalReplicaFileStore files,
       Optional<RemoteFileDownloader> others,
       ClusterAccess cluster,
       EngineFactory shards,
       MemoryBudget memory,
-      SnapshotCounts counts,
+      SnapshotOperationCounters counts,
       InstantSource clock,
       Supplier<UUID> ids,
       Executor shortTasks,
@@ -97,9 +97,9 @@ public final class SnapshotService implements SnapshotsApi {
    * @param fileTasks uploads and downloads shards; separate from the long tasks, which wait for it
    */
   public record ClusterAccess(
-      MetadataGateway gateway,
+      MetadataCommandClient gateway,
       ClusterMembershipView members,
-      PeerQueries queries,
+      PeerBroadcastClient queries,
       Executor fileTasks) {}
 
   private final Dependencies dependencies;
@@ -108,8 +108,8 @@ public final class SnapshotService implements SnapshotsApi {
   private final SnapshotNames names;
   private final SnapshotCreator creator;
   private final SnapshotRestorer restorer;
-  private final SnapshotDownload download;
-  private final PartialSnapshotSync partial;
+  private final HttpSnapshotDownloader download;
+  private final PartialSnapshotSynchronizer partial;
   private final BackupService backups;
 
   /** Names reserved for snapshots that are being added to the store. */
@@ -131,7 +131,7 @@ public final class SnapshotService implements SnapshotsApi {
             .<SnapshotStore>map(here -> here)
             .orElseGet(() -> FolderSnapshotStore.open(dependencies.settings().folder()));
     this.names = new SnapshotNames(dependencies.self(), bucket.isPresent());
-    this.download = new SnapshotDownload(DOWNLOAD_TIMEOUT);
+    this.download = new HttpSnapshotDownloader(DOWNLOAD_TIMEOUT);
     this.creator = new SnapshotCreator(dependencies.catalog(), dependencies.replicas(), frozen);
     this.restorer =
         new SnapshotRestorer(
@@ -151,7 +151,7 @@ public final class SnapshotService implements SnapshotsApi {
             frozen,
             dependencies.ids());
     this.partial =
-        new PartialSnapshotSync(
+        new PartialSnapshotSynchronizer(
             dependencies.catalog(),
             holds,
             download,
@@ -180,12 +180,12 @@ public final class SnapshotService implements SnapshotsApi {
   }
 
   @Override
-  public CompletionStage<List<SnapshotEntry>> list(SnapshotScope scope) {
+  public CompletionStage<List<SnapshotEntry>> list(ShardCollectionOrNodeRef scope) {
     return runShortTask(() -> directory(scope).list());
   }
 
   @Override
-  public CompletionStage<Download> file(SnapshotScope scope, String name) {
+  public CompletionStage<Download> file(ShardCollectionOrNodeRef scope, String name) {
     return runShortTask(
         () -> {
           var file = directory(scope).file(name);
@@ -199,7 +199,7 @@ public final class SnapshotService implements SnapshotsApi {
   }
 
   @Override
-  public CompletionStage<Boolean> delete(SnapshotScope scope, String name) {
+  public CompletionStage<Boolean> delete(ShardCollectionOrNodeRef scope, String name) {
     return runShortTask(
         () -> {
           directory(scope).remove(name);
@@ -211,23 +211,24 @@ public final class SnapshotService implements SnapshotsApi {
     return CompletableFuture.supplyAsync(work, dependencies.shortTasks());
   }
 
-  private SnapshotDirectory directory(SnapshotScope scope) {
+  private SnapshotDirectory directory(ShardCollectionOrNodeRef scope) {
     return new SnapshotDirectory(
         store,
-        SnapshotNames.folder(SnapshotCatalogLookup.known(dependencies.catalog().state(), scope)));
+        SnapshotNames.folder(
+            SnapshotCollectionResolver.known(dependencies.catalog().state(), scope)));
   }
 
   @Override
-  public CompletionStage<SnapshotEntry> create(SnapshotScope scope) {
+  public CompletionStage<SnapshotEntry> create(ShardCollectionOrNodeRef scope) {
     return CompletableFuture.supplyAsync(() -> createNow(scope), dependencies.longTasks());
   }
 
   @Override
-  public CompletionStage<Download> createTemporary(SnapshotScope wanted) {
+  public CompletionStage<Download> createTemporary(ShardCollectionOrNodeRef wanted) {
     return CompletableFuture.supplyAsync(
         () -> {
           var state = dependencies.catalog().state();
-          var scope = SnapshotCatalogLookup.known(state, wanted);
+          var scope = SnapshotCollectionResolver.known(state, wanted);
           return temporaryDownload(scope, file -> Optional.of(written(scope, file))).orElseThrow();
         },
         dependencies.longTasks());
@@ -235,7 +236,8 @@ public final class SnapshotService implements SnapshotsApi {
 
   /** Writes a snapshot to a temporary file that is deleted once it has been downloaded. */
   private Optional<Download> temporaryDownload(
-      SnapshotScope scope, Function<Path, Optional<SnapshotWriter.WrittenSnapshot>> write) {
+      ShardCollectionOrNodeRef scope,
+      Function<Path, Optional<SnapshotWriter.WrittenSnapshot>> write) {
     var file = temporary.next();
     try {
       return write
@@ -245,7 +247,7 @@ public final class SnapshotService implements SnapshotsApi {
                   new Download(
                       names.name(scope, now()),
                       written.sizeBytes(),
-                      () -> WriteOnceFiles.readAndDelete(file),
+                      () -> ImmutableFileOperations.readAndDelete(file),
                       null));
     } catch (RuntimeException e) {
       DISK.delete(file);
@@ -259,18 +261,18 @@ public final class SnapshotService implements SnapshotsApi {
   }
 
   @Override
-  public CompletionStage<ShardManifest> manifest(SnapshotScope.OfShard shard) {
+  public CompletionStage<ShardManifest> manifest(ShardCollectionOrNodeRef.OfShard shard) {
     return CompletableFuture.supplyAsync(() -> partial.manifest(shard), dependencies.longTasks());
   }
 
   @Override
   public CompletionStage<Optional<Download>> createTemporary(
-      SnapshotScope.OfShard shard, ShardManifest known) {
+      ShardCollectionOrNodeRef.OfShard shard, ShardManifest known) {
     return CompletableFuture.supplyAsync(
         () -> {
           var state = dependencies.catalog().state();
           return temporaryDownload(
-              SnapshotCatalogLookup.known(state, shard),
+              SnapshotCollectionResolver.known(state, shard),
               file -> creator.writePartial(shard, known, file));
         },
         dependencies.longTasks());
@@ -278,7 +280,7 @@ public final class SnapshotService implements SnapshotsApi {
 
   @Override
   public CompletionStage<Boolean> follow(
-      SnapshotScope.OfShard shard, URI server, @Nullable String apiKey) {
+      ShardCollectionOrNodeRef.OfShard shard, URI server, @Nullable String apiKey) {
     return CompletableFuture.supplyAsync(
         () -> {
           requireFetching();
@@ -287,15 +289,15 @@ public final class SnapshotService implements SnapshotsApi {
         dependencies.longTasks());
   }
 
-  private SnapshotWriter.WrittenSnapshot written(SnapshotScope scope, Path file) {
+  private SnapshotWriter.WrittenSnapshot written(ShardCollectionOrNodeRef scope, Path file) {
     return counted(scope, () -> creator.write(scope, file));
   }
 
-  private <T> T counted(SnapshotScope scope, Supplier<T> make) {
+  private <T> T counted(ShardCollectionOrNodeRef scope, Supplier<T> make) {
     return scope.named().map(name -> dependencies.counts().creating(name, make)).orElseGet(make);
   }
 
-  private SnapshotEntry make(SnapshotScope scope, Path file) {
+  private SnapshotEntry make(ShardCollectionOrNodeRef scope, Path file) {
     var shelf = new SnapshotDirectory(store, SnapshotNames.folder(scope));
     if (dependencies.settings().linked()) {
       var unpacked = counted(scope, () -> creator.link(scope, file));
@@ -305,9 +307,9 @@ public final class SnapshotService implements SnapshotsApi {
     return named(shelf, scope, name -> shelf.add(file, name, written.sha256()));
   }
 
-  private SnapshotEntry createNow(SnapshotScope wanted) {
+  private SnapshotEntry createNow(ShardCollectionOrNodeRef wanted) {
     var state = dependencies.catalog().state();
-    var scope = SnapshotCatalogLookup.known(state, wanted);
+    var scope = SnapshotCollectionResolver.known(state, wanted);
     var file = temporary.next();
     try {
       var entry = make(scope, file);
@@ -320,7 +322,7 @@ public final class SnapshotService implements SnapshotsApi {
 
   @Override
   public CompletionStage<Boolean> recover(
-      SnapshotScope scope, SnapshotSource source, RestoreOptions recovery) {
+      ShardCollectionOrNodeRef scope, SnapshotSource source, RestoreOptions recovery) {
     return switch (source) {
       case SnapshotSource.Upload(var write) ->
           runShortTask(temporary::next)
@@ -338,11 +340,11 @@ public final class SnapshotService implements SnapshotsApi {
   }
 
   private CompletionStage<Boolean> restored(
-      SnapshotScope scope, Path file, RestoreOptions recovery) {
+      ShardCollectionOrNodeRef scope, Path file, RestoreOptions recovery) {
     return restoreInto(scope, () -> restoreFile(file, scope, recovery));
   }
 
-  private CompletionStage<Boolean> restoreInto(SnapshotScope scope, Runnable work) {
+  private CompletionStage<Boolean> restoreInto(ShardCollectionOrNodeRef scope, Runnable work) {
     return CompletableFuture.supplyAsync(
         () -> {
           RestorePlan.checkTarget(scope, dependencies.catalog().state());
@@ -353,14 +355,17 @@ public final class SnapshotService implements SnapshotsApi {
   }
 
   /** Restores the snapshot at an HTTP, S3 or file URL. */
-  private void restoreFrom(URI from, SnapshotScope scope, RestoreOptions recovery) {
-    if (SnapshotLocation.isRemote(from)) {
+  private void restoreFrom(URI from, ShardCollectionOrNodeRef scope, RestoreOptions recovery) {
+    if (SnapshotRecoveryUrlResolver.isRemote(from)) {
       requireFetching();
       restoreDownload(download.fetch(from, recovery.apiKey(), temporary.folder()), scope, recovery);
-    } else if (SnapshotLocation.isInBucket(from, dependencies.settings().bucket())) {
+    } else if (SnapshotRecoveryUrlResolver.isInBucket(from, dependencies.settings().bucket())) {
       restoreDownload(openInBucket(from), scope, recovery);
     } else {
-      restoreFile(SnapshotLocation.file(from, dependencies.settings().folder()), scope, recovery);
+      restoreFile(
+          SnapshotRecoveryUrlResolver.file(from, dependencies.settings().folder()),
+          scope,
+          recovery);
     }
   }
 
@@ -368,13 +373,14 @@ public final class SnapshotService implements SnapshotsApi {
    * Restores a snapshot from a download stream. A Sampo snapshot is extracted as it arrives. A
    * Qdrant snapshot needs random access, so it is first saved to a temporary file.
    */
-  private void restoreDownload(InputStream content, SnapshotScope scope, RestoreOptions recovery) {
+  private void restoreDownload(
+      InputStream content, ShardCollectionOrNodeRef scope, RestoreOptions recovery) {
     var file = temporary.next();
-    try (var in = new PushbackInputStream(content, QdrantData.PROBE_BYTES)) {
-      var start = in.readNBytes(QdrantData.PROBE_BYTES);
+    try (var in = new PushbackInputStream(content, QdrantStorageReader.PROBE_BYTES)) {
+      var start = in.readNBytes(QdrantStorageReader.PROBE_BYTES);
       in.unread(start);
-      if (QdrantData.isSnapshot(start)) {
-        try (var out = WriteOnceFiles.write(file)) {
+      if (QdrantStorageReader.isSnapshot(start)) {
+        try (var out = ImmutableFileOperations.write(file)) {
           in.transferTo(out);
         }
         restoreFile(file, scope, recovery);
@@ -388,9 +394,9 @@ public final class SnapshotService implements SnapshotsApi {
     }
   }
 
-  private void restoreFile(Path file, SnapshotScope scope, RestoreOptions recovery) {
-    if (QdrantData.isSnapshot(file)) {
-      var qdrant = new QdrantRestorer(restorer, restoring, scope, recovery);
+  private void restoreFile(Path file, ShardCollectionOrNodeRef scope, RestoreOptions recovery) {
+    if (QdrantStorageReader.isSnapshot(file)) {
+      var qdrant = new QdrantSnapshotRestorer(restorer, restoring, scope, recovery);
       runRestore(scope, (scratch, memory) -> qdrant.restore(file, scratch, memory));
     } else {
       restore(scope, UnpackedSnapshot.open(file), recovery);
@@ -405,23 +411,28 @@ public final class SnapshotService implements SnapshotsApi {
     }
   }
 
-  /** Opens a snapshot in the configured bucket; this server has credentials for no other. */
+  /**
+   * Opens the snapshot at an S3 URL. The URL must be in the configured bucket, because the server
+   * has no credentials for other buckets.
+   */
   private InputStream openInBucket(URI from) {
-    var name = SnapshotLocation.inBucket(from, dependencies.settings().bucket().orElseThrow());
+    var name =
+        SnapshotRecoveryUrlResolver.inBucket(from, dependencies.settings().bucket().orElseThrow());
     if (store.find(name).isEmpty()) {
       throw new RejectedException(
           new Rejection.BadRequest(
-              "Snapshot file \"" + SnapshotUrls.redacted(from) + "\" does not exist"));
+              "Snapshot file \"" + LenientUrlParser.redacted(from) + "\" does not exist"));
     }
     return download.guarded(from, store.read(name), temporary.folder(), () -> {});
   }
 
-  private void restore(SnapshotScope scope, InputStream archive, RestoreOptions recovery) {
-    restore(scope, archive, recovery, () -> partial.own((SnapshotScope.OfShard) scope));
+  private void restore(
+      ShardCollectionOrNodeRef scope, InputStream archive, RestoreOptions recovery) {
+    restore(scope, archive, recovery, () -> partial.own((ShardCollectionOrNodeRef.OfShard) scope));
   }
 
   private void restore(
-      SnapshotScope scope,
+      ShardCollectionOrNodeRef scope,
       InputStream archive,
       RestoreOptions recovery,
       Supplier<PinnedReplicaFiles> own) {
@@ -442,8 +453,11 @@ public final class SnapshotService implements SnapshotsApi {
     }
   }
 
-  /** Runs a restore with a temporary folder and a memory reservation, and counts it as running. */
-  private void runRestore(SnapshotScope scope, BiConsumer<Path, Reservation> restore) {
+  /**
+   * Runs a restore, providing it with a temporary folder and a memory reservation. The restore is
+   * counted in the metrics while it runs.
+   */
+  private void runRestore(ShardCollectionOrNodeRef scope, BiConsumer<Path, Reservation> restore) {
     var folder = temporary.next();
     try (var memory = dependencies.memory().open(MemoryBudget.Use.REQUEST)) {
       Runnable work = () -> restore.accept(folder, memory);
@@ -465,7 +479,9 @@ public final class SnapshotService implements SnapshotsApi {
   }
 
   private SnapshotEntry named(
-      SnapshotDirectory shelf, SnapshotScope scope, Function<String, SnapshotEntry> add) {
+      SnapshotDirectory shelf,
+      ShardCollectionOrNodeRef scope,
+      Function<String, SnapshotEntry> add) {
     var name = claim(shelf, scope);
     try {
       return add.apply(name);
@@ -474,8 +490,11 @@ public final class SnapshotService implements SnapshotsApi {
     }
   }
 
-  /** Reserves a snapshot name, advancing its timestamp by seconds until the name is unique. */
-  private synchronized String claim(SnapshotDirectory shelf, SnapshotScope scope) {
+  /**
+   * Reserves a unique name for a new snapshot. If the name is taken, the timestamp in it is
+   * advanced one second at a time.
+   */
+  private synchronized String claim(SnapshotDirectory shelf, ShardCollectionOrNodeRef scope) {
     var time = now();
     while (shelf.isTaken(names.name(scope, time)) || !claimed.add(names.name(scope, time))) {
       time = time.plusSeconds(1);

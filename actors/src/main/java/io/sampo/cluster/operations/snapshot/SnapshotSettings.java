@@ -14,7 +14,6 @@ import java.util.Optional;
  */
 public record SnapshotSettings(
     Path folder, boolean urlRecoveryEnabled, Optional<S3BucketSettings> bucket, boolean linked) {
-  /** Creates settings for archives in a local folder. */
   public SnapshotSettings(Path folder, boolean urlRecoveryEnabled) {
     this(folder, urlRecoveryEnabled, Optional.empty(), false);
   }

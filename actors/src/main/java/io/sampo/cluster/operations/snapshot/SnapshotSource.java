@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** The source of a snapshot to restore. */
 public sealed interface SnapshotSource {
   /** A file, HTTP or S3 URL from a recovery request. */
   record Location(URI uri) implements SnapshotSource {}

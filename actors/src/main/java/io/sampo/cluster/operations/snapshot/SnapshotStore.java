@@ -1,6 +1,6 @@
 package io.sampo.cluster.operations.snapshot;
 
-import io.sampo.storage.io.WriteOnceFiles;
+import io.sampo.storage.io.ImmutableFileOperations;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -39,7 +39,7 @@ interface SnapshotStore {
 
   /** Opens a byte range, which must be within the file. */
   default InputStream read(String name, long offsetBytes, long lengthBytes) {
-    return WriteOnceFiles.part(read(name), Path.of(name), offsetBytes, lengthBytes);
+    return ImmutableFileOperations.part(read(name), Path.of(name), offsetBytes, lengthBytes);
   }
 
   /** Durably adds a local file to the store. The source file may be moved. */

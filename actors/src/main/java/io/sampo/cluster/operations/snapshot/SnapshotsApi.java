@@ -15,23 +15,23 @@ import org.jspecify.annotations.Nullable;
  */
 public interface SnapshotsApi {
   /** Lists the stored snapshots of a scope, sorted by name. */
-  CompletionStage<List<SnapshotEntry>> list(SnapshotScope scope);
+  CompletionStage<List<SnapshotEntry>> list(ShardCollectionOrNodeRef scope);
 
   /** Creates a snapshot of all writes acknowledged so far, without blocking reads or writes. */
-  CompletionStage<SnapshotEntry> create(SnapshotScope scope);
+  CompletionStage<SnapshotEntry> create(ShardCollectionOrNodeRef scope);
 
   /** Returns a stored snapshot for download. */
-  CompletionStage<Download> file(SnapshotScope scope, String name);
+  CompletionStage<Download> file(ShardCollectionOrNodeRef scope, String name);
 
   /**
    * Restores a collection or shard from a snapshot, creating the collection if needed. A corrupt or
    * incompatible snapshot is rejected before anything changes.
    */
   CompletionStage<Boolean> recover(
-      SnapshotScope scope, SnapshotSource source, RestoreOptions recovery);
+      ShardCollectionOrNodeRef scope, SnapshotSource source, RestoreOptions recovery);
 
   /** Creates a temporary snapshot for streaming. It is deleted when its stream is closed. */
-  CompletionStage<Download> createTemporary(SnapshotScope scope);
+  CompletionStage<Download> createTemporary(ShardCollectionOrNodeRef scope);
 
   /**
    * A snapshot download.
@@ -44,7 +44,10 @@ public interface SnapshotsApi {
   record Download(
       String name, long sizeBytes, Supplier<InputStream> content, @Nullable Stored stored) {}
 
-  /** The modification time and range access of a stored snapshot, for resumable downloads. */
+  /**
+   * Supports resumable downloads of a stored snapshot, by providing its modification time and
+   * access to byte ranges.
+   */
   record Stored(Instant written, Ranges ranges) {}
 
   /** Opens a byte range of a file. May block. */
@@ -53,15 +56,18 @@ public interface SnapshotsApi {
     InputStream open(long offsetBytes, long lengthBytes);
   }
 
-  /** Returns the local replica's manifest, used to request a partial snapshot elsewhere. */
-  CompletionStage<ShardManifest> manifest(SnapshotScope.OfShard shard);
+  /**
+   * Returns the list of the local replica's files, which is sent to another server to request a
+   * partial snapshot.
+   */
+  CompletionStage<ShardManifest> manifest(ShardCollectionOrNodeRef.OfShard shard);
 
   /**
-   * Creates a temporary partial snapshot for the server with the given manifest, or returns empty
-   * if that server is up to date.
+   * Creates a temporary partial snapshot with the files that are missing from the requester's
+   * manifest {@code known}. Returns empty if the requester is up to date.
    */
   CompletionStage<Optional<Download>> createTemporary(
-      SnapshotScope.OfShard shard, ShardManifest known);
+      ShardCollectionOrNodeRef.OfShard shard, ShardManifest known);
 
   /**
    * Synchronizes a shard from the same shard on another server, downloading only the missing files.
@@ -70,11 +76,11 @@ public interface SnapshotsApi {
    * @param apiKey the source's API key, or {@code null}
    * @return false if the shard was already up to date
    */
-  CompletionStage<Boolean> follow(SnapshotScope.OfShard shard, URI server, @Nullable String apiKey);
+  CompletionStage<Boolean> follow(
+      ShardCollectionOrNodeRef.OfShard shard, URI server, @Nullable String apiKey);
 
-  /** Returns the API for cluster-wide backups. */
   BackupsApi backups();
 
   /** Deletes a snapshot, or fails with a not-found error. */
-  CompletionStage<Boolean> delete(SnapshotScope scope, String name);
+  CompletionStage<Boolean> delete(ShardCollectionOrNodeRef scope, String name);
 }

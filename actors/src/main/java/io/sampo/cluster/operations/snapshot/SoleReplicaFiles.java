@@ -5,7 +5,7 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.engine.ShardSnapshotInstaller;
 import io.sampo.storage.model.PeerId;
-import io.sampo.transfer.files.LocalReplicaFiles;
+import io.sampo.transfer.files.LocalReplicaFileStore;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionException;
  * Replaces the files of a local replica that is the only one of its shard. Any other replica would
  * keep its points, and merge them back.
  */
-record SoleReplicaFiles(PeerId self, Catalog catalog, LocalReplicaFiles files) {
+record SoleReplicaFiles(PeerId self, Catalog catalog, LocalReplicaFileStore files) {
   /**
    * Returns false, with nothing changed, if there is another replica or the copy is too old to
    * install. Blocks.

@@ -2,8 +2,8 @@ package io.sampo.cluster.operations.telemetry;
 
 import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
-import io.sampo.shard.model.ReplicaHistory;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.VersionVectorSummary;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.CollectionConfig;
@@ -31,7 +31,7 @@ public record CollectionTelemetry(
     Optional<Duration> opening,
     List<Shard> shards,
     List<TransferEntry> transfers,
-    SnapshotCounts.Counts snapshots,
+    SnapshotOperationCounters.Counts snapshots,
     @Nullable ReshardingEntry resharding) {
 
   public CollectionTelemetry {
@@ -39,14 +39,13 @@ public record CollectionTelemetry(
     transfers = List.copyOf(transfers);
   }
 
-  /** Creates telemetry without snapshot or resharding activity. */
   public CollectionTelemetry(
       String name,
       CollectionConfig config,
       Optional<Duration> opening,
       List<Shard> shards,
       List<TransferEntry> transfers) {
-    this(name, config, opening, shards, transfers, SnapshotCounts.Counts.NONE, null);
+    this(name, config, opening, shards, transfers, SnapshotOperationCounters.Counts.NONE, null);
   }
 
   /**
@@ -68,7 +67,6 @@ public record CollectionTelemetry(
       states = Collections.unmodifiableSortedMap(new TreeMap<>(states));
     }
 
-    /** Counts the active replicas. */
     public long active() {
       return states.values().stream().filter(ReplicaState::isActive).count();
     }
@@ -92,10 +90,10 @@ public record CollectionTelemetry(
       ShardStats stats,
       int pendingUpdates,
       long lastOperation,
-      ReplicaHistory history) {}
+      VersionVectorSummary history) {}
 
   /** A remote replica, with statistics of this peer's calls to it since startup. */
-  public record Remote(PeerId peer, RemoteCallRecorder.Calls calls) {}
+  public record Remote(PeerId peer, RemoteCallMetricsRecorder.Calls calls) {}
 
   /** Returns the telemetry of all local replicas. */
   public List<Local> local() {

@@ -8,8 +8,8 @@ import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Remote;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Shard;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.model.ReplicaHistory;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.VersionVectorSummary;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.util.ArrayList;
@@ -24,17 +24,20 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /** Collects collection telemetry on this peer, with details for its local replicas. Thread-safe. */
-public final class CollectionTelemetryCollector implements TelemetrySource {
+public final class CollectionTelemetryCollector implements CollectionTelemetryProvider {
   private final Dependencies dependencies;
 
-  /** The sources of collection telemetry; {@code management} aggregates replica statistics. */
+  /**
+   * The services from which collection telemetry is collected. Replica statistics are computed on
+   * the {@code management} executor.
+   */
   public record Dependencies(
       PeerId self,
       Catalog catalog,
       ReplicaRegistry replicas,
-      RemoteCallRecorder calls,
+      RemoteCallMetricsRecorder calls,
       CollectionLoadTimes openings,
-      SnapshotCounts snapshots,
+      SnapshotOperationCounters snapshots,
       Executor management) {}
 
   public CollectionTelemetryCollector(Dependencies dependencies) {
@@ -105,6 +108,6 @@ public final class CollectionTelemetryCollector implements TelemetrySource {
         replica.stats(),
         replica.pendingUpdates(),
         replica.lastOperation(),
-        ReplicaHistory.of(entry.uuid(), id, replica.versionVector()));
+        VersionVectorSummary.of(entry.uuid(), id, replica.versionVector()));
   }
 }

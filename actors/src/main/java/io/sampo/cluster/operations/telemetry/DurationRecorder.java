@@ -32,7 +32,6 @@ public final class DurationRecorder {
     }
   }
 
-  /** Records the duration and outcome of one operation. */
   public void record(long nanos, boolean succeeded) {
     long micros = Math.max(0, TimeUnit.NANOSECONDS.toMicros(nanos));
     totalMicros.add(micros);

@@ -20,7 +20,6 @@ public record HostTelemetry(
     String cpuFlags,
     boolean isLittleEndian) {
 
-  /** The container runtime that the process runs in. */
   public enum ContainerRuntime {
     NONE,
     DOCKER,

@@ -29,7 +29,7 @@ public record LatencyStats(
   public static final List<Double> LIMITS_SECONDS =
       List.of(0.001, 0.005, 0.01, 0.02, 0.05, 0.1, 0.5, 1.0, 5.0, 10.0, 50.0);
 
-  /** Statistics without any operation. */
+  /** Empty statistics, with no operations recorded. */
   public static final LatencyStats NONE =
       new LatencyStats(
           0, 0, 0, 0, 0, Optional.empty(), Collections.nCopies(LIMITS_SECONDS.size(), 0L));

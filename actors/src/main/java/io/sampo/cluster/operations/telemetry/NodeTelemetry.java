@@ -37,15 +37,16 @@ public final class NodeTelemetry {
    */
   public record Dependencies(
       StaticNodeInfo facts,
-      TelemetrySource local,
+      CollectionTelemetryProvider local,
       ClusterApi cluster,
-      ResponseRecorder rest,
-      ResponseRecorder grpc,
+      ResponseMetricsRecorder rest,
+      ResponseMetricsRecorder grpc,
       Supplier<ProcessTelemetry> process,
       Supplier<HostTelemetry> host,
       Supplier<NodeQuotaEnforcer.Status> quotas,
       Supplier<OptionalLong> auditBytes,
-      BiFunction<List<CollectionTelemetry>, Anonymization, CompletionStage<String>> own) {}
+      BiFunction<List<CollectionTelemetry>, TelemetryAnonymizationMode, CompletionStage<String>>
+          own) {}
 
   /**
    * A snapshot of all node telemetry.
@@ -67,7 +68,10 @@ public final class NodeTelemetry {
       NodeQuotaEnforcer.Status quotas,
       OptionalLong auditBytes) {
 
-    /** Returns a copy that lists and counts only the visible collections. */
+    /**
+     * Returns a copy that includes only the collections for which {@code isVisible} returns true.
+     * The collection count is adjusted to match.
+     */
     public View restrictedTo(Predicate<String> isVisible) {
       var visible = collections.stream().filter(one -> isVisible.test(one.name())).toList();
       return new View(
@@ -89,16 +93,16 @@ public final class NodeTelemetry {
     this.dependencies = dependencies;
   }
 
-  public ResponseRecorder rest() {
+  public ResponseMetricsRecorder rest() {
     return dependencies.rest();
   }
 
-  public ResponseRecorder grpc() {
+  public ResponseMetricsRecorder grpc() {
     return dependencies.grpc();
   }
 
   /** Returns the current Sampo-specific metrics in Prometheus text format. */
-  public CompletionStage<String> own(View view, Anonymization anonymity) {
+  public CompletionStage<String> own(View view, TelemetryAnonymizationMode anonymity) {
     return dependencies.own().apply(view.collections(), anonymity);
   }
 

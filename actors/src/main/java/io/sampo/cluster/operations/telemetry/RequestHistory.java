@@ -20,7 +20,9 @@ public final class RequestHistory {
   public static final int INTERVAL_SECONDS = 5;
   public static final int INTERVALS = 180;
 
-  /** The number of intervals kept: the finished ones and the current one. */
+  /**
+   * The size of the ring buffer of time intervals: the completed intervals plus the current one.
+   */
   private static final int SLOTS = INTERVALS + 1;
 
   private final InstantSource clock;
@@ -35,8 +37,8 @@ public final class RequestHistory {
     OTHER
   }
 
-  /** The responses of one category in one interval. */
-  public record Sample(long interval, Category category, ResponseCounts counts) {}
+  /** The latency histogram and error count of one request category during one time interval. */
+  public record Sample(long interval, Category category, ResponseLatencyHistogram counts) {}
 
   private record Slot(long interval, AtomicInteger errors, AtomicIntegerArray buckets) {}
 
@@ -44,7 +46,10 @@ public final class RequestHistory {
     this.clock = clock;
   }
 
-  /** Records a response of {@code endpoint}, a route or method from a fixed set. */
+  /**
+   * Records the latency and outcome of one request. {@code endpoint} is the REST route template or
+   * the gRPC method name.
+   */
   public void record(String endpoint, long nanos, boolean succeeded) {
     long interval = currentInterval();
     int index = index(interval, categories.computeIfAbsent(endpoint, RequestHistory::category));
@@ -53,10 +58,13 @@ public final class RequestHistory {
       slots.compareAndSet(
           index,
           slot,
-          new Slot(interval, new AtomicInteger(), new AtomicIntegerArray(ResponseCounts.BUCKETS)));
+          new Slot(
+              interval,
+              new AtomicInteger(),
+              new AtomicIntegerArray(ResponseLatencyHistogram.BUCKETS)));
       slot = slots.get(index);
     }
-    slot.buckets().incrementAndGet(ResponseCounts.bucket(nanos));
+    slot.buckets().incrementAndGet(ResponseLatencyHistogram.bucket(nanos));
     if (!succeeded) {
       slot.errors().incrementAndGet();
     }
@@ -67,7 +75,10 @@ public final class RequestHistory {
     return clock.millis() / (INTERVAL_SECONDS * 1000L);
   }
 
-  /** Returns the non-empty samples of the {@link #INTERVALS} intervals before {@code end}. */
+  /**
+   * Returns the request statistics of the last {@link #INTERVALS} time intervals before interval
+   * number {@code end}. Samples without requests are omitted.
+   */
   public List<Sample> before(long end) {
     var samples = new ArrayList<Sample>();
     for (long interval = end - INTERVALS; interval < end; interval++) {
@@ -88,22 +99,22 @@ public final class RequestHistory {
         / INTERVAL_SECONDS;
   }
 
-  private ResponseCounts counts(long interval, Category category) {
+  private ResponseLatencyHistogram counts(long interval, Category category) {
     var slot = slots.get(index(interval, category));
     if (slot == null || slot.interval() != interval) {
-      return ResponseCounts.NONE;
+      return ResponseLatencyHistogram.NONE;
     }
     var buckets = new TreeMap<Integer, Integer>();
-    for (int bucket = 0; bucket < ResponseCounts.BUCKETS; bucket++) {
+    for (int bucket = 0; bucket < ResponseLatencyHistogram.BUCKETS; bucket++) {
       int count = slot.buckets().get(bucket);
       if (count > 0) {
         buckets.put(bucket, count);
       }
     }
-    return new ResponseCounts(slot.errors().get(), buckets);
+    return new ResponseLatencyHistogram(slot.errors().get(), buckets);
   }
 
-  @SuppressWarnings("EnumOrdinal") // the index never leaves this object
+  @SuppressWarnings("EnumOrdinal") // the ordinal is never stored or sent
   private static int index(long interval, Category category) {
     return category.ordinal() * SLOTS + Math.floorMod(interval, SLOTS);
   }

@@ -27,7 +27,7 @@ public enum RequestKind {
     endpoints = Pattern.compile(restRoutes + "|/qdrant\\.Points/(" + grpcMethods + ")");
   }
 
-  /** Returns the {@code request_name} in the API. */
+  /** Returns the value of the {@code request_name} field in the slow request API. */
   public String label() {
     return label;
   }

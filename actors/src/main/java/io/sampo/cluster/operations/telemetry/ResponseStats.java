@@ -18,14 +18,12 @@ public record ResponseStats(
     byCollection = Collections.unmodifiableSortedMap(byCollection);
   }
 
-  /** Returns the statistics for one endpoint and status. */
   public LatencyStats of(String endpoint, int status) {
     return byEndpoint
         .getOrDefault(endpoint, Collections.emptySortedMap())
         .getOrDefault(status, LatencyStats.NONE);
   }
 
-  /** Returns the statistics for one endpoint, status and collection. */
   public LatencyStats of(String endpoint, int status, String collection) {
     return byCollection
         .getOrDefault(collection, Collections.emptySortedMap())

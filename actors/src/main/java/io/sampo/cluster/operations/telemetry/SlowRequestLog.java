@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The slowest recent point requests of this node, by kind. Requests with the same endpoint,
- * collection and {@linkplain RequestSummarizer summary} share an entry. A fast request costs one
- * comparison. Thread-safe.
+ * Keeps this node's slowest recent point requests, for each kind of request. Requests with the same
+ * endpoint, collection and {@linkplain LoggedRequestAbbreviator abbreviated body} share an entry.
+ * For a request that is not slow, the only overhead is a threshold check. Thread-safe.
  */
 public final class SlowRequestLog {
   /** Default latency from which a request counts as slow, the same as in Qdrant. */
@@ -24,7 +24,10 @@ public final class SlowRequestLog {
 
   static final int MAX_ENTRIES_PER_KIND = 32;
 
-  /** How long a slow request stays in the log, so that one incident does not hide later ones. */
+  /**
+   * How long an entry stays in the slow request log. Entries expire so that very slow requests from
+   * an old incident do not crowd out newer ones.
+   */
   static final Duration RETENTION = Duration.ofHours(24);
 
   private static final int MAX_COLLECTION_BYTES = 1024;
@@ -35,7 +38,10 @@ public final class SlowRequestLog {
   private final InstantSource clock;
   private final Map<RequestKind, List<Entry>> byKind = new EnumMap<>(RequestKind.class);
 
-  /** A class of similar requests; {@code body} is their summary as JSON. */
+  /**
+   * The key by which similar slow requests are grouped. {@code body} is the abbreviated request
+   * body as JSON.
+   */
   public record Shape(RequestKind kind, String endpoint, String collection, String body) {}
 
   /**
@@ -78,7 +84,10 @@ public final class SlowRequestLog {
     }
   }
 
-  /** Returns the slowest entries of the kinds whose label contains {@code label}. */
+  /**
+   * Returns the slowest logged requests, restricted to request kinds whose name contains {@code
+   * label}.
+   */
   public synchronized List<Entry> slowest(String label, long limit) {
     return Stream.of(RequestKind.values())
         .filter(kind -> kind.label().contains(label))

@@ -29,10 +29,10 @@ public record StaticNodeInfo(
     boolean hidesTokenPage,
     OptionalLong maxCollections,
     int readThreads,
-    Optional<ClusterFacts> cluster) {
+    Optional<ClusterConfigInfo> cluster) {
 
   /** The peer's cluster settings, as reported in telemetry. */
-  public record ClusterFacts(
+  public record ClusterConfigInfo(
       Duration requestTimeout,
       int messageQueue,
       Duration tick,

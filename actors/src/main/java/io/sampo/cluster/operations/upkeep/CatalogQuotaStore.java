@@ -2,12 +2,12 @@ package io.sampo.cluster.operations.upkeep;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Stores the quota configuration under a reserved key of the cluster metadata. */
-public record CatalogQuotaStore(Catalog catalog, MetadataGateway gateway)
+public record CatalogQuotaStore(Catalog catalog, MetadataCommandClient gateway)
     implements NodeQuotaEnforcer.Store {
   /** The metadata key, which is hidden from key listings. */
   public static final String KEY = "sampo/quotas";

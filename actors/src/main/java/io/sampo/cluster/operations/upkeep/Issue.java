@@ -12,11 +12,13 @@ public sealed interface Issue {
   /** Returns when the issue was last observed. */
   Instant seen();
 
-  /** A slow read filtered on a payload field without an index. */
+  /** Reports that a slow read used a filter on a payload field that has no index. */
   record UnindexedField(String collection, JsonPath field, FieldType type, Instant seen)
       implements Issue {}
 
-  /** The node has so many collections that their memory and file overhead matters. */
+  /**
+   * Reports that the node has too many collections. Each collection has a memory and file overhead.
+   */
   record TooManyCollections(int collections, Instant seen) implements Issue {}
 
   /** The replica on {@code peer} differs from that on {@code from} and is not repaired yet. */

@@ -26,7 +26,10 @@ import java.util.function.Supplier;
 
 /** The unresolved issues observed since startup. Thread-safe. */
 public final class IssueRegistry {
-  /** Above this number of collections, one multitenant collection is usually the better design. */
+  /**
+   * The number of collections above which an issue is reported. At that scale, a single multitenant
+   * collection is usually the better design.
+   */
   static final int MANY_COLLECTIONS = 30;
 
   /** Limit on unindexed-field issues, since clients can name arbitrary fields. */
@@ -73,7 +76,7 @@ public final class IssueRegistry {
     return nanos >= slow.toNanos();
   }
 
-  /** Records the indexes that a slow read lacked. */
+  /** Records an issue for each unindexed payload field in the filter of a slow read. */
   public void add(String collection, Map<JsonPath, FieldType> missing) {
     var now = clock.instant();
     missing.forEach(
@@ -96,7 +99,7 @@ public final class IssueRegistry {
                         entry.name(), replica.shard().value(), peer, self, clock.instant())));
   }
 
-  /** Sets the source of the peers with excessive clock skew. */
+  /** Registers the supplier that reports which peers have excessive clock skew. */
   public void watchClocks(Supplier<Map<PeerId, Duration>> skews) {
     clockSkews = skews;
   }
@@ -156,7 +159,7 @@ public final class IssueRegistry {
     return entry == null || entry.indexes().containsKey(field.path().text());
   }
 
-  /** Clears the recorded issues until they are observed again. */
+  /** Clears the recorded issues. An issue reappears if its cause is observed again. */
   public void clear() {
     fields.clear();
     differing.clear();

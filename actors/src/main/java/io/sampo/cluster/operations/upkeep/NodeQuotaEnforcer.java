@@ -132,7 +132,10 @@ public final class NodeQuotaEnforcer {
         .or(() -> disk.rejection(now.disk(), config.maxDiskUsagePercent(), margin));
   }
 
-  /** Throws if this node is over quota or over {@code ofCollection}, a memory limit in percent. */
+  /**
+   * Throws if this node exceeds a cluster-wide quota or the collection's own memory limit. {@code
+   * ofCollection} is that limit, in percent.
+   */
   public void check(Optional<Long> ofCollection) {
     rejection(ofCollection.orElse(null))
         .ifPresent(

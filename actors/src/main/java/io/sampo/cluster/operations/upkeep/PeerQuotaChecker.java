@@ -26,7 +26,10 @@ public final class PeerQuotaChecker {
   public record PeerUsage(
       @Nullable Integer memoryPercent, @Nullable Integer diskPercent, @Nullable String refusal) {}
 
-  /** One cached poll of all peers, with the configuration and time at which it started. */
+  /**
+   * The cached result of asking all peers for their quota usage, with the quota configuration and
+   * the time of the request.
+   */
   private record Round(
       QuotaConfig config, long nanos, CompletionStage<Map<PeerId, PeerUsage>> answers) {}
 
@@ -36,7 +39,7 @@ public final class PeerQuotaChecker {
   private @Nullable Round last;
 
   /**
-   * Creates the checker. Writes trigger no polling while quotas are disabled.
+   * Creates the checker. While quotas are disabled, it does not query other peers on writes.
    *
    * @param ask polls all peers, including this one, and omits slow ones; empty on a single node
    */

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory and disk usage, in percent, at which nodes reject writes. Stored as JSON under these
- * component names.
+ * The memory and disk usage, in percent, at which nodes reject writes. The record is stored as
+ * JSON, so its field names must not change.
  *
  * @param releaseMarginPercent how far usage must drop below a limit before writes resume; {@code
  *     null} means 5

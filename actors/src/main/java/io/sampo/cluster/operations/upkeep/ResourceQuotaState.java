@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 record ResourceQuotaState(Resource resource, boolean held) {
 
-  /** A resource that a quota can limit. */
   enum Resource {
     MEMORY(
         "Resident memory usage",
@@ -34,7 +33,10 @@ record ResourceQuotaState(Resource resource, boolean held) {
     }
   }
 
-  /** Returns the next state for the usage. Unknown usage or a missing limit never blocks writes. */
+  /**
+   * Returns the quota state after a new usage measurement. If the usage is unknown or no limit is
+   * set, writes are allowed.
+   */
   ResourceQuotaState at(OptionalInt percent, @Nullable Integer limit, int margin) {
     boolean holds =
         limit != null

@@ -318,7 +318,7 @@ class CatalogStateMachineTest {
     return entry(name).config();
   }
 
-  private CatalogDecision decide(CatalogCommand command) {
+  private CatalogCommandDecision decide(CatalogCommand command) {
     return CatalogStateMachine.decide(state, command, NO_LIMIT);
   }
 
@@ -333,7 +333,7 @@ class CatalogStateMachineTest {
     evolve(decision);
   }
 
-  private void evolve(CatalogDecision decision) {
+  private void evolve(CatalogCommandDecision decision) {
     for (var event : decision.events()) {
       state = CatalogStateMachine.evolve(state, event);
     }

@@ -63,18 +63,19 @@ class RecoverReplicaTest {
   @Test
   void limitsAndMethodAreThoseThatWereConfigured() {
     var state = after(TWO_DEAD, recover(0, 1, 3));
-    assertThat(rejection(state, second(new TransferPolicy(2, 1, null)))).contains("goes on");
-    assertThat(rejection(state, second(new TransferPolicy(1, null, null)))).contains("goes on");
-    var wide = new TransferPolicy(null, 2, TransferMethod.SNAPSHOT);
+    assertThat(rejection(state, second(new ShardTransferSettings(2, 1, null)))).contains("goes on");
+    assertThat(rejection(state, second(new ShardTransferSettings(1, null, null))))
+        .contains("goes on");
+    var wide = new ShardTransferSettings(null, 2, TransferMethod.SNAPSHOT);
     assertThat(entry(after(state, second(wide))).transfers())
         .map(TransferEntry::method)
         .containsExactly(TransferMethod.WAL_DELTA, TransferMethod.SNAPSHOT);
-    assertThat(entry(after(state, second(new TransferPolicy(null, 2, null)))).transfers())
+    assertThat(entry(after(state, second(new ShardTransferSettings(null, 2, null)))).transfers())
         .map(TransferEntry::method)
         .containsExactly(TransferMethod.WAL_DELTA, TransferMethod.WAL_DELTA);
   }
 
-  private static RecoverReplica second(TransferPolicy policy) {
+  private static RecoverReplica second(ShardTransferSettings policy) {
     return new RecoverReplica(COLLECTION_ID, new ShardId(1), new PeerId(1), new PeerId(3), policy);
   }
 

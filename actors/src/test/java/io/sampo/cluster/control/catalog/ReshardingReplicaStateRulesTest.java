@@ -40,11 +40,11 @@ class ReshardingReplicaStateRulesTest {
           List.of(Map.of(1L, ACTIVE, 2L, ACTIVE), Map.of(1L, ACTIVE, 2L, ACTIVE)), List.of());
   private boolean supported = true;
 
-  private CatalogDecision execute(CatalogCommand command) {
+  private CatalogCommandDecision execute(CatalogCommand command) {
     var decision =
         ReshardingReplicaStateRules.align(
             state, CatalogStateMachine.decide(state, command, Long.MAX_VALUE), supported);
-    assertThat(ReplicaTransitionCheck.illegal(state, decision.events())).isEmpty();
+    assertThat(ReplicaStateTransitionValidator.illegal(state, decision.events())).isEmpty();
     state = CatalogStateMachine.evolve(state, decision.change(new UUID(0, state.index())));
     return decision;
   }

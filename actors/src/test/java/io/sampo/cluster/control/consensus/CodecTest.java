@@ -1,6 +1,6 @@
 package io.sampo.cluster.control.consensus;
 
-import static io.sampo.cluster.control.consensus.RaftModelCodec.MODELS;
+import static io.sampo.cluster.control.consensus.RaftEntryAndSnapshotCodec.MODELS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.microraft.MembershipChangeMode;
@@ -21,14 +21,14 @@ class CodecTest {
   private static final UUID CLUSTER = new UUID(7, 8);
   private static final MemberId SELF = MemberId.of(new PeerId(1), 0);
   private static final MemberId OTHER = MemberId.of(new PeerId((1L << 53) - 1), 3);
-  private static final RaftEndpoint SENDER = new RaftMemberEndpoint(OTHER);
+  private static final RaftEndpoint SENDER = new MicroRaftMemberId(OTHER);
   private static final RaftCodec CODEC = new RaftCodec(CLUSTER, SELF);
 
   static RaftMessage vote(MemberId sender, int term) {
     return MODELS
         .createVoteRequestBuilder()
         .setGroupId(RaftCodec.GROUP)
-        .setSender(new RaftMemberEndpoint(sender))
+        .setSender(new MicroRaftMemberId(sender))
         .setTerm(term)
         .setLastLogTerm(term)
         .setLastLogIndex(100)
@@ -39,7 +39,7 @@ class CodecTest {
   private static List<RaftEndpoint> members(int... numbers) {
     var members = new ArrayList<RaftEndpoint>();
     for (var number : numbers) {
-      members.add(new RaftMemberEndpoint(MemberId.of(new PeerId(number), 0)));
+      members.add(new MicroRaftMemberId(MemberId.of(new PeerId(number), 0)));
     }
     return members;
   }

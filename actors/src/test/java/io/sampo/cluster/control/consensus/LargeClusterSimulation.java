@@ -61,7 +61,7 @@ final class LargeClusterSimulation implements AutoCloseable {
                   ? new RaftStartMode.Bootstrap(id, CLUSTER)
                   : new RaftStartMode.Joiner(id, CLUSTER, all.getFirst()),
               new RaftSettings(FAILURE_TIMEOUT, 128),
-              MicroRaftWorkaround.ALL,
+              MicroRaftWorkaroundFlag.ALL,
               random.nextLong(),
               scheduler,
               raftNetwork,

@@ -77,7 +77,7 @@ class MicroRaftGroupTest {
         MicroRaftGroup.start(
             start,
             settings,
-            new RaftEnvironment(
+            new RaftGroupDependencies(
                 disk,
                 store -> {
                   var register = new RecordingStateMachine(store);
@@ -336,7 +336,7 @@ class MicroRaftGroupTest {
         MicroRaftGroup.start(
             new RaftStartMode.Bootstrap(member(1), CLUSTER),
             SETTINGS,
-            new RaftEnvironment(
+            new RaftGroupDependencies(
                 disk::open,
                 store -> {
                   var register = new RecordingStateMachine(store);
@@ -389,13 +389,13 @@ class MicroRaftGroupTest {
   @Test
   void aStoreOfAnotherMemberIsNotTouched() {
     var disk = new CrashingDisk();
-    RaftBootstrap.prepare(disk.open(), new RaftStartMode.Bootstrap(member(7), CLUSTER));
+    RaftStoreInitializer.prepare(disk.open(), new RaftStartMode.Bootstrap(member(7), CLUSTER));
     disk.crash(new Random(1));
 
     var group = start(new RaftStartMode.Bootstrap(member(1), CLUSTER), disk::open);
     await(group, view -> view.condition() instanceof RaftMemberStatus.Condition.Failed);
 
-    assertThat(RaftBootstrap.storedMember(disk.open()))
+    assertThat(RaftStoreInitializer.storedMember(disk.open()))
         .contains(new RaftStartMode.Restored(member(7), CLUSTER));
   }
 
@@ -421,8 +421,8 @@ class MicroRaftGroupTest {
     var reborn = MemberId.of(new PeerId(2), 1);
     var cluster = new UUID(5, 6);
     try (var store = LevelDbStore.open(folder)) {
-      RaftBootstrap.reinit(store, reborn, cluster, new RecordingStateMachine(store));
-      assertThat(RaftBootstrap.storedMember(store))
+      RaftStoreInitializer.reinit(store, reborn, cluster, new RecordingStateMachine(store));
+      assertThat(RaftStoreInitializer.storedMember(store))
           .contains(new RaftStartMode.Restored(reborn, cluster));
     }
 
@@ -444,12 +444,12 @@ class MicroRaftGroupTest {
   void aForgottenMemberLeavesNothing() {
     var disk = new CrashingDisk();
     var store = disk.open();
-    RaftBootstrap.prepare(store, new RaftStartMode.Bootstrap(member(1), CLUSTER));
+    RaftStoreInitializer.prepare(store, new RaftStartMode.Bootstrap(member(1), CLUSTER));
     new RecordingStateMachine(store).apply(1, "kept".getBytes(UTF_8));
 
-    RaftBootstrap.forget(store);
+    RaftStoreInitializer.forget(store);
 
-    assertThat(RaftBootstrap.storedMember(store)).isEmpty();
+    assertThat(RaftStoreInitializer.storedMember(store)).isEmpty();
     assertThat(new RecordingStateMachine(store).entries()).hasSize(1);
   }
 

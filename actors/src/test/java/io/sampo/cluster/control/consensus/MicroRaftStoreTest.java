@@ -1,6 +1,6 @@
 package io.sampo.cluster.control.consensus;
 
-import static io.sampo.cluster.control.consensus.RaftModelCodec.MODELS;
+import static io.sampo.cluster.control.consensus.RaftEntryAndSnapshotCodec.MODELS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class MicroRaftStoreTest {
   private static final MemberId SELF = MemberId.of(new PeerId(1), 0);
   private static final RaftStartMode START = new RaftStartMode.Bootstrap(SELF, new UUID(1, 2));
-  private static final List<RaftEndpoint> MEMBERS = List.of(new RaftMemberEndpoint(SELF));
+  private static final List<RaftEndpoint> MEMBERS = List.of(new MicroRaftMemberId(SELF));
 
   private final CrashingDisk disk = new CrashingDisk();
   private final List<RuntimeException> failures = new ArrayList<>();
@@ -31,11 +31,11 @@ class MicroRaftStoreTest {
 
   private RestoredRaftState open() {
     var opened = disk.open();
-    RaftBootstrap.prepare(opened, START);
+    RaftStoreInitializer.prepare(opened, START);
     var fresh =
         new MicroRaftStore(
             opened,
-            MicroRaftWorkaround.ALL,
+            MicroRaftWorkaroundFlag.ALL,
             new RaftCounters(),
             RaftListener.NONE,
             System::nanoTime,
@@ -123,14 +123,13 @@ class MicroRaftStoreTest {
             MODELS
                 .createRaftTermPersistentStateBuilder()
                 .setTerm(7)
-                .setVotedFor(new RaftMemberEndpoint(SELF))
+                .setVotedFor(new MicroRaftMemberId(SELF))
                 .build());
 
     var state = reopen();
 
     assertThat(state.getTermPersistentState().getTerm()).isEqualTo(7);
-    assertThat(state.getTermPersistentState().getVotedFor())
-        .isEqualTo(new RaftMemberEndpoint(SELF));
+    assertThat(state.getTermPersistentState().getVotedFor()).isEqualTo(new MicroRaftMemberId(SELF));
     assertThat(indexes(state)).containsExactly(1L, 2L);
   }
 
@@ -274,7 +273,7 @@ class MicroRaftStoreTest {
     for (var seed = 1; seed <= 200; seed++) {
       var random = new SplittableRandom(seed);
       disk.crash(new Random(seed));
-      RaftBootstrap.forget(disk.open());
+      RaftStoreInitializer.forget(disk.open());
       disk.crash(new Random(seed));
       open();
       var snapshot = 0L;

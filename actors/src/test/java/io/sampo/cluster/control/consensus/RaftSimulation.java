@@ -67,21 +67,23 @@ final class RaftSimulation {
    * @param guards the enabled MicroRaft workarounds
    * @param forgetsVotes true to skip the fsync of votes
    */
-  record InjectedBug(String name, Set<MicroRaftWorkaround> guards, boolean forgetsVotes) {
-    static final InjectedBug NOTHING = new InjectedBug("", MicroRaftWorkaround.ALL, false);
+  record InjectedBug(String name, Set<MicroRaftWorkaroundFlag> guards, boolean forgetsVotes) {
+    static final InjectedBug NOTHING = new InjectedBug("", MicroRaftWorkaroundFlag.ALL, false);
     static final InjectedBug VOTES_NOT_FORCED =
-        new InjectedBug("FORCED_VOTES", MicroRaftWorkaround.ALL, true);
+        new InjectedBug("FORCED_VOTES", MicroRaftWorkaroundFlag.ALL, true);
 
     static InjectedBug without(String what) {
       return what.equals(VOTES_NOT_FORCED.name)
           ? VOTES_NOT_FORCED
-          : without(MicroRaftWorkaround.valueOf(what));
+          : without(MicroRaftWorkaroundFlag.valueOf(what));
     }
 
-    static InjectedBug without(MicroRaftWorkaround guard) {
+    static InjectedBug without(MicroRaftWorkaroundFlag guard) {
       return new InjectedBug(
           guard.name(),
-          MicroRaftWorkaround.ALL.stream().filter(one -> one != guard).collect(Collectors.toSet()),
+          MicroRaftWorkaroundFlag.ALL.stream()
+              .filter(one -> one != guard)
+              .collect(Collectors.toSet()),
           false);
     }
   }

@@ -5,11 +5,11 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.control.metadata.LogCodec;
 import io.sampo.cluster.control.metadata.MemoryStore;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.control.placement.ReplicaPlacement;
 import io.sampo.cluster.operations.balance.BalanceMode;
@@ -17,7 +17,7 @@ import io.sampo.cluster.operations.balance.BalanceSettings;
 import io.sampo.cluster.operations.balance.Balancer;
 import io.sampo.cluster.operations.balance.BalancerState;
 import io.sampo.cluster.operations.balance.ShardSplitter;
-import io.sampo.cluster.operations.balance.core.Voters;
+import io.sampo.cluster.operations.balance.core.RaftVoterLiveness;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -77,7 +77,7 @@ final class SimCatalog {
                 false,
                 metadata,
                 alive,
-                () -> new Voters(Set.of(), Set.of()),
+                () -> new RaftVoterLiveness(Set.of(), Set.of()),
                 () -> false,
                 command -> CompletableFuture.completedStage(proposed.add(command)),
                 () -> CompletableFuture.completedStage(List.of()),
@@ -131,7 +131,7 @@ final class SimCatalog {
   }
 
   private void apply(RaftLogOperation operation) {
-    machine.apply(machine.applied() + 1, LogCodec.write(operation));
+    machine.apply(machine.applied() + 1, RaftLogEntryCodec.write(operation));
   }
 
   /**

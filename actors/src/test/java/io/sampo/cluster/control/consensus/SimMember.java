@@ -14,7 +14,7 @@ final class SimMember {
   private final MemberId id;
   private final RaftStartMode start;
   private final RaftSettings settings;
-  private final Set<MicroRaftWorkaround> guards;
+  private final Set<MicroRaftWorkaroundFlag> guards;
   private final Random random;
   private final EventScheduler scheduler;
   private final SimNetwork network;
@@ -31,7 +31,7 @@ final class SimMember {
   SimMember(
       RaftStartMode start,
       RaftSettings settings,
-      Set<MicroRaftWorkaround> guards,
+      Set<MicroRaftWorkaroundFlag> guards,
       long seed,
       EventScheduler scheduler,
       SimNetwork network,
@@ -49,7 +49,7 @@ final class SimMember {
     this.thread = new SimThread(scheduler);
     disk.fateOfWrites(this::fateOfWrite);
     disk.onPowerCut(this::crash);
-    if (!guards.contains(MicroRaftWorkaround.FAIL_STOP)) {
+    if (!guards.contains(MicroRaftWorkaroundFlag.FAIL_STOP)) {
       disk.forgive();
     }
   }
@@ -113,7 +113,7 @@ final class SimMember {
         MicroRaftGroup.start(
             start,
             settings,
-            new RaftEnvironment(
+            new RaftGroupDependencies(
                 disk::open,
                 store -> {
                   var opened = new RecordingStateMachine(store);

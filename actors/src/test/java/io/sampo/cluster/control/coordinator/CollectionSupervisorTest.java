@@ -15,9 +15,9 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.ReshardingStage;
-import io.sampo.cluster.control.catalog.TransferPolicy;
+import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.operations.recovery.RecoveryScheduler;
-import io.sampo.cluster.operations.resharding.ReshardingPort;
+import io.sampo.cluster.operations.resharding.ReshardingClusterClient;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -175,7 +175,7 @@ class CollectionSupervisorTest {
     final ActorSystem<Void> system = system();
     final Cluster cluster = Cluster.get(system);
     final Catalog catalog;
-    final SupervisorShardRegion region;
+    final CollectionSupervisorShardRegion region;
     final ActorRef<CatalogState> coordinator;
 
     Member(CatalogState state, Duration idleTimeout) {
@@ -183,18 +183,18 @@ class CollectionSupervisorTest {
       catalog = new Catalog(state);
       var recovery =
           new RecoveryScheduler.Dependencies(
-              () -> TransferPolicy.DEFAULT,
+              () -> ShardTransferSettings.DEFAULT,
               _ -> Optional.of(Duration.ZERO),
               _ -> pending(recoveries),
               System::nanoTime);
       var resharding =
-          (ReshardingPort)
+          (ReshardingClusterClient)
               Proxy.newProxyInstance(
                   getClass().getClassLoader(),
-                  new Class<?>[] {ReshardingPort.class},
+                  new Class<?>[] {ReshardingClusterClient.class},
                   (_, _, _) -> pending(reshardingCalls));
       region =
-          new SupervisorShardRegion(
+          new CollectionSupervisorShardRegion(
               system,
               new CollectionSupervisor.Dependencies(
                   catalog, recovery, resharding, () -> ScheduledWork.NONE, idleTimeout));
@@ -202,7 +202,7 @@ class CollectionSupervisorTest {
           system.systemActorOf(
               Behaviors.setup(
                   context -> {
-                    var supervisors = new CollectionSupervisorWaker(context, region);
+                    var supervisors = new CollectionSupervisorKeepAlive(context, region);
                     return Behaviors.<CatalogState>receiveMessage(
                         next -> {
                           supervisors.follow(next);
@@ -244,7 +244,7 @@ class CollectionSupervisorTest {
   }
 
   private static ActorSystem<Void> system() {
-    var trusted = new ArrayList<>(SupervisorShardRegion.REMOTE_PATHS);
+    var trusted = new ArrayList<>(CollectionSupervisorShardRegion.REMOTE_PATHS);
     trusted.addAll(List.of("/system/cluster/core/daemon", "/system/cluster/heartbeatReceiver"));
     var config =
         ConfigFactory.parseString(
@@ -268,7 +268,8 @@ class CollectionSupervisorTest {
                 ConfigFactory.parseMap(
                     Map.of("pekko.remote.artery.trusted-selection-paths", trusted)))
             .withFallback(TestPeer.remoting(0))
-            .withFallback(ConfigFactory.load().getConfig(SupervisorShardRegion.CONFIG_PATH))
+            .withFallback(
+                ConfigFactory.load().getConfig(CollectionSupervisorShardRegion.CONFIG_PATH))
             .withFallback(ConfigFactory.load());
     return ActorSystem.create(Behaviors.empty(), "sampo-control", config);
   }

@@ -14,9 +14,9 @@ import io.sampo.cluster.control.consensus.ConsensusException.Kind;
 import io.sampo.cluster.control.consensus.FakeGroup;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.MicroRaftGroup;
-import io.sampo.cluster.control.consensus.RaftEnvironment;
 import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.consensus.RaftGroup.Applied;
+import io.sampo.cluster.control.consensus.RaftGroupDependencies;
 import io.sampo.cluster.control.consensus.RaftListener;
 import io.sampo.cluster.control.consensus.RaftSettings;
 import io.sampo.cluster.control.consensus.RaftStartMode;
@@ -28,12 +28,12 @@ import io.sampo.cluster.control.journal.RaftJournalExtension;
 import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.control.metadata.LogCodec;
 import io.sampo.cluster.control.metadata.MemoryStore;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.cluster.control.metadata.MetadataStateMachine;
+import io.sampo.cluster.control.metadata.RaftApplyResult;
+import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
-import io.sampo.cluster.control.metadata.RaftLogResult;
 import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
@@ -67,7 +67,7 @@ class CoordinatorTest {
   private static final Instant NOW = Instant.ofEpochSecond(1_000);
 
   /** A Raft log operation and its result. */
-  private record AppliedOperation(RaftLogOperation operation, RaftLogResult response) {}
+  private record AppliedOperation(RaftLogOperation operation, RaftApplyResult response) {}
 
   private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
   private final BlockingQueue<AppliedOperation> log = new LinkedBlockingQueue<>();
@@ -86,7 +86,7 @@ class CoordinatorTest {
     return MicroRaftGroup.start(
         new RaftStartMode.Bootstrap(member(1), new UUID(3, 4)),
         new RaftSettings(Duration.ofSeconds(2), 128),
-        new RaftEnvironment(
+        new RaftGroupDependencies(
             () -> store,
             opened -> new MetadataStateMachine(opened, metadata),
             new RaftTransport() {
@@ -116,7 +116,8 @@ class CoordinatorTest {
             applied -> {
               log.add(
                   new AppliedOperation(
-                      LogCodec.readOperation(operation), (RaftLogResult) applied.answer()));
+                      RaftLogEntryCodec.readOperation(operation),
+                      (RaftApplyResult) applied.answer()));
               return applied;
             });
   }
@@ -134,12 +135,12 @@ class CoordinatorTest {
 
   private static boolean isFencedAppend(AppliedOperation seen) {
     return seen.operation() instanceof RaftLogOperation.Append
-        && seen.response() instanceof RaftLogResult.Fenced;
+        && seen.response() instanceof RaftApplyResult.Fenced;
   }
 
   private static boolean isFencedAcquire(AppliedOperation seen) {
     return seen.operation() instanceof RaftLogOperation.Acquire
-        && seen.response() instanceof RaftLogResult.Fenced;
+        && seen.response() instanceof RaftApplyResult.Fenced;
   }
 
   private ActorRef<Command> coordinator(ActorTestKit kit) {
@@ -153,7 +154,7 @@ class CoordinatorTest {
         Coordinator.create(
             (moment, _) -> NOW.isAfter(moment),
             Optional.empty(),
-            PeerProtocolCheck.alone(),
+            ProtocolVersionCheck.alone(),
             Long.MAX_VALUE));
   }
 
@@ -265,7 +266,7 @@ class CoordinatorTest {
             return failure(Kind.REFUSED);
           }
           var applied = propose(operation);
-          return LogCodec.readOperation(operation) instanceof RaftLogOperation.Acquire
+          return RaftLogEntryCodec.readOperation(operation) instanceof RaftLogOperation.Acquire
                   && losing.getAndSet(false)
               ? applied.thenCompose(_ -> failure(Kind.UNKNOWN)) // applied, but the response is lost
               : applied;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class MetadataChangeLimitsTest {
-  private static final PeerProtocolCheck WITH_OLD_PEER =
+  private static final ProtocolVersionCheck WITH_OLD_PEER =
       protocol ->
           Optional.of("7 at http://old:6335")
               .filter(_ -> protocol > PeerProtocolVersions.MIN_SUPPORTED);
@@ -37,7 +37,7 @@ class MetadataChangeLimitsTest {
   }
 
   /** Applies the command unless the coordinator's check rejects it. */
-  private Optional<Rejection> run(CatalogCommand command, PeerProtocolCheck readers) {
+  private Optional<Rejection> run(CatalogCommand command, ProtocolVersionCheck readers) {
     var change =
         CatalogStateMachine.decide(state, command, Long.MAX_VALUE)
             .change(new UUID(0, state.index()));
@@ -55,7 +55,7 @@ class MetadataChangeLimitsTest {
       assertThat(MetadataChangeLimits.rejection(command, WITH_OLD_PEER))
           .containsInstanceOf(Rejection.Precondition.class);
       assertThat(run(command, WITH_OLD_PEER).orElseThrow().text()).contains("peer 7");
-      assertThat(MetadataChangeLimits.rejection(command, PeerProtocolCheck.alone())).isEmpty();
+      assertThat(MetadataChangeLimits.rejection(command, ProtocolVersionCheck.alone())).isEmpty();
     }
     assertThat(run(create("k", Long.MAX_VALUE), WITH_OLD_PEER)).isEmpty();
   }
@@ -68,7 +68,7 @@ class MetadataChangeLimitsTest {
     }
     for (var command :
         List.of(create("k", deep), create("k", "half \uD83D"), create("\uDC4D", 1L))) {
-      assertThat(run(command, PeerProtocolCheck.alone()))
+      assertThat(run(command, ProtocolVersionCheck.alone()))
           .containsInstanceOf(Rejection.BadRequest.class);
     }
   }
@@ -76,7 +76,7 @@ class MetadataChangeLimitsTest {
   @Test
   void aChangeThatCannotBeDecodedIsRejected() {
     assertThat(
-            run(create("k", BigInteger.TEN.pow(400)), PeerProtocolCheck.alone())
+            run(create("k", BigInteger.TEN.pow(400)), ProtocolVersionCheck.alone())
                 .orElseThrow()
                 .text())
         .contains("number out of range");
@@ -87,7 +87,8 @@ class MetadataChangeLimitsTest {
     var delete =
         new CatalogCommand.ChangeAliases(List.of(new AliasAction.Rename("a".repeat(500_000), "b")));
 
-    assertThat(run(delete, PeerProtocolCheck.alone()).orElseThrow().text()).hasSizeLessThan(5_000);
+    assertThat(run(delete, ProtocolVersionCheck.alone()).orElseThrow().text())
+        .hasSizeLessThan(5_000);
   }
 
   @Test
@@ -101,9 +102,9 @@ class MetadataChangeLimitsTest {
               CatalogStateMachine.decide(state, set, Long.MAX_VALUE).change(new UUID(1, key)));
     }
 
-    assertThat(run(new CatalogCommand.SetKey("more", value), PeerProtocolCheck.alone()))
+    assertThat(run(new CatalogCommand.SetKey("more", value), ProtocolVersionCheck.alone()))
         .containsInstanceOf(Rejection.BadRequest.class);
-    assertThat(run(new CatalogCommand.SetKey("k0", null), PeerProtocolCheck.alone())).isEmpty();
+    assertThat(run(new CatalogCommand.SetKey("k0", null), ProtocolVersionCheck.alone())).isEmpty();
   }
 
   @Test
@@ -123,18 +124,18 @@ class MetadataChangeLimitsTest {
               assertThat(
                       MetadataChangeLimits.rejection(command, WITH_OLD_PEER).orElseThrow().text())
                   .contains("peer 7", setting);
-              assertThat(MetadataChangeLimits.rejection(command, PeerProtocolCheck.alone()))
+              assertThat(MetadataChangeLimits.rejection(command, ProtocolVersionCheck.alone()))
                   .isEmpty();
             });
   }
 
   @Test
   void anOlderPeerLimitsAReshardingToOneShard() {
-    PeerProtocolCheck mixed = _ -> Optional.of("7");
+    ProtocolVersionCheck mixed = _ -> Optional.of("7");
     assertThat(MetadataChangeLimits.rejection(CatalogFixtures.resize(4, 5), mixed)).isEmpty();
     for (int target : new int[] {2, 6}) {
       var command = CatalogFixtures.resize(4, target);
-      assertThat(MetadataChangeLimits.rejection(command, PeerProtocolCheck.alone())).isEmpty();
+      assertThat(MetadataChangeLimits.rejection(command, ProtocolVersionCheck.alone())).isEmpty();
       assertThat(MetadataChangeLimits.rejection(command, mixed).orElseThrow().text())
           .contains("peer 7", "a resharding by more than one shard");
     }

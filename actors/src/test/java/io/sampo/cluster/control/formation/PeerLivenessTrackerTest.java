@@ -270,16 +270,16 @@ class PeerLivenessTrackerTest {
   void heartbeatsThatWaitedDuringAPauseAreNoNews() {
     beat(4000);
     hear(A, 4000, 4000);
-    assertThat(liveness.hasJustWoken(now)).isFalse();
+    assertThat(liveness.hasJustResumed(now)).isFalse();
 
     pass(2000);
     liveness.tick(now);
     hear(A, 4250, 6000);
-    assertThat(liveness.hasJustWoken(now)).isTrue();
-    assertThat(liveness.hasHeardAllSinceWaking(now, 6000)).isFalse();
+    assertThat(liveness.hasJustResumed(now)).isTrue();
+    assertThat(liveness.hasFreshHeartbeatsSinceResume(now, 6000)).isFalse();
 
     beat(100);
     hear(A, 6100, 6100);
-    assertThat(liveness.hasHeardAllSinceWaking(now, 6100)).isTrue();
+    assertThat(liveness.hasFreshHeartbeatsSinceResume(now, 6100)).isTrue();
   }
 }

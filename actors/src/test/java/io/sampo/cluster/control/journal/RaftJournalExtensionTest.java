@@ -12,9 +12,9 @@ import io.sampo.cluster.control.consensus.RaftGroup.Applied;
 import io.sampo.cluster.control.consensus.RaftListener;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.control.metadata.LogCodec;
+import io.sampo.cluster.control.metadata.RaftApplyResult;
+import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation.Acquire;
-import io.sampo.cluster.control.metadata.RaftLogResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -32,15 +32,15 @@ class RaftJournalExtensionTest {
   RaftJournalExtensionTest() {
     group.onPropose(
         operation -> {
-          var acquire = (Acquire) LogCodec.readOperation(operation);
+          var acquire = (Acquire) RaftLogEntryCodec.readOperation(operation);
           asked.add(acquire);
           var held = acquire.held();
           return CompletableFuture.completedFuture(
               new Applied(
                   1,
                   held != null && held != epoch
-                      ? new RaftLogResult.Fenced(epoch)
-                      : new RaftLogResult.Acquired(++epoch, 0)));
+                      ? new RaftApplyResult.Fenced(epoch)
+                      : new RaftApplyResult.Acquired(++epoch, 0)));
         });
     access.connect(
         new RaftProposalClient(
@@ -49,7 +49,7 @@ class RaftJournalExtensionTest {
         SELF);
   }
 
-  private RaftLogResult.Acquired acquire() {
+  private RaftApplyResult.Acquired acquire() {
     return access.acquire().toCompletableFuture().join();
   }
 

@@ -14,9 +14,9 @@ import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.RaftGroup.Applied;
 import io.sampo.cluster.control.consensus.RaftMetrics;
 import io.sampo.cluster.control.journal.RaftProposalClient.Logged;
-import io.sampo.cluster.control.metadata.LogCodec;
+import io.sampo.cluster.control.metadata.RaftApplyResult;
+import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
-import io.sampo.cluster.control.metadata.RaftLogResult;
 import io.sampo.cluster.operations.telemetry.TestInstruments;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +32,7 @@ class RaftProposalClientTest {
   private static final MemberId OTHER = member(2);
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final RaftLogOperation OPERATION = new RaftLogOperation.Lost(7);
-  private static final Applied DONE = new Applied(9, new RaftLogResult.Done());
+  private static final Applied DONE = new Applied(9, new RaftApplyResult.Done());
 
   private final FakeGroup group = new FakeGroup(leading(SELF, OTHER));
   private final List<MemberId> linked = new CopyOnWriteArrayList<>();
@@ -44,7 +44,7 @@ class RaftProposalClientTest {
       new RaftProposalClient(
           group,
           (leader, operation, limit) -> {
-            assertThat(LogCodec.readOperation(operation)).isEqualTo(OPERATION);
+            assertThat(RaftLogEntryCodec.readOperation(operation)).isEqualTo(OPERATION);
             assertThat(limit).isLessThanOrEqualTo(Duration.ofSeconds(1));
             linked.add(leader);
             return linkResponse;
@@ -67,7 +67,7 @@ class RaftProposalClientTest {
   @Test
   void theLeaderProposesItself() {
     group.onPropose(_ -> CompletableFuture.completedFuture(DONE));
-    assertThat(submit(LIMIT)).isEqualTo(new Logged(9, new RaftLogResult.Done()));
+    assertThat(submit(LIMIT)).isEqualTo(new Logged(9, new RaftApplyResult.Done()));
     assertThat(linked).isEmpty();
   }
 

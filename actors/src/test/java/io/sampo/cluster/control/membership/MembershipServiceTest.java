@@ -17,23 +17,23 @@ import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.consensus.RaftGroup.Applied;
 import io.sampo.cluster.control.consensus.RaftListener;
 import io.sampo.cluster.control.coordinator.Coordinator.Response;
-import io.sampo.cluster.control.coordinator.MetadataGateway;
-import io.sampo.cluster.control.coordinator.PeerProtocolCheck;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.control.coordinator.ProtocolVersionCheck;
 import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.membership.JoinClient.Admitted;
 import io.sampo.cluster.control.membership.JoinClient.JoinFailedException;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.control.metadata.LogCodec;
 import io.sampo.cluster.control.metadata.MemoryStore;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.TestPeer;
-import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -90,7 +90,7 @@ class MembershipServiceTest {
   }
 
   private void log(RaftLogOperation operation) {
-    apply(LogCodec.write(operation));
+    apply(RaftLogEntryCodec.write(operation));
   }
 
   /** Starts the first peer and announces it, so that it can admit others. */
@@ -130,8 +130,8 @@ class MembershipServiceTest {
         });
   }
 
-  private MetadataGateway gateway() {
-    return new MetadataGateway(
+  private MetadataCommandClient gateway() {
+    return new MetadataCommandClient(
         group,
         (request, _) -> {
           var catalog = metadata.catalog().state();
@@ -143,13 +143,13 @@ class MembershipServiceTest {
           return CompletableFuture.completedFuture(
               new Response(change.outcome(), metadata.catalog().state().index()));
         },
-        PeerProtocolCheck.alone(),
+        ProtocolVersionCheck.alone(),
         metadata.catalog(),
         new PeerId(1),
         InstantSource.system(),
         System::nanoTime,
         () -> new UUID(8, ++tokens),
-        SystemScheduler.INSTANCE);
+        SystemClockScheduler.INSTANCE);
   }
 
   private void execute(CatalogCommand command) {
@@ -192,7 +192,7 @@ class MembershipServiceTest {
     assertThatThrownBy(
             () -> join(COMER, there.uri(), null, 1, List.of(here.address()), Duration.ofSeconds(1)))
         .isInstanceOf(JoinFailedException.class)
-        .hasMessageEndingWith("this peer is only just entering the book of peers itself");
+        .hasMessageEndingWith("this peer is still joining the cluster");
     assertThat(metadata.state().peers().known()).isEmpty();
 
     announceFirst();

@@ -10,8 +10,8 @@ import io.sampo.cluster.control.consensus.RaftMemberStatus.Condition;
 import io.sampo.cluster.control.membership.ClusterStatus.ConsensusThread;
 import io.sampo.cluster.control.membership.MembershipMessages.ReplicaReport;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;
-import io.sampo.shard.model.ReplicaHistory;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.VersionVectorSummary;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.Distance;
@@ -109,7 +109,7 @@ class PeerStatusServiceTest {
     var rewrites = new Optimizations(1, 6, Duration.ZERO, null);
     var stats =
         new ShardStats(0, rewrites, List.of(sealed, appendable), new Usage(0, 0, 0, 0, 0, 0, 99));
-    var history = new ReplicaHistory(3, new UUID(1, 2));
+    var history = new VersionVectorSummary(3, new UUID(1, 2));
     var info = new ShardInfo(CollectionInfo.Status.YELLOW, null, 8, 0, 2, Map.of(), 0);
 
     assertThat(

@@ -36,7 +36,7 @@ class StandaloneClusterApiTest {
   private boolean applies = true;
   private final StandaloneClusterApi cluster =
       new StandaloneClusterApi(
-          new CollectionClusterReporter(
+          new CollectionClusterInfoProvider(
               catalog(), new ReplicaRegistry(), SELF, Runnable::run, Runnable::run),
           loaded.minimalCompletionStage(),
           () -> applies);
@@ -83,7 +83,7 @@ class StandaloneClusterApiTest {
 
     var broken =
         new StandaloneClusterApi(
-            new CollectionClusterReporter(
+            new CollectionClusterInfoProvider(
                 catalog(), new ReplicaRegistry(), SELF, Runnable::run, Runnable::run),
             CompletableFuture.failedStage(new IllegalStateException("damaged")),
             () -> applies);

@@ -10,10 +10,10 @@ import io.sampo.cluster.control.consensus.RaftMemberStatus;
 import io.sampo.cluster.control.consensus.RaftMemberStatus.Condition;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.control.metadata.LogCodec;
 import io.sampo.cluster.control.metadata.MemoryStore;
 import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.TestPeer;
@@ -106,7 +106,7 @@ final class StatusTestPeer implements AutoCloseable {
   }
 
   private void apply(RaftLogOperation operation) {
-    state.apply(++index, LogCodec.write(operation));
+    state.apply(++index, RaftLogEntryCodec.write(operation));
   }
 
   ReadinessCheck.Dependencies readiness(boolean joined) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.membership.TransferProgress.Records;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.transfer.files.FileProgress;
+import io.sampo.transfer.files.FileTransferProgress;
 import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;
 import java.util.Optional;
@@ -54,7 +54,7 @@ class TransferProgressTest {
 
   private static String files(long bytes, long of, int failures) {
     var why = failures == 0 ? Optional.<String>empty() : Optional.of("the link is broken");
-    var come = new FileProgress(bytes, of, failures, why);
+    var come = new FileTransferProgress(bytes, of, failures, why);
     return TransferProgress.ofFiles(ReplicaState.RECOVERY, TOOK, Optional.of(come)).comment();
   }
 

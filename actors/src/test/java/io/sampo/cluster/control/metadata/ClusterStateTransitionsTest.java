@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClusterStateTransitionsTest {
-  private static final RaftLogResult DONE = new RaftLogResult.Done();
+  private static final RaftApplyResult DONE = new RaftApplyResult.Done();
 
   /** A state in which the first caller has acquired the journal and appended two changes. */
   private final ClusterState taken =
@@ -32,14 +32,14 @@ class ClusterStateTransitionsTest {
   void anAcquireReturnsTheNextEpochAndTheSequenceNumber() {
     var step = ClusterStateTransitions.apply(taken, new Acquire(null, id(2)));
 
-    assertThat(step.response()).isEqualTo(new RaftLogResult.Acquired(2, 2));
+    assertThat(step.response()).isEqualTo(new RaftApplyResult.Acquired(2, 2));
     assertThat(step.state().journal().holder()).isEqualTo(id(2));
   }
 
   @Test
   void aRestartGoesOnWithTheEpochItHolds() {
     assertThat(ClusterStateTransitions.apply(taken, new Acquire(1L, id(1))).response())
-        .isEqualTo(new RaftLogResult.Acquired(2, 2));
+        .isEqualTo(new RaftApplyResult.Acquired(2, 2));
   }
 
   @Test
@@ -48,7 +48,7 @@ class ClusterStateTransitionsTest {
 
     var step = ClusterStateTransitions.apply(replaced, new Acquire(1L, id(1)));
 
-    assertThat(step.response()).isEqualTo(new RaftLogResult.Fenced(2));
+    assertThat(step.response()).isEqualTo(new RaftApplyResult.Fenced(2));
     assertThat(step.state()).isSameAs(replaced);
   }
 
@@ -57,7 +57,7 @@ class ClusterStateTransitionsTest {
     var pending = after(taken, new Acquire(1L, id(1)));
 
     assertThat(ClusterStateTransitions.apply(pending, new Acquire(1L, id(1))).response())
-        .isEqualTo(new RaftLogResult.Acquired(3, 2));
+        .isEqualTo(new RaftApplyResult.Acquired(3, 2));
   }
 
   @Test
@@ -67,7 +67,7 @@ class ClusterStateTransitionsTest {
     var step =
         ClusterStateTransitions.apply(replaced, new Append(1, id(11), 2, List.of(keySet(3))));
 
-    assertThat(step.response()).isEqualTo(new RaftLogResult.Fenced(2));
+    assertThat(step.response()).isEqualTo(new RaftApplyResult.Fenced(2));
     assertThat(step.state()).isSameAs(replaced);
   }
 
@@ -76,7 +76,7 @@ class ClusterStateTransitionsTest {
     assertThat(
             ClusterStateTransitions.apply(taken, new Append(2, id(11), 2, List.of(keySet(3))))
                 .response())
-        .isEqualTo(new RaftLogResult.Fenced(1));
+        .isEqualTo(new RaftApplyResult.Fenced(1));
   }
 
   @Test
@@ -85,7 +85,7 @@ class ClusterStateTransitionsTest {
       var step =
           ClusterStateTransitions.apply(taken, new Append(1, id(12), previous, List.of(keySet(3))));
 
-      assertThat(step.response()).isEqualTo(new RaftLogResult.Conflict(2));
+      assertThat(step.response()).isEqualTo(new RaftApplyResult.Conflict(2));
       assertThat(step.state()).isSameAs(taken);
     }
   }
@@ -107,7 +107,7 @@ class ClusterStateTransitionsTest {
     assertThat(
             ClusterStateTransitions.apply(further, new Append(1, id(11), 0, List.of(keySet(1))))
                 .response())
-        .isEqualTo(new RaftLogResult.Conflict(3));
+        .isEqualTo(new RaftApplyResult.Conflict(3));
   }
 
   @Test
@@ -166,7 +166,7 @@ class ClusterStateTransitionsTest {
 
     var late = ClusterStateTransitions.apply(state, new Announce(peer(5, 1)));
 
-    assertThat(late.response()).isEqualTo(new RaftLogResult.Conflict(1));
+    assertThat(late.response()).isEqualTo(new RaftApplyResult.Conflict(1));
     assertThat(late.state()).isSameAs(state);
     assertThat(state.peers().uriOf(member(5, 1))).isEmpty();
     assertThat(state.peers().uriOf(member(5, 2))).contains("http://p5");
@@ -189,17 +189,17 @@ class ClusterStateTransitionsTest {
   @Test
   void onlyTheNextFormationIsFormed() {
     assertThat(
-            ClusterStateTransitions.apply(taken, new Form(new ControlClusterGeneration(2, 5)))
+            ClusterStateTransitions.apply(taken, new Form(new PekkoClusterGeneration(2, 5)))
                 .response())
-        .isEqualTo(new RaftLogResult.Conflict(0));
+        .isEqualTo(new RaftApplyResult.Conflict(0));
 
-    var first = ClusterStateTransitions.apply(taken, new Form(new ControlClusterGeneration(1, 5)));
+    var first = ClusterStateTransitions.apply(taken, new Form(new PekkoClusterGeneration(1, 5)));
     assertThat(first.response()).isEqualTo(DONE);
-    assertThat(first.state().formation()).isEqualTo(new ControlClusterGeneration(1, 5));
+    assertThat(first.state().formation()).isEqualTo(new PekkoClusterGeneration(1, 5));
 
     var rival =
-        ClusterStateTransitions.apply(first.state(), new Form(new ControlClusterGeneration(1, 6)));
-    assertThat(rival.response()).isEqualTo(new RaftLogResult.Conflict(1));
+        ClusterStateTransitions.apply(first.state(), new Form(new PekkoClusterGeneration(1, 6)));
+    assertThat(rival.response()).isEqualTo(new RaftApplyResult.Conflict(1));
     assertThat(rival.state()).isSameAs(first.state());
   }
 

@@ -26,7 +26,8 @@ class CommittedMetadataTest {
             .change(MetadataFixtures.id(1));
     state.apply(
         1,
-        LogCodec.write(new RaftLogOperation.Append(0, MetadataFixtures.id(2), 0, List.of(change))));
+        RaftLogEntryCodec.write(
+            new RaftLogOperation.Append(0, MetadataFixtures.id(2), 0, List.of(change))));
   }
 
   @Test

@@ -113,7 +113,7 @@ class JournalFencingSimTest {
   /** A log operation in flight, with its sender and request number. */
   private record Request(Writer from, long number, RaftLogOperation operation) {}
 
-  private record Reply(Request request, RaftLogResult response) {}
+  private record Reply(Request request, RaftApplyResult response) {}
 
   /** A model of a coordinator and its journal plugin, reduced to their log operations. */
   private static final class Writer {
@@ -247,7 +247,7 @@ class JournalFencingSimTest {
 
     private void arrive(Request request) {
       var before = state.journal();
-      RaftLogResult response;
+      RaftApplyResult response;
       try {
         var step = machine.apply(state, request.operation());
         state = step.state();
@@ -257,7 +257,7 @@ class JournalFencingSimTest {
         return;
       }
       switch (request.operation()) {
-        case Acquire _ when response instanceof RaftLogResult.Acquired -> latest = request.from();
+        case Acquire _ when response instanceof RaftApplyResult.Acquired -> latest = request.from();
         case Acquire _ -> check(request.from() != latest, "shut out by itself: " + request);
         case Append append -> {
           if (state.journal().sequence() != before.sequence()) {
@@ -284,13 +284,13 @@ class JournalFencingSimTest {
       }
       writer.waiting = null;
       switch (reply.response()) {
-        case RaftLogResult.Acquired(var epoch, var sequence) -> {
+        case RaftApplyResult.Acquired(var epoch, var sequence) -> {
           writer.held = epoch;
           writer.sequence = sequence;
           writer.writer = id(++numbers);
           writer.recovered = true;
         }
-        case RaftLogResult.Done() -> {
+        case RaftApplyResult.Done() -> {
           var append = (Append) reply.request().operation();
           int place = Math.toIntExact(append.previous());
           for (var change : append.changes()) {
@@ -302,7 +302,7 @@ class JournalFencingSimTest {
           }
           writer.sequence = append.previous() + append.changes().size();
         }
-        case RaftLogResult.Fenced _, RaftLogResult.Conflict _ -> restart(writer);
+        case RaftApplyResult.Fenced _, RaftApplyResult.Conflict _ -> restart(writer);
       }
     }
 

@@ -35,7 +35,7 @@ class MetadataStateMachineTest {
   private long index;
 
   private Object apply(RaftLogOperation operation) {
-    return state.apply(++index, LogCodec.write(operation));
+    return state.apply(++index, RaftLogEntryCodec.write(operation));
   }
 
   private CatalogChange decided(CatalogCommand command) {
@@ -46,7 +46,7 @@ class MetadataStateMachineTest {
   private void append(CatalogChange change) {
     var head = metadata.state().journal();
     var response = apply(new Append(head.epoch(), id(9), head.sequence(), List.of(change)));
-    assertThat(response).isEqualTo(new RaftLogResult.Done());
+    assertThat(response).isEqualTo(new RaftApplyResult.Done());
   }
 
   /** Applies a mix of operations that populates each part of the state. */
@@ -54,7 +54,7 @@ class MetadataStateMachineTest {
     apply(new Acquire(null, id(1)));
     apply(new Announce(peer(5, 0)));
     apply(new Announce(peer(6, 3)));
-    apply(new Form(new ControlClusterGeneration(1, member(5, 0).value())));
+    apply(new Form(new PekkoClusterGeneration(1, member(5, 0).value())));
     append(decided(MetadataFixtures.collection("c", MetadataFixtures.userMetadata())));
     append(decided(MetadataFixtures.collection("ä/😀", null)));
     append(decided(new ChangeAliases(List.of(new AliasAction.Create("c", "a")))));
@@ -139,8 +139,8 @@ class MetadataStateMachineTest {
     var entries = store.size();
 
     for (long again = 1; again <= index; again++) {
-      var response = state.apply(again, LogCodec.write(new Acquire(null, id(2))));
-      assertThat(response).isInstanceOf(RaftLogResult.class);
+      var response = state.apply(again, RaftLogEntryCodec.write(new Acquire(null, id(2))));
+      assertThat(response).isInstanceOf(RaftApplyResult.class);
     }
 
     assertThat(metadata.state()).isSameAs(before);
@@ -183,7 +183,8 @@ class MetadataStateMachineTest {
     var otherStore = new MemoryStore();
     var otherMetadata = new ClusterStateHolder(ClusterState.EMPTY);
     var other = new MetadataStateMachine(otherStore, otherMetadata);
-    other.apply(1, LogCodec.write(new Announce(peer(9, 0)))); // the snapshot install removes this
+    other.apply(
+        1, RaftLogEntryCodec.write(new Announce(peer(9, 0)))); // the snapshot install removes this
     other.install(index, chunks);
 
     assertThat(otherMetadata.state()).isEqualTo(metadata.state());
@@ -224,7 +225,7 @@ class MetadataStateMachineTest {
     fill();
     var book = PeerRegistry.NONE.with(peer(5, 0)).with(peer(7, 1));
 
-    new MetadataStore(store).admit(new JoinAdmission(member(7, 1).value(), book));
+    new MetadataStore(store).admit(new JoiningPeerInitialState(member(7, 1).value(), book));
 
     assertThat(new MetadataStore(store).load())
         .isEqualTo(new MetadataStore.Stored(0, ClusterState.EMPTY));
@@ -235,7 +236,7 @@ class MetadataStateMachineTest {
   void aReturningPeerPublishesNothingOfItsEarlierLifeEvenAfterARestart() {
     var book = PeerRegistry.NONE.with(peer(5, 0)).with(peer(6, 1));
     var joinerStore = new MemoryStore();
-    new MetadataStore(joinerStore).admit(new JoinAdmission(member(6, 1).value(), book));
+    new MetadataStore(joinerStore).admit(new JoiningPeerInitialState(member(6, 1).value(), book));
     var joiner = new ClusterStateHolder(ClusterState.EMPTY);
     List<Supplier<RaftLogOperation>> history =
         List.of(
@@ -248,12 +249,13 @@ class MetadataStateMachineTest {
     for (var entry : history) {
       var operation = entry.get();
       apply(operation);
-      new MetadataStateMachine(joinerStore, joiner).apply(index, LogCodec.write(operation));
+      new MetadataStateMachine(joinerStore, joiner)
+          .apply(index, RaftLogEntryCodec.write(operation));
       assertThat(joiner.state()).isEqualTo(ClusterState.of(book));
     }
     var admission = new Announce(peer(6, 1));
     apply(admission);
-    new MetadataStateMachine(joinerStore, joiner).apply(index, LogCodec.write(admission));
+    new MetadataStateMachine(joinerStore, joiner).apply(index, RaftLogEntryCodec.write(admission));
 
     assertThat(joiner.state()).isEqualTo(metadata.state());
     assertThat(joiner.catalog().state().collections()).containsOnlyKeys("c");

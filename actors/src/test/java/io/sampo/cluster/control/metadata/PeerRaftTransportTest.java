@@ -42,7 +42,7 @@ class PeerRaftTransportTest {
     new MetadataStateMachine(new MemoryStore(), metadata)
         .apply(
             1,
-            LogCodec.write(
+            RaftLogEntryCodec.write(
                 new Announce(
                     new PeerRegistry.Peer(OTHER.value(), there.uri(), "1.19.0", new UUID(1, 1)))));
   }
@@ -106,7 +106,7 @@ class PeerRaftTransportTest {
     assertThat(transport.isReachable(OTHER)).isFalse();
     assertThat(transport.failures())
         .containsExactly(
-            Map.entry(there.uri(), new RaftSendFailures(2, "no heartbeat for 1500 ms", NOW)));
+            Map.entry(there.uri(), new RaftSendFailureStats(2, "no heartbeat for 1500 ms", NOW)));
 
     hear();
     transport.send(OTHER, new byte[1]);

@@ -8,13 +8,20 @@ class RecordedLogTest {
   @Test
   void entriesOfTheLogAreAsReleased() {
     new GoldenFile<>(
-            "log-operation", RaftLogOperation.class, LogCodec::write, LogCodec::readOperation)
+            "log-operation",
+            RaftLogOperation.class,
+            RaftLogEntryCodec::write,
+            RaftLogEntryCodec::readOperation)
         .check();
   }
 
   @Test
   void answersOfTheLogAreAsReleased() {
-    new GoldenFile<>("log-answer", RaftLogResult.class, LogCodec::write, LogCodec::readResponse)
+    new GoldenFile<>(
+            "log-answer",
+            RaftApplyResult.class,
+            RaftLogEntryCodec::write,
+            RaftLogEntryCodec::readResponse)
         .check();
   }
 
@@ -23,8 +30,8 @@ class RecordedLogTest {
     new GoldenFile<>(
             "stored-collection",
             CollectionEntry.class,
-            entry -> LogCodec.bytes(entry, CollectionEntry.class),
-            bytes -> LogCodec.read(bytes, CollectionEntry.class))
+            entry -> RaftLogEntryCodec.bytes(entry, CollectionEntry.class),
+            bytes -> RaftLogEntryCodec.read(bytes, CollectionEntry.class))
         .check();
   }
 }

@@ -2,7 +2,7 @@ package io.sampo.cluster.control.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.storage.filter.RingHash;
+import io.sampo.storage.filter.PointIdShardingHash;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
 import java.util.List;
@@ -59,10 +59,10 @@ class HashRingTest {
       var after = ring(shards + 1);
       var giver = new ShardId(0);
       for (var taker : List.of(giver, new ShardId(shards))) {
-        var moving = RingHash.both(before.owns(giver), after.owns(taker));
+        var moving = PointIdShardingHash.both(before.owns(giver), after.owns(taker));
         for (long number = 0; number < 5_000; number++) {
           var id = PointId.num(number);
-          assertThat(RingHash.isIn(RingHash.of(id), moving))
+          assertThat(PointIdShardingHash.isIn(PointIdShardingHash.of(id), moving))
               .isEqualTo(before.owner(id).equals(giver) && after.owner(id).equals(taker));
         }
       }

@@ -27,7 +27,7 @@ class JwtAuthenticatorTest {
   private static final AuthResult EXPIRED = new AuthResult.Rejected("ExpiredSignature");
 
   /** Looks up points in {@code users}, the only collection that exists. */
-  private static final ValueExistsLookup USERS =
+  private static final JwtValueExistsClaimValidator USERS =
       (collection, filter) ->
           collection.equals("users")
               ? CompletableFuture.completedFuture(

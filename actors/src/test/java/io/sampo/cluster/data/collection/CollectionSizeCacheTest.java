@@ -3,7 +3,7 @@ package io.sampo.cluster.data.collection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.data.strict.DataSize;
+import io.sampo.cluster.data.strict.PointCountAndBytes;
 import io.sampo.cluster.data.strict.StrictMode;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
@@ -20,13 +20,13 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class CollectionSizeCacheTest {
-  private static final DataSize ONE = new DataSize(1, 0, 0);
+  private static final PointCountAndBytes ONE = new PointCountAndBytes(1, 0, 0);
 
   private final CollectionEntry entry =
       new CollectionEntry(
           "c", new UUID(0, 1), config(), Map.of(), new TreeMap<>(), List.of(), List.of(), 0);
   private final StrictMode mode = StrictMode.of(entry.config(), Map.of()).orElseThrow();
-  private DataSize held = DataSize.NONE;
+  private PointCountAndBytes held = PointCountAndBytes.NONE;
   private int requests;
   private final CollectionSizeCache sizes =
       new CollectionSizeCache(
@@ -50,7 +50,7 @@ class CollectionSizeCacheTest {
         null);
   }
 
-  private boolean admitted(DataSize growth) {
+  private boolean admitted(PointCountAndBytes growth) {
     return !sizes.admit(entry, mode, growth).toCompletableFuture().isCompletedExceptionally();
   }
 
@@ -60,16 +60,16 @@ class CollectionSizeCacheTest {
       assertThat(admitted(ONE)).isTrue();
     }
     assertThat(requests).isEqualTo(1);
-    held = new DataSize(10, 0, 0);
+    held = new PointCountAndBytes(10, 0, 0);
     assertThat(admitted(ONE)).isFalse();
     assertThat(requests).isEqualTo(2);
   }
 
   @Test
   void aStaleSizeNeverRejectsAWrite() {
-    held = new DataSize(10, 0, 0);
+    held = new PointCountAndBytes(10, 0, 0);
     assertThat(admitted(ONE)).isFalse();
-    held = new DataSize(3, 0, 0);
+    held = new PointCountAndBytes(3, 0, 0);
     assertThat(admitted(ONE)).isTrue();
   }
 
@@ -83,10 +83,10 @@ class CollectionSizeCacheTest {
 
   @Test
   void writesThroughOtherPeersAreEventuallyCounted() {
-    assertThat(admitted(DataSize.NONE)).isTrue();
-    held = new DataSize(10, 0, 0);
+    assertThat(admitted(PointCountAndBytes.NONE)).isTrue();
+    held = new PointCountAndBytes(10, 0, 0);
     int admitted = 0;
-    while (admitted(DataSize.NONE)) {
+    while (admitted(PointCountAndBytes.NONE)) {
       admitted++;
     }
     assertThat(admitted).isEqualTo(CollectionSizeCache.MAX_WRITES_PER_ESTIMATE);

@@ -147,14 +147,15 @@ class StrictModeTest {
   @ParameterizedTest
   @CsvSource({"0, 0, ''", "9, 1572863, ''", "10, 0, Max points count limit of 10 reached!"})
   void aCollectionIsFullWhenALimitIsReached(long points, long vectorBytes, String why) {
-    var rejection = mode(HnswConfig.DEFAULTS, Map.of()).full(new DataSize(points, vectorBytes, 0));
+    var rejection =
+        mode(HnswConfig.DEFAULTS, Map.of()).full(new PointCountAndBytes(points, vectorBytes, 0));
     assertThat(rejection.map(each -> each.text()).orElse("")).endsWith(why);
     assertThat(rejection.isPresent()).isEqualTo(!why.isEmpty());
   }
 
   @Test
   void sizesAreToldInMegabytes() {
-    var rejection = mode(HnswConfig.DEFAULTS, Map.of()).full(new DataSize(0, 3 << 19, 0));
+    var rejection = mode(HnswConfig.DEFAULTS, Map.of()).full(new PointCountAndBytes(0, 3 << 19, 0));
     assertThat(rejection.orElseThrow().text())
         .isEqualTo("Bad request: Max vector storage size limit of 1.5MB reached!");
   }

@@ -8,15 +8,15 @@ import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.control.metadata.LogCodec;
 import io.sampo.cluster.control.metadata.MemoryStore;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.operations.balance.BalanceReport.Planned;
 import io.sampo.cluster.operations.balance.core.BalanceStep;
-import io.sampo.cluster.operations.balance.core.Voters;
+import io.sampo.cluster.operations.balance.core.RaftVoterLiveness;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -68,7 +68,7 @@ class BalancerTest {
   private final Map<Integer, Long> searched = new HashMap<>();
 
   private void log(RaftLogOperation operation) {
-    state.apply(++index, LogCodec.write(operation));
+    state.apply(++index, RaftLogEntryCodec.write(operation));
   }
 
   @BeforeEach
@@ -113,7 +113,7 @@ class BalancerTest {
             false,
             metadata,
             here::contains,
-            () -> new Voters(members(), here),
+            () -> new RaftVoterLiveness(members(), here),
             () -> false,
             this::execute,
             () -> CompletableFuture.completedStage(uses()),

@@ -84,9 +84,9 @@ class ClusterEventLogTest {
 
   @Test
   void reportsEachChangeOfThePeersOnce() {
-    var healthy = new PeerObservation(BOTH, BOTH, Optional.of(ONE));
-    var split = new PeerObservation(BOTH, List.of(ONE), Optional.empty());
-    var alone = new PeerObservation(List.of(ONE), List.of(ONE), Optional.of(ONE));
+    var healthy = new PeerLivenessSnapshot(BOTH, BOTH, Optional.of(ONE));
+    var split = new PeerLivenessSnapshot(BOTH, List.of(ONE), Optional.empty());
+    var alone = new PeerLivenessSnapshot(List.of(ONE), List.of(ONE), Optional.of(ONE));
     List.of(healthy, split, split, healthy, alone, healthy).forEach(log::observe);
     assertThat(changes())
         .extracting(ClusterEvent.Change::kind)

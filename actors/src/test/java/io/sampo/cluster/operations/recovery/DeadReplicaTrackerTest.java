@@ -20,9 +20,9 @@ class DeadReplicaTrackerTest {
     dead.follow(Set.of(ONE));
     pass(Duration.ofMillis(300));
     dead.follow(Set.of(ONE, OTHER));
-    assertThat(dead.wasSeenBefore(ONE, Duration.ofMillis(301))).isFalse();
-    assertThat(dead.wasSeenBefore(ONE, Duration.ofMillis(299))).isTrue();
-    assertThat(dead.wasSeenBefore(OTHER, Duration.ZERO)).isFalse();
+    assertThat(dead.hasHeartbeatSinceDead(ONE, Duration.ofMillis(301))).isFalse();
+    assertThat(dead.hasHeartbeatSinceDead(ONE, Duration.ofMillis(299))).isTrue();
+    assertThat(dead.hasHeartbeatSinceDead(OTHER, Duration.ZERO)).isFalse();
   }
 
   @Test
@@ -30,10 +30,10 @@ class DeadReplicaTrackerTest {
     dead.follow(Set.of(ONE));
     pass(Duration.ofSeconds(9));
     dead.follow(Set.of());
-    assertThat(dead.wasSeenBefore(ONE, Duration.ZERO)).isFalse();
+    assertThat(dead.hasHeartbeatSinceDead(ONE, Duration.ZERO)).isFalse();
     dead.follow(Set.of(ONE));
     pass(Duration.ofMillis(1));
-    assertThat(dead.wasSeenBefore(ONE, Duration.ofSeconds(1))).isFalse();
+    assertThat(dead.hasHeartbeatSinceDead(ONE, Duration.ofSeconds(1))).isFalse();
   }
 
   private void pass(Duration time) {

@@ -13,7 +13,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand.FinishTransfer;
 import io.sampo.cluster.control.catalog.CatalogCommand.OpenTransfer;
 import io.sampo.cluster.control.catalog.CatalogCommand.RecoverReplica;
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.cluster.control.catalog.TransferPolicy;
+import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -41,14 +41,18 @@ class RecoverySchedulerTest {
   private final RecoveryScheduler recoveries =
       new RecoveryScheduler(
           new RecoveryScheduler.Dependencies(
-              () -> TransferPolicy.DEFAULT, this::silence, this::propose, () -> nanos));
+              () -> ShardTransferSettings.DEFAULT, this::silence, this::propose, () -> nanos));
 
   private CatalogState state =
       with(List.of(Map.of(1L, ACTIVE, 2L, DEAD), Map.of(1L, ACTIVE, 2L, DEAD)), List.of());
 
   private static RecoverReplica recover(int shard) {
     return new RecoverReplica(
-        COLLECTION_ID, new ShardId(shard), new PeerId(1), new PeerId(2), TransferPolicy.DEFAULT);
+        COLLECTION_ID,
+        new ShardId(shard),
+        new PeerId(1),
+        new PeerId(2),
+        ShardTransferSettings.DEFAULT);
   }
 
   private Optional<Duration> silence(PeerId peer) {

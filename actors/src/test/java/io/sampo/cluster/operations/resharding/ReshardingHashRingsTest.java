@@ -10,7 +10,7 @@ import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.placement.HashRing;
-import io.sampo.storage.filter.RingHash;
+import io.sampo.storage.filter.PointIdShardingHash;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
@@ -107,7 +107,7 @@ class ReshardingHashRingsTest {
                 ? PointId.num(random.nextLong())
                 : new PointId.Uuid(random.nextLong(), random.nextLong());
         for (var shard : shards(number)) {
-          assertThat(RingHash.isIn(RingHash.of(point), ring.owns(shard)))
+          assertThat(PointIdShardingHash.isIn(PointIdShardingHash.of(point), ring.owns(shard)))
               .isEqualTo(ring.owner(point).equals(shard));
         }
       }

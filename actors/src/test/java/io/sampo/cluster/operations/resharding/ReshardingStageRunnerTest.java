@@ -41,7 +41,7 @@ class ReshardingStageRunnerTest {
       CatalogFixtures.with(List.of(Map.of(1L, ACTIVE, 2L, ACTIVE), Map.of(2L, ACTIVE)), List.of());
 
   /** A fake resharding port that records calls to peers and commits every command. */
-  private final class Peers implements ReshardingPort {
+  private final class Peers implements ReshardingClusterClient {
     private final List<String> asked = new ArrayList<>();
     private final Set<PeerId> away = new HashSet<>();
 
@@ -216,8 +216,8 @@ class ReshardingStageRunnerTest {
     assertThat(peers.asked)
         .as("what the complete ones have is passed on")
         .contains("2 gives from 0");
-    assertThat(StageFailureAction.of(ReshardingStage.WRITE_HASH_RING_COMMITTED, 1000))
-        .isEqualTo(new StageFailureAction.Retry(Duration.ofMillis(500)));
+    assertThat(ReshardingFailureAction.of(ReshardingStage.WRITE_HASH_RING_COMMITTED, 1000))
+        .isEqualTo(new ReshardingFailureAction.Retry(Duration.ofMillis(500)));
     assertThat(CatalogFixtures.entry(state).resharding()).isNotNull();
     become(DEAD, PARTIAL);
     become(PARTIAL, ACTIVE);
@@ -242,21 +242,23 @@ class ReshardingStageRunnerTest {
 
   @Test
   void failuresAreAnsweredByTheStage() {
-    assertThat(StageFailureAction.of(ReshardingStage.MIGRATING_POINTS, 1))
-        .isEqualTo(new StageFailureAction.Retry(Duration.ofMillis(250)));
-    assertThat(StageFailureAction.of(ReshardingStage.MIGRATING_POINTS, 20))
-        .isEqualTo(new StageFailureAction.Retry(Duration.ofSeconds(10)));
-    assertThat(StageFailureAction.of(ReshardingStage.HANDING_OVER, 1))
-        .isEqualTo(new StageFailureAction.ResumeMigration());
+    assertThat(ReshardingFailureAction.of(ReshardingStage.MIGRATING_POINTS, 1))
+        .isEqualTo(new ReshardingFailureAction.Retry(Duration.ofMillis(250)));
+    assertThat(ReshardingFailureAction.of(ReshardingStage.MIGRATING_POINTS, 20))
+        .isEqualTo(new ReshardingFailureAction.Retry(Duration.ofSeconds(10)));
+    assertThat(ReshardingFailureAction.of(ReshardingStage.HANDING_OVER, 1))
+        .isEqualTo(new ReshardingFailureAction.ResumeMigration());
     for (var stage : List.of(ReshardingStage.MIGRATING_POINTS, ReshardingStage.HANDING_OVER)) {
-      assertThat(StageFailureAction.of(stage, 40)).isEqualTo(new StageFailureAction.Abort());
+      assertThat(ReshardingFailureAction.of(stage, 40))
+          .isEqualTo(new ReshardingFailureAction.Abort());
     }
     for (var stage :
         List.of(
             ReshardingStage.READ_HASH_RING_COMMITTED,
             ReshardingStage.WRITE_HASH_RING_COMMITTED,
             ReshardingStage.ABORTING)) {
-      assertThat(StageFailureAction.of(stage, 1000)).isInstanceOf(StageFailureAction.Retry.class);
+      assertThat(ReshardingFailureAction.of(stage, 1000))
+          .isInstanceOf(ReshardingFailureAction.Retry.class);
     }
   }
 

@@ -2,7 +2,7 @@ package io.sampo.cluster.operations.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.storage.io.FileNames;
+import io.sampo.storage.io.PortableFileNames;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.io.IOException;
@@ -25,7 +25,7 @@ class SnapshotFoldersTest {
 
   @Test
   void snapshotsOfEarlierBuildsStayListedBesideNewOnes() throws IOException {
-    var earlier = FileNames.resolve(root, "B\u00fc/B\u00fc-1.snapshot");
+    var earlier = PortableFileNames.resolve(root, "B\u00fc/B\u00fc-1.snapshot");
     Files.createDirectories(earlier.resolveSibling(""));
     Files.writeString(earlier, "old");
     var store = FolderSnapshotStore.open(root);
@@ -34,7 +34,7 @@ class SnapshotFoldersTest {
 
     assertThat(listed("B\u00fc"))
         .containsExactly("B\u00fc/B\u00fc-1.snapshot", "B\u00fc/B\u00fc-2.snapshot");
-    assertThat(root.resolve(FileNames.portable("B\u00fc"))).isNotEmptyDirectory();
+    assertThat(root.resolve(PortableFileNames.portable("B\u00fc"))).isNotEmptyDirectory();
     store.remove("B\u00fc/B\u00fc-1.snapshot");
     assertThat(earlier).doesNotExist();
   }
@@ -45,7 +45,7 @@ class SnapshotFoldersTest {
 
     var location = URI.create(root.toUri() + "B%C3%BC/one.snapshot");
 
-    assertThat(SnapshotLocation.file(location, root)).hasSize(1);
+    assertThat(SnapshotRecoveryUrlResolver.file(location, root)).hasSize(1);
   }
 
   @Test
@@ -62,9 +62,9 @@ class SnapshotFoldersTest {
     for (int length : new int[] {170, 180, 190, 196, 197, 200, 201, 255}) {
       var collection = "x".repeat(length);
       for (var scope :
-          List.<SnapshotScope>of(
-              new SnapshotScope.OfCollection(collection),
-              new SnapshotScope.OfShard(collection, new ShardId(1000)))) {
+          List.<ShardCollectionOrNodeRef>of(
+              new ShardCollectionOrNodeRef.OfCollection(collection),
+              new ShardCollectionOrNodeRef.OfShard(collection, new ShardId(1000)))) {
         var name = names.name(scope, LocalDateTime.of(2026, 1, 1, 0, 0));
         var checksum = SnapshotNames.folder(scope) + "/" + name + ".checksum";
 

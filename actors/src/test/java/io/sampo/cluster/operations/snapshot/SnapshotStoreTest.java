@@ -92,10 +92,13 @@ class SnapshotStoreTest {
     store.write("c/a", bytes("ours"));
     assertThat(store.list("c")).extracting(StoredFile::name).containsExactly("c/a");
     assertThat(content(store("bucket"), "eu/one/c/a")).isEqualTo(bytes("ours"));
-    assertThat(SnapshotLocation.inBucket(URI.create("s3://backups/eu/one/c/a"), settings))
+    assertThat(
+            SnapshotRecoveryUrlResolver.inBucket(URI.create("s3://backups/eu/one/c/a"), settings))
         .isEqualTo("c/a");
     assertThatThrownBy(
-            () -> SnapshotLocation.inBucket(URI.create("s3://backups/eu/two/c/a"), settings))
+            () ->
+                SnapshotRecoveryUrlResolver.inBucket(
+                    URI.create("s3://backups/eu/two/c/a"), settings))
         .hasMessageContaining("s3://backups/eu/one/");
   }
 

@@ -33,8 +33,8 @@ class CollectionTelemetryCollectorTest {
               new TransferEntry(7, 0, 5, 9, true, TransferMethod.WAL_DELTA)));
 
   private final Catalog catalog = new Catalog(STATE);
-  private final RemoteCallRecorder calls =
-      new RemoteCallRecorder(InstantSource.system(), System::nanoTime);
+  private final RemoteCallMetricsRecorder calls =
+      new RemoteCallMetricsRecorder(InstantSource.system(), System::nanoTime);
   private final CollectionTelemetryCollector telemetry =
       new CollectionTelemetryCollector(
           new CollectionTelemetryCollector.Dependencies(
@@ -43,7 +43,7 @@ class CollectionTelemetryCollectorTest {
               new ReplicaRegistry(),
               calls,
               new CollectionLoadTimes(System::nanoTime),
-              new SnapshotCounts(),
+              new SnapshotOperationCounters(),
               Runnable::run));
 
   @Test

@@ -3,13 +3,13 @@ package io.sampo.http.json.request;
 import io.sampo.cluster.control.catalog.ReshardingRules;
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
-import io.sampo.cluster.data.collection.api.ReshardingChange;
-import io.sampo.cluster.data.collection.api.ReshardingChange.Step;
+import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
+import io.sampo.cluster.data.collection.api.ReshardingControlRequest.Step;
+import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
-import io.sampo.http.json.ValidationPath;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
@@ -26,22 +26,25 @@ import java.util.stream.Collectors;
 
 /** Reads cluster operations on shards and shard keys. */
 public final class ClusterOperationReader {
-  /** Resharding operations without parameters, in the order in which Qdrant matches them. */
-  private static final Map<String, ReshardingChange> STEPS = steps();
+  /** The resharding operations that take no parameters, by JSON key, in Qdrant's parsing order. */
+  private static final Map<String, ReshardingControlRequest> STEPS = steps();
 
   private ClusterOperationReader() {}
 
-  private static Map<String, ReshardingChange> steps() {
-    var steps = new LinkedHashMap<String, ReshardingChange>();
-    steps.put("commit_read_hash_ring", new ReshardingChange.Await(Step.READ_RING_COMMITTED, null));
+  private static Map<String, ReshardingControlRequest> steps() {
+    var steps = new LinkedHashMap<String, ReshardingControlRequest>();
     steps.put(
-        "commit_write_hash_ring", new ReshardingChange.Await(Step.WRITE_RING_COMMITTED, null));
-    steps.put("finish_resharding", new ReshardingChange.Await(Step.FINISHED, null));
-    steps.put("abort_resharding", new ReshardingChange.Abort());
+        "commit_read_hash_ring",
+        new ReshardingControlRequest.Await(Step.READ_RING_COMMITTED, null));
+    steps.put(
+        "commit_write_hash_ring",
+        new ReshardingControlRequest.Await(Step.WRITE_RING_COMMITTED, null));
+    steps.put("finish_resharding", new ReshardingControlRequest.Await(Step.FINISHED, null));
+    steps.put("abort_resharding", new ReshardingControlRequest.Abort());
     return steps;
   }
 
-  private static ReshardingChange resharding(Json json, ValidationPath at) {
+  private static ReshardingControlRequest resharding(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "StartResharding");
     var shards = fields.optional("shard_number", JsonValueConverters::u32);
     if (shards != null && (shards < 1 || shards > ReshardingRules.MAX_SHARDS)) {
@@ -51,7 +54,7 @@ public final class ClusterOperationReader {
         shards == null
             ? fields.required("direction", ClusterOperationReader::isUp)
             : fields.optional("direction", ClusterOperationReader::isUp);
-    return new ReshardingChange.Start(
+    return new ReshardingControlRequest.Start(
         up,
         shards,
         fields.optional("uuid", ClusterOperationReader::uuid),
@@ -77,16 +80,16 @@ public final class ClusterOperationReader {
     }
   }
 
-  private static ReshardingChange migrated(Json json) {
+  private static ReshardingControlRequest migrated(Json json) {
     var fields = JsonObjectAccessor.of(json, "FinishMigratingPoints");
     fields.optional("peer_id", ClusterOperationReader::peer);
     var shard = fields.optional("shard_id", JsonValueConverters::u32);
-    return new ReshardingChange.Await(
+    return new ReshardingControlRequest.Await(
         Step.POINTS_MIGRATED, shard == null ? null : new ShardId(shard));
   }
 
   /** Reads the body of {@code POST /collections/{c}/cluster}. */
-  public static ClusterOperationRequest operation(Json json, ValidationPath at) {
+  public static ClusterOperationRequest operation(Json json, FieldValidationContext at) {
     return JsonValueConverters.variant(
         JsonValueConverters.noVariantOf("ClusterOperations"),
         json,
@@ -153,7 +156,7 @@ public final class ClusterOperationReader {
   }
 
   private static ClusterOperationRequest transfer(
-      JsonObjectAccessor all, String name, boolean keepsSource, ValidationPath at) {
+      JsonObjectAccessor all, String name, boolean keepsSource, FieldValidationContext at) {
     var change =
         all.required(
             name,
@@ -167,21 +170,21 @@ public final class ClusterOperationReader {
     var to = change.way().toShard();
     return to != null && change.method() == TransferMethod.RESHARDING_STREAM_RECORDS
         ? new ClusterOperationRequest.Reshard(
-            new ReshardingChange.MigratePoints(change.way().shard(), to))
+            new ReshardingControlRequest.MigratePoints(change.way().shard(), to))
         : new ClusterOperationRequest.Change(change);
   }
 
   private static ClusterOperationRequest change(
       JsonObjectAccessor all,
       String name,
-      ValidationPath at,
-      BiFunction<JsonObjectAccessor, ValidationPath, ReplicaChangeRequest> reader) {
+      FieldValidationContext at,
+      BiFunction<JsonObjectAccessor, FieldValidationContext, ReplicaChangeRequest> reader) {
     return new ClusterOperationRequest.Change(
         all.required(
             name, json -> reader.apply(JsonObjectAccessor.of(json, name), at.member(name))));
   }
 
-  private static ReplicaChangeRequest copy(JsonObjectAccessor fields, ValidationPath at) {
+  private static ReplicaChangeRequest copy(JsonObjectAccessor fields, FieldValidationContext at) {
     var copy =
         new ReplicaChangeRequest.CopyPoints(
             fields.required("from_shard_key", ClusterOperationReader::key),
@@ -199,7 +202,7 @@ public final class ClusterOperationReader {
   }
 
   private static ReplicaChangeRequest.TransferRoute route(
-      JsonObjectAccessor fields, ValidationPath at) {
+      JsonObjectAccessor fields, FieldValidationContext at) {
     var to = fields.optional("to_shard_id", JsonValueConverters::u32);
     var route =
         new ReplicaChangeRequest.TransferRoute(
@@ -215,8 +218,7 @@ public final class ClusterOperationReader {
     return JsonValueConverters.enumValue(json, TransferMethod.class);
   }
 
-  /** Reads a request to create a shard key. */
-  public static NewShardKey newKey(Json json, ValidationPath at) {
+  public static NewShardKey newKey(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "CreateShardingKey");
     return new NewShardKey(
         fields.required("shard_key", ClusterOperationReader::key),
@@ -228,7 +230,7 @@ public final class ClusterOperationReader {
   }
 
   /** Reads a request to delete a shard key. */
-  public static ShardKey dropped(Json json, ValidationPath at) {
+  public static ShardKey dropped(Json json, FieldValidationContext at) {
     return JsonObjectAccessor.of(json, "DropShardingKey")
         .required("shard_key", ClusterOperationReader::key);
   }

@@ -2,12 +2,11 @@ package io.sampo.http.json.request;
 
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
-import io.sampo.cluster.data.collection.api.ReshardingChange;
+import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
 import io.sampo.storage.model.ShardKey;
 
 /** A cluster operation that a client requests on the shards of a collection. */
 public sealed interface ClusterOperationRequest {
-  /** Creates a shard key. */
   record CreateKey(NewShardKey key) implements ClusterOperationRequest {}
 
   /** Deletes a shard key and its points. */
@@ -17,5 +16,5 @@ public sealed interface ClusterOperationRequest {
   record Change(ReplicaChangeRequest change) implements ClusterOperationRequest {}
 
   /** Starts, advances or aborts a resharding. */
-  record Reshard(ReshardingChange change) implements ClusterOperationRequest {}
+  record Reshard(ReshardingControlRequest change) implements ClusterOperationRequest {}
 }

@@ -1,10 +1,10 @@
 package io.sampo.http.json.request;
 
+import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonEnumNames;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
-import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.Expression.Function;
 import io.sampo.storage.model.Expression.Kind;
@@ -14,7 +14,7 @@ import java.util.List;
 final class ExpressionReader {
   private ExpressionReader() {}
 
-  static Expression read(Json json, ValidationPath at) {
+  static Expression read(Json json, FieldValidationContext at) {
     return switch (json) {
       case Json.Int _, Json.UnsignedInt _, Json.Real _ ->
           new Expression.Constant(JsonValueConverters.f32(json));
@@ -24,7 +24,7 @@ final class ExpressionReader {
     };
   }
 
-  private static Expression keyed(JsonObjectAccessor fields, Json json, ValidationPath at) {
+  private static Expression keyed(JsonObjectAccessor fields, Json json, FieldValidationContext at) {
     for (var function : Function.values()) {
       var name = JsonEnumNames.of(function);
       if (fields.has(name)) {
@@ -67,11 +67,12 @@ final class ExpressionReader {
     return new Expression.Test(FilterReader.condition(json, at));
   }
 
-  private static List<Expression> terms(JsonObjectAccessor fields, String name, ValidationPath at) {
+  private static List<Expression> terms(
+      JsonObjectAccessor fields, String name, FieldValidationContext at) {
     return fields.required(name, list -> JsonValueConverters.list(list, term -> read(term, at)));
   }
 
-  private static Expression div(Json json, ValidationPath at) {
+  private static Expression div(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "DivParams");
     return new Expression.Div(
         fields.required("left", term -> read(term, at)),
@@ -79,7 +80,7 @@ final class ExpressionReader {
         fields.optional("by_zero_default", JsonValueConverters::f32));
   }
 
-  private static Expression pow(Json json, ValidationPath at) {
+  private static Expression pow(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "PowParams");
     return new Expression.Pow(
         fields.required("base", term -> read(term, at)),
@@ -93,7 +94,7 @@ final class ExpressionReader {
         fields.required("to", PayloadPathParser::path));
   }
 
-  private static Expression decay(Kind kind, Json json, ValidationPath at) {
+  private static Expression decay(Kind kind, Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "DecayParams");
     return new Expression.Decay(
         kind,

@@ -1,11 +1,11 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.cluster.data.collection.api.RequestValidationLimits;
+import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
-import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.DatetimeRange;
 import io.sampo.storage.model.Condition.Match;
@@ -25,7 +25,7 @@ final class FieldConditionReader {
 
   private FieldConditionReader() {}
 
-  static Condition read(JsonObjectAccessor fields, ValidationPath at) {
+  static Condition read(JsonObjectAccessor fields, FieldValidationContext at) {
     var key = fields.required("key", PayloadPathParser::path);
     var range = fields.optional("range", FieldConditionReader::range);
     var condition =
@@ -41,7 +41,7 @@ final class FieldConditionReader {
             fields.optional("is_empty", JsonValueConverters::bool),
             fields.optional("is_null", JsonValueConverters::bool));
     if (isBare(condition)) {
-      at.member("__all__").reportCustom(RequestLimits.NO_FIELD_CONDITION);
+      at.member("__all__").reportCustom(RequestValidationLimits.NO_FIELD_CONDITION);
     }
     return condition;
   }

@@ -1,11 +1,11 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.cluster.data.collection.api.RequestValidationLimits;
+import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
-import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
@@ -28,7 +28,7 @@ public final class FieldSchemaReader {
 
   private FieldSchemaReader() {}
 
-  public static NewIndex read(Json json, ValidationPath at) {
+  public static NewIndex read(Json json, FieldValidationContext at) {
     var fields =
         JsonObjectAccessor.of(json, "CreateFieldIndex").alias("field_schema", "field_type");
     return new NewIndex(
@@ -42,7 +42,7 @@ public final class FieldSchemaReader {
                     value -> schema(value, at.member("field_schema")))));
   }
 
-  private static FieldSchema schema(Json json, ValidationPath at) {
+  private static FieldSchema schema(Json json, FieldValidationContext at) {
     if (json instanceof Json.Text) {
       return FieldSchema.of(JsonValueConverters.enumValue(json, FieldType.class));
     }
@@ -63,7 +63,7 @@ public final class FieldSchemaReader {
     var lookup = optional(integer, fields, "lookup", JsonValueConverters::bool);
     var range = optional(integer, fields, "range", JsonValueConverters::bool);
     if (Objects.equals(lookup, false) && Objects.equals(range, false)) {
-      at.member("lookup").reportCustom(RequestLimits.NO_LOOKUP_OR_RANGE);
+      at.member("lookup").reportCustom(RequestValidationLimits.NO_LOOKUP_OR_RANGE);
     }
     return new FieldSchema(
         type,

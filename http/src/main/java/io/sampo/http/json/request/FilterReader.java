@@ -1,11 +1,11 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.cluster.data.collection.api.RequestValidationLimits;
+import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
-import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
@@ -13,7 +13,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads filters and their conditions. */
 public final class FilterReader {
   private static final String NO_CONDITION =
       "Expected some form of condition, which can be a field condition (like {\"key\": ...,"
@@ -23,7 +22,7 @@ public final class FilterReader {
   private FilterReader() {}
 
   /** Reads a filter. Unlike in other objects, unknown fields are an error. */
-  public static Filter filter(Json json, ValidationPath at) {
+  public static Filter filter(Json json, FieldValidationContext at) {
     var fields =
         JsonObjectAccessor.of(json, "Filter").only("should", "min_should", "must", "must_not");
     return new Filter(
@@ -34,7 +33,7 @@ public final class FilterReader {
   }
 
   private static @Nullable List<Condition> conditions(
-      JsonObjectAccessor fields, String name, ValidationPath at) {
+      JsonObjectAccessor fields, String name, FieldValidationContext at) {
     var place = at.member(name);
     return fields.optional(
         name,
@@ -42,7 +41,7 @@ public final class FilterReader {
             JsonValueConverters.oneOrMore(list, (json, i) -> condition(json, place.element(i))));
   }
 
-  private static Filter.MinShould minShould(Json json, ValidationPath at) {
+  private static Filter.MinShould minShould(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "MinShould");
     var place = at.member("conditions");
     List<Condition> conditions =
@@ -52,7 +51,7 @@ public final class FilterReader {
                 JsonValueConverters.list(
                     list, (element, i) -> condition(element, place.element(i))));
     long minCount = fields.required("min_count", JsonValueConverters::count);
-    at.check(minCount, "min_count", RequestLimits.MIN_SHOULD_COUNT);
+    at.check(minCount, "min_count", RequestValidationLimits.MIN_SHOULD_COUNT);
     return new Filter.MinShould(conditions, minCount);
   }
 
@@ -60,7 +59,7 @@ public final class FilterReader {
    * Reads a condition. The condition types are tried in order, and the first type whose identifying
    * field (such as "key" or "is_empty") is present is used.
    */
-  static Condition condition(Json json, ValidationPath at) {
+  static Condition condition(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "Condition");
     if (fields.has("key")) {
       return FieldConditionReader.read(fields, at);
@@ -98,7 +97,7 @@ public final class FilterReader {
     return JsonObjectAccessor.of(json, "PayloadField").required("key", PayloadPathParser::path);
   }
 
-  private static Condition slice(Json json, ValidationPath at) {
+  private static Condition slice(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "Slice");
     long total = fields.required("total", JsonValueConverters::count);
     long index = fields.required("index", JsonValueConverters::count);
@@ -106,12 +105,12 @@ public final class FilterReader {
       throw new JsonFormatException("invalid value: integer `0`, expected a nonzero u64");
     }
     if (Long.compareUnsigned(index, total) >= 0) {
-      at.member("__all__").reportCustom(RequestLimits.SLICE_OUT_OF_RANGE);
+      at.member("__all__").reportCustom(RequestValidationLimits.SLICE_OUT_OF_RANGE);
     }
     return new Condition.Slice(total, index);
   }
 
-  private static Condition nested(Json json, ValidationPath at) {
+  private static Condition nested(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "Nested");
     return new Condition.Nested(
         fields.required("key", PayloadPathParser::path),

@@ -1,6 +1,6 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.cluster.data.collection.api.RequestValidationLimits;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonObjectAccessor;
@@ -58,10 +58,10 @@ final class GeoReader {
     var points =
         JsonObjectAccessor.of(json, "GeoLineString")
             .required("points", list -> JsonValueConverters.list(list, GeoReader::point));
-    if (points.size() < RequestLimits.MIN_RING_POINTS) {
+    if (points.size() < RequestValidationLimits.MIN_RING_POINTS) {
       throw new JsonFormatException(
           "Validation failed: polygon invalid, the size must be at least %d, got %d"
-              .formatted(RequestLimits.MIN_RING_POINTS, points.size()));
+              .formatted(RequestValidationLimits.MIN_RING_POINTS, points.size()));
     }
     if (!points.getFirst().equals(points.getLast())) {
       throw new JsonFormatException(

@@ -9,7 +9,6 @@ import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.ShardKeySelector;
 import java.util.List;
 
-/** Reads point ids and shard keys. */
 final class IdReader {
   private IdReader() {}
 

@@ -1,11 +1,11 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.cluster.data.collection.api.RequestValidationLimits;
 import io.sampo.cluster.data.collection.api.ValidationRule;
+import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
-import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Query;
 import io.sampo.storage.model.Query.Strategy;
@@ -23,20 +23,18 @@ import java.util.Objects;
 public final class LegacySearchReader {
   private LegacySearchReader() {}
 
-  /** Reads a nearest-neighbor search; validation errors go to {@code at}. */
-  public static QueryRequest search(Json json, ValidationPath at) {
+  public static QueryRequest search(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "SearchRequest");
     var place = at.member("search_request");
     var vector = fields.required("vector", given -> namedVector(given, place.member("vector")));
     return request(fields, place, new Query.Nearest(vector.input, null), vector.name);
   }
 
-  public static List<QueryRequest> searchBatch(Json json, ValidationPath at) {
+  public static List<QueryRequest> searchBatch(Json json, FieldValidationContext at) {
     return QueryReader.searches(json, at, LegacySearchReader::search);
   }
 
-  /** Reads a recommendation request; validation errors go to {@code at}. */
-  public static QueryRequest recommend(Json json, ValidationPath at) {
+  public static QueryRequest recommend(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "RecommendRequest");
     var place = at.member("recommend_request");
     var query = recommendation(fields, place, at);
@@ -49,24 +47,25 @@ public final class LegacySearchReader {
    * @param place receives validation errors of the examples
    * @param at receives the error for a missing positive example
    */
-  static Query recommendation(JsonObjectAccessor fields, ValidationPath place, ValidationPath at) {
-    var positive = QueryVariantReader.inputs(fields, "positive", place);
-    var negative = QueryVariantReader.inputs(fields, "negative", place);
+  static Query recommendation(
+      JsonObjectAccessor fields, FieldValidationContext place, FieldValidationContext at) {
+    var positive = QueryClauseReader.inputs(fields, "positive", place);
+    var negative = QueryClauseReader.inputs(fields, "negative", place);
     var given =
         fields.optional("strategy", word -> JsonValueConverters.enumValue(word, Strategy.class));
     var strategy = Objects.requireNonNullElse(given, Strategy.AVERAGE_VECTOR);
     if (positive.isEmpty() && (strategy == Strategy.AVERAGE_VECTOR || negative.isEmpty())) {
-      at.reject(new Rejection.BadRequest(RequestLimits.NO_POSITIVE_EXAMPLE));
+      at.reject(new Rejection.BadRequest(RequestValidationLimits.NO_POSITIVE_EXAMPLE));
     }
     return new Query.Recommend(positive, negative, strategy);
   }
 
-  public static List<QueryRequest> recommendBatch(Json json, ValidationPath at) {
+  public static List<QueryRequest> recommendBatch(Json json, FieldValidationContext at) {
     return QueryReader.searches(json, at, LegacySearchReader::recommend);
   }
 
   /** Reads a discovery request: a target, context pairs, or both. */
-  public static QueryRequest discover(Json json, ValidationPath at) {
+  public static QueryRequest discover(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "DiscoverRequest");
     var place = at.member("discover_request");
     var target =
@@ -74,21 +73,21 @@ public final class LegacySearchReader {
     var pairs =
         Objects.requireNonNullElse(
             fields.optional(
-                "context", list -> QueryVariantReader.context(list, place.member("context"))),
+                "context", list -> QueryClauseReader.context(list, place.member("context"))),
             List.<Query.ContextPair>of());
     if (target == null && pairs.isEmpty()) {
-      at.reject(new Rejection.BadRequest(RequestLimits.NO_TARGET_OR_CONTEXT));
+      at.reject(new Rejection.BadRequest(RequestValidationLimits.NO_TARGET_OR_CONTEXT));
     }
     var query = target == null ? new Query.Context(pairs) : new Query.Discover(target, pairs);
     return request(fields, place, query, QueryReader.using(fields));
   }
 
-  public static List<QueryRequest> discoverBatch(Json json, ValidationPath at) {
+  public static List<QueryRequest> discoverBatch(Json json, FieldValidationContext at) {
     return QueryReader.searches(json, at, LegacySearchReader::discover);
   }
 
   private static QueryRequest request(
-      JsonObjectAccessor fields, ValidationPath at, Query query, String using) {
+      JsonObjectAccessor fields, FieldValidationContext at, Query query, String using) {
     int limit = fields.alias("limit", "top").required("limit", JsonValueConverters::smallCount);
     at.check(limit, "limit", ValidationRule.atLeast(1));
     return request(fields, at, query, using, limit, QueryReader.offset(fields));
@@ -96,7 +95,7 @@ public final class LegacySearchReader {
 
   static QueryRequest request(
       JsonObjectAccessor fields,
-      ValidationPath at,
+      FieldValidationContext at,
       Query query,
       String using,
       int limit,
@@ -116,13 +115,13 @@ public final class LegacySearchReader {
         QueryReader.shardKey(fields));
   }
 
-  static NamedVector vector(JsonObjectAccessor fields, ValidationPath at) {
+  static NamedVector vector(JsonObjectAccessor fields, FieldValidationContext at) {
     return fields.required("vector", given -> namedVector(given, at.member("vector")));
   }
 
   record NamedVector(String name, VectorInput input) {}
 
-  private static NamedVector namedVector(Json json, ValidationPath at) {
+  private static NamedVector namedVector(Json json, FieldValidationContext at) {
     return JsonValueConverters.variant(
         JsonValueConverters.noVariantOf("NamedVectorStruct"),
         json,
@@ -137,7 +136,7 @@ public final class LegacySearchReader {
         });
   }
 
-  private static VectorInput vector(Json json, ValidationPath at) {
+  private static VectorInput vector(Json json, FieldValidationContext at) {
     return new VectorInput.Raw(
         json instanceof Json.Arr ? VectorReader.array(json, at) : VectorReader.sparse(json, at));
   }

@@ -5,7 +5,6 @@ import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonValueConverters;
 import io.sampo.storage.model.JsonPath;
 
-/** Reads payload paths. */
 final class PayloadPathParser {
   private PayloadPathParser() {}
 

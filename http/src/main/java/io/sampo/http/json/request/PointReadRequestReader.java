@@ -1,10 +1,10 @@
 package io.sampo.http.json.request;
 
 import io.sampo.cluster.data.collection.api.ValidationRule;
+import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
-import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.ReadRequest;
 import io.sampo.storage.model.ShardId;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class PointReadRequestReader {
   private PointReadRequestReader() {}
 
-  public static ReadRequest.Retrieve retrieve(Json json, ValidationPath at) {
+  public static ReadRequest.Retrieve retrieve(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "PointRequest");
     return new ReadRequest.Retrieve(
         fields.required("ids", IdReader::list),
@@ -23,7 +23,7 @@ public final class PointReadRequestReader {
         QueryReader.shardKey(fields));
   }
 
-  public static ReadRequest.Scroll scroll(Json json, ValidationPath at) {
+  public static ReadRequest.Scroll scroll(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "ScrollRequest");
     var place = at.member("scroll_request");
     return new ReadRequest.Scroll(
@@ -36,7 +36,7 @@ public final class PointReadRequestReader {
         QueryReader.shardKey(fields));
   }
 
-  public static ReadRequest.Count count(Json json, ValidationPath at) {
+  public static ReadRequest.Count count(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "CountRequest");
     return new ReadRequest.Count(
         QueryReader.filter(fields, at.member("count_request")),
@@ -44,7 +44,10 @@ public final class PointReadRequestReader {
         QueryReader.shardKey(fields));
   }
 
-  /** Reads {@code hash_ring_filter}, which selects one shard's points; {@code null} if absent. */
+  /**
+   * Reads {@code hash_ring_filter}: the shard whose hash range limits the read; {@code null} if
+   * absent.
+   */
   public static @Nullable ShardId hashRingFilter(Json json) {
     return JsonObjectAccessor.of(json, "WithFilter")
         .optional(

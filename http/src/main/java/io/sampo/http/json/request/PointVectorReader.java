@@ -1,10 +1,10 @@
 package io.sampo.http.json.request;
 
+import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.JsonFormatException;
-import io.sampo.http.json.JsonHeapCost;
+import io.sampo.http.json.JsonHeapSizeEstimates;
 import io.sampo.http.json.JsonReader;
 import io.sampo.http.json.JsonValueConverters;
-import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.VectorsConfig;
@@ -30,7 +30,7 @@ public final class PointVectorReader {
 
   /** Parses the {@code vector} field of one point. Returns empty if it is invalid. */
   public static Optional<Map<String, VectorValue>> parse(byte[] json) {
-    var at = ValidationPath.root();
+    var at = FieldValidationContext.root();
     try {
       var vectors = new PointVectorReader(JsonReader.of(json)).vectors(at);
       return at.violations().isEmpty() ? Optional.of(vectors) : Optional.empty();
@@ -40,7 +40,7 @@ public final class PointVectorReader {
   }
 
   /** Reads the vectors of one point: either one unnamed vector or a map of named ones. */
-  Map<String, VectorValue> vectors(ValidationPath at) {
+  Map<String, VectorValue> vectors(FieldValidationContext at) {
     return switch (in.peek()) {
       case ARRAY -> Map.of(VectorsConfig.UNNAMED, array(at));
       case OBJECT -> named(at);
@@ -49,7 +49,7 @@ public final class PointVectorReader {
     };
   }
 
-  private Map<String, VectorValue> named(ValidationPath at) {
+  private Map<String, VectorValue> named(FieldValidationContext at) {
     var start = in.mark();
     var each = at.member("?");
     try {
@@ -63,21 +63,21 @@ public final class PointVectorReader {
       in.reset(start);
       var members = in.value();
       if (JsonValueConverters.object(members).containsKey("model")) {
-        return Map.of(VectorsConfig.UNNAMED, InferenceReader.point(members, at));
+        return Map.of(VectorsConfig.UNNAMED, InferenceInputReader.point(members, at));
       }
       throw e;
     }
   }
 
   /** Reads a dense, sparse or multi-vector, or an inference object. */
-  VectorValue vector(ValidationPath at) {
+  VectorValue vector(FieldValidationContext at) {
     return switch (in.peek()) {
       case ARRAY -> array(at);
       case OBJECT ->
           in.convert(
               value ->
                   JsonValueConverters.object(value).containsKey("model")
-                      ? InferenceReader.point(value, at)
+                      ? InferenceInputReader.point(value, at)
                       : VectorReader.sparse(value, at));
       case STRING, NUMBER, BOOLEAN, NULL ->
           throw new JsonFormatException(JsonValueConverters.noVariantOf("Vector"));
@@ -85,7 +85,7 @@ public final class PointVectorReader {
   }
 
   /** Reads a dense vector or a multivector; validation errors go to {@code at}. */
-  VectorValue array(ValidationPath at) {
+  VectorValue array(FieldValidationContext at) {
     in.beginArray();
     if (!in.nextElement()) {
       at.member("vector").report("dense vector must not be empty");
@@ -101,11 +101,11 @@ public final class PointVectorReader {
     do {
       rows.add(row());
     } while (in.nextElement());
-    return VectorValidation.multi(rows, rows.size() == 2 && integers, at);
+    return SparseAndMultivectorValidator.multi(rows, rows.size() == 2 && integers, at);
   }
 
   private float[] row() {
-    in.charge(JsonHeapCost.LITERAL);
+    in.charge(JsonHeapSizeEstimates.LITERAL);
     in.beginArray();
     return in.nextElement() ? in.floats(expectedLength) : new float[0];
   }

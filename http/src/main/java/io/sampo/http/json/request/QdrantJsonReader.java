@@ -1,11 +1,11 @@
 package io.sampo.http.json.request;
 
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
+import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
-import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.qdrant.QdrantJson;
 import io.sampo.storage.schema.CollectionConfig;
@@ -45,13 +45,13 @@ public final class QdrantJsonReader implements QdrantJson {
    * Reads a stored collection configuration with the parser for create requests. The two formats
    * have the same fields, except that a create request has the fields of "params" at the top level.
    */
-  private static CollectionConfig collection(Json json, ValidationPath at) {
+  private static CollectionConfig collection(Json json, FieldValidationContext at) {
     var members = new LinkedHashMap<>(JsonValueConverters.object(json));
     members.putAll(
         JsonObjectAccessor.of(json, "CollectionConfig")
             .required("params", JsonValueConverters::object));
     var request = new Json.Obj(members);
-    var given = CollectionReader.create(request, at);
+    var given = CollectionRequestReader.create(request, at);
     var fields = JsonObjectAccessor.of(request, "CollectionParams");
     var defaults = CollectionDefaults.BUILT_IN;
     return new CollectionConfig(
@@ -77,8 +77,8 @@ public final class QdrantJsonReader implements QdrantJson {
         RescoringStrategy.stored(given.rescoring()));
   }
 
-  private static <T> T read(Object value, BiFunction<Json, ValidationPath, T> reader) {
-    var at = ValidationPath.root();
+  private static <T> T read(Object value, BiFunction<Json, FieldValidationContext, T> reader) {
+    var at = FieldValidationContext.root();
     try {
       var result = reader.apply(json(value), at);
       if (!at.violations().isEmpty()) {

@@ -1,12 +1,12 @@
 package io.sampo.http.json.request;
 
 import io.sampo.cluster.data.collection.api.QueryBatchRequest;
-import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.cluster.data.collection.api.RequestValidationLimits;
 import io.sampo.cluster.data.collection.api.ValidationRule;
+import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
-import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.OrderValue;
@@ -29,13 +29,11 @@ public final class QueryReader {
 
   private QueryReader() {}
 
-  /** Reads one query request; validation errors go to {@code at}. */
-  public static QueryRequest query(Json json, ValidationPath at) {
+  public static QueryRequest query(Json json, FieldValidationContext at) {
     return request(JsonObjectAccessor.of(json, "QueryRequest"), at.member("internal"));
   }
 
-  /** Reads a batch of query requests; validation errors go to {@code at}. */
-  public static QueryBatchRequest batch(Json json, ValidationPath at) {
+  public static QueryBatchRequest batch(Json json, FieldValidationContext at) {
     var queries = searches(json, at, QueryReader::query);
     var onError =
         JsonObjectAccessor.of(json, "Batch")
@@ -50,10 +48,10 @@ public final class QueryReader {
   /** Parses one request of a batch, and reports validation errors to {@code at}. */
   @FunctionalInterface
   interface Search<T> {
-    T read(Json json, ValidationPath at);
+    T read(Json json, FieldValidationContext at);
   }
 
-  static <T> List<T> searches(Json json, ValidationPath at, Search<T> search) {
+  static <T> List<T> searches(Json json, FieldValidationContext at, Search<T> search) {
     var place = at.member("searches");
     return JsonObjectAccessor.of(json, "Batch")
         .required(
@@ -63,10 +61,10 @@ public final class QueryReader {
                     list, (element, i) -> search.read(element, place.element(i))));
   }
 
-  static QueryRequest request(JsonObjectAccessor fields, ValidationPath at) {
+  static QueryRequest request(JsonObjectAccessor fields, FieldValidationContext at) {
     return new QueryRequest(
         prefetches(fields, at),
-        fields.optional("query", query -> QueryVariantReader.read(query, at.member("query"))),
+        fields.optional("query", query -> QueryClauseReader.read(query, at.member("query"))),
         using(fields),
         filter(fields, at),
         params(fields, at),
@@ -80,7 +78,7 @@ public final class QueryReader {
         Boolean.TRUE.equals(fields.optional("with_prefetch_scores", JsonValueConverters::bool)));
   }
 
-  private static List<Prefetch> prefetches(JsonObjectAccessor fields, ValidationPath at) {
+  private static List<Prefetch> prefetches(JsonObjectAccessor fields, FieldValidationContext at) {
     var place = at.member("prefetch");
     List<Prefetch> prefetches =
         fields.optional(
@@ -90,11 +88,11 @@ public final class QueryReader {
     return Objects.requireNonNullElse(prefetches, List.of());
   }
 
-  private static Prefetch prefetch(Json json, ValidationPath at) {
+  private static Prefetch prefetch(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "Prefetch");
     return new Prefetch(
         prefetches(fields, at),
-        fields.optional("query", query -> QueryVariantReader.read(query, at.member("query"))),
+        fields.optional("query", query -> QueryClauseReader.read(query, at.member("query"))),
         using(fields),
         filter(fields, at),
         params(fields, at),
@@ -108,10 +106,10 @@ public final class QueryReader {
         fields.optional("using", JsonValueConverters::text), VectorsConfig.UNNAMED);
   }
 
-  static int limit(JsonObjectAccessor fields, ValidationPath at) {
+  static int limit(JsonObjectAccessor fields, FieldValidationContext at) {
     var limit =
         fields.optional("limit", JsonValueConverters::smallCount, at, ValidationRule.atLeast(1));
-    return Objects.requireNonNullElse(limit, RequestLimits.DEFAULT_LIMIT);
+    return Objects.requireNonNullElse(limit, RequestValidationLimits.DEFAULT_LIMIT);
   }
 
   static int offset(JsonObjectAccessor fields) {
@@ -119,7 +117,7 @@ public final class QueryReader {
         fields.optional("offset", JsonValueConverters::smallCount), 0);
   }
 
-  static @Nullable Filter filter(JsonObjectAccessor fields, ValidationPath at) {
+  static @Nullable Filter filter(JsonObjectAccessor fields, FieldValidationContext at) {
     return fields.optional("filter", filter -> FilterReader.filter(filter, at.member("filter")));
   }
 
@@ -135,12 +133,12 @@ public final class QueryReader {
         shardKey(fields));
   }
 
-  static SearchParams params(JsonObjectAccessor fields, ValidationPath at) {
+  static SearchParams params(JsonObjectAccessor fields, FieldValidationContext at) {
     var params = fields.optional("params", given -> params(given, at.member("params")));
     return Objects.requireNonNullElse(params, SearchParams.DEFAULT);
   }
 
-  private static SearchParams params(Json json, ValidationPath at) {
+  private static SearchParams params(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "SearchParams");
     var params =
         new SearchParams(
@@ -153,28 +151,30 @@ public final class QueryReader {
             fields.optional(
                 "max_sparse_dims", JsonValueConverters::count, at, ValidationRule.atLeast(1L)));
     if (params.exact() && params.maxSparseDims() != null) {
-      at.member("max_sparse_dims").report(RequestLimits.NOT_WITH_EXACT);
+      at.member("max_sparse_dims").report(RequestValidationLimits.NOT_WITH_EXACT);
     }
     return params;
   }
 
-  private static SearchParams.Quantization quantization(Json json, ValidationPath at) {
+  private static SearchParams.Quantization quantization(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "QuantizationSearchParams");
     return new SearchParams.Quantization(
         fields.or("ignore", JsonValueConverters::bool, false),
         fields.optional("rescore", JsonValueConverters::bool),
-        fields.optional("oversampling", JsonValueConverters::f64, at, RequestLimits.OVERSAMPLING));
+        fields.optional(
+            "oversampling", JsonValueConverters::f64, at, RequestValidationLimits.OVERSAMPLING));
   }
 
-  private static SearchParams.Acorn acorn(Json json, ValidationPath at) {
+  private static SearchParams.Acorn acorn(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "AcornSearchParams");
     return new SearchParams.Acorn(
         fields.or("enable", JsonValueConverters::bool, false),
-        fields.optional("max_selectivity", JsonValueConverters::f64, at, RequestLimits.FRACTION));
+        fields.optional(
+            "max_selectivity", JsonValueConverters::f64, at, RequestValidationLimits.FRACTION));
   }
 
   /** Reads the filter that selects the IDF corpus; {@code "global"} selects all points. */
-  private static Filter idf(Json json, ValidationPath at) {
+  private static Filter idf(Json json, FieldValidationContext at) {
     return JsonValueConverters.variant(
         JsonValueConverters.noVariantOf("IdfParams"),
         json,

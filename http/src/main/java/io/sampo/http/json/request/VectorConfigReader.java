@@ -1,11 +1,11 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.cluster.data.collection.api.RequestValidationLimits;
+import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
-import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.HnswConfig;
@@ -28,7 +28,7 @@ final class VectorConfigReader {
   private VectorConfigReader() {}
 
   /** Reads the configuration of one unnamed vector, or a map of named ones. */
-  static VectorsConfig vectors(Json json, ValidationPath at) {
+  static VectorsConfig vectors(Json json, FieldValidationContext at) {
     return JsonValueConverters.variant(
         JsonValueConverters.noVariantOf("VectorsConfig"),
         json,
@@ -44,10 +44,10 @@ final class VectorConfigReader {
     return members.containsKey("size") && !(members.get("size") instanceof Json.Obj);
   }
 
-  private static VectorParams params(Json json, ValidationPath at) {
+  private static VectorParams params(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "VectorParams");
     int size = fields.required("size", VectorConfigReader::size);
-    at.check(Integer.toUnsignedLong(size), "size", RequestLimits.VECTOR_SIZE);
+    at.check(Integer.toUnsignedLong(size), "size", RequestValidationLimits.VECTOR_SIZE);
     return new VectorParams(
         size,
         fields.required(
@@ -57,7 +57,8 @@ final class VectorConfigReader {
             .alias("quantization_config", "quantization")
             .optional(
                 "quantization_config",
-                config -> QuantizationReader.config(config, at.member("quantization_config"))),
+                config ->
+                    QuantizationConfigReader.config(config, at.member("quantization_config"))),
         fields.optional("on_disk", JsonValueConverters::bool),
         denseMemory(fields, at),
         fields.optional("datatype", type -> JsonValueConverters.enumValue(type, Datatype.class)),
@@ -78,9 +79,9 @@ final class VectorConfigReader {
         .required("comparator", word -> JsonValueConverters.enumValue(word, Comparator.class));
   }
 
-  static @Nullable Memory denseMemory(JsonObjectAccessor fields, ValidationPath at) {
+  static @Nullable Memory denseMemory(JsonObjectAccessor fields, FieldValidationContext at) {
     return fields.optional(
-        "memory", VectorConfigReader::memory, at, RequestLimits.DENSE_VECTOR_MEMORY);
+        "memory", VectorConfigReader::memory, at, RequestValidationLimits.DENSE_VECTOR_MEMORY);
   }
 
   static Memory memory(Json json) {
@@ -88,18 +89,19 @@ final class VectorConfigReader {
   }
 
   /** Reads HNSW settings. Absent fields stay unset. */
-  static HnswConfig hnsw(Json json, ValidationPath at) {
+  static HnswConfig hnsw(Json json, FieldValidationContext at) {
     var fields =
         JsonObjectAccessor.of(json, "HnswConfig")
             .alias("full_scan_threshold", "full_scan_threshold_kb");
     return new HnswConfig(
         fields.optional("m", JsonValueConverters::count),
-        fields.optional("ef_construct", JsonValueConverters::count, at, RequestLimits.EF_CONSTRUCT),
+        fields.optional(
+            "ef_construct", JsonValueConverters::count, at, RequestValidationLimits.EF_CONSTRUCT),
         fields.optional(
             "full_scan_threshold",
             JsonValueConverters::count,
             at,
-            RequestLimits.FULL_SCAN_THRESHOLD_KB),
+            RequestValidationLimits.FULL_SCAN_THRESHOLD_KB),
         fields.optional("max_indexing_threads", JsonValueConverters::count),
         fields.optional("on_disk", JsonValueConverters::bool),
         fields.optional("payload_m", JsonValueConverters::count),
@@ -113,15 +115,14 @@ final class VectorConfigReader {
             word -> JsonValueConverters.enumValue(word, HnswConfig.Effort.class)));
   }
 
-  /** Reads the configuration of sparse vectors by name; validation errors go to {@code at}. */
-  static Map<String, SparseVectorParams> sparse(Json json, ValidationPath at) {
+  static Map<String, SparseVectorParams> sparse(Json json, FieldValidationContext at) {
     var sparse = new LinkedHashMap<String, SparseVectorParams>();
     JsonValueConverters.map(json, params -> sparseParams(params, at.element(sparse.size())))
         .forEach(sparse::put);
     return sparse;
   }
 
-  private static SparseVectorParams sparseParams(Json json, ValidationPath at) {
+  private static SparseVectorParams sparseParams(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "SparseVectorParams");
     return new SparseVectorParams(
         fields.optional("index", index -> sparseIndex(index, at.member("index"))),
@@ -129,7 +130,7 @@ final class VectorConfigReader {
             "modifier", modifier -> JsonValueConverters.enumValue(modifier, Modifier.class)));
   }
 
-  private static SparseVectorParams.Index sparseIndex(Json json, ValidationPath at) {
+  private static SparseVectorParams.Index sparseIndex(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "SparseIndexParams");
     return new SparseVectorParams.Index(
         fields.optional("full_scan_threshold", JsonValueConverters::count),
@@ -138,16 +139,17 @@ final class VectorConfigReader {
         sparseDatatype(fields, at));
   }
 
-  private static @Nullable Datatype sparseDatatype(JsonObjectAccessor fields, ValidationPath at) {
+  private static @Nullable Datatype sparseDatatype(
+      JsonObjectAccessor fields, FieldValidationContext at) {
     return fields.optional(
         "datatype",
         type -> JsonValueConverters.enumValue(type, Datatype.class),
         at,
-        RequestLimits.SPARSE_DATATYPE);
+        RequestValidationLimits.SPARSE_DATATYPE);
   }
 
   /** Reads a named vector to add to a collection. If both types are given, dense is used. */
-  static NewVector added(Json json, ValidationPath at) {
+  static NewVector added(Json json, FieldValidationContext at) {
     return JsonValueConverters.variant(
         JsonValueConverters.noVariantOf("VectorNameConfig"),
         json,
@@ -159,10 +161,10 @@ final class VectorConfigReader {
         });
   }
 
-  private static NewVector addedDense(Json json, ValidationPath at) {
+  private static NewVector addedDense(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "DenseVectorNameConfig");
     int size = fields.required("size", JsonValueConverters::smallCount);
-    at.check(Integer.toUnsignedLong(size), "size", RequestLimits.VECTOR_SIZE);
+    at.check(Integer.toUnsignedLong(size), "size", RequestValidationLimits.VECTOR_SIZE);
     return new NewVector.Dense(
         size,
         fields.required(
@@ -171,7 +173,7 @@ final class VectorConfigReader {
         fields.optional("datatype", type -> JsonValueConverters.enumValue(type, Datatype.class)));
   }
 
-  private static NewVector addedSparse(Json json, ValidationPath at) {
+  private static NewVector addedSparse(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "SparseVectorNameConfig");
     return new NewVector.Sparse(
         fields.optional(

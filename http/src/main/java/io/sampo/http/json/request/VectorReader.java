@@ -1,9 +1,9 @@
 package io.sampo.http.json.request;
 
+import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
-import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.VectorInput;
 import io.sampo.storage.model.VectorValue;
 import java.util.List;
@@ -14,7 +14,7 @@ final class VectorReader {
   private VectorReader() {}
 
   /** Reads a vector, or the id of a point whose vector is to be used. */
-  static VectorInput input(Json json, ValidationPath at) {
+  static VectorInput input(Json json, FieldValidationContext at) {
     return switch (json) {
       case Json.Arr _ -> new VectorInput.Raw(array(json, at));
       case Json.Obj(var members) -> new VectorInput.Raw(object(json, members, at));
@@ -23,25 +23,26 @@ final class VectorReader {
     };
   }
 
-  private static VectorValue object(Json json, Map<String, Json> members, ValidationPath at) {
+  private static VectorValue object(
+      Json json, Map<String, Json> members, FieldValidationContext at) {
     if (members.containsKey("indices")) {
       return sparse(json, at);
     }
-    return InferenceReader.query(json, at);
+    return InferenceInputReader.query(json, at);
   }
 
   /** Reads a dense vector or a multivector; validation errors go to {@code at}. */
-  static VectorValue array(Json json, ValidationPath at) {
+  static VectorValue array(Json json, FieldValidationContext at) {
     var elements = JsonValueConverters.array(json);
     return !elements.isEmpty() && elements.getFirst() instanceof Json.Arr
         ? rows(elements, at)
         : new VectorValue.Dense(JsonValueConverters.floats(json));
   }
 
-  private static VectorValue rows(List<Json> elements, ValidationPath at) {
+  private static VectorValue rows(List<Json> elements, FieldValidationContext at) {
     var rows = JsonValueConverters.list(new Json.Arr(elements), JsonValueConverters::floats);
     boolean maybeSparse = elements.size() == 2 && areIndices(elements.getFirst());
-    return VectorValidation.multi(rows, maybeSparse, at);
+    return SparseAndMultivectorValidator.multi(rows, maybeSparse, at);
   }
 
   static boolean areIndices(Json row) {
@@ -49,11 +50,11 @@ final class VectorReader {
         .allMatch(e -> e instanceof Json.Int(var value) && value >= 0);
   }
 
-  static VectorValue.Sparse sparse(Json json, ValidationPath at) {
+  static VectorValue.Sparse sparse(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "SparseVector");
     var indices = fields.required("indices", VectorReader::indices);
     var values = fields.required("values", JsonValueConverters::floats);
-    VectorValidation.sparse(indices, values.length, at);
+    SparseAndMultivectorValidator.sparse(indices, values.length, at);
     return new VectorValue.Sparse(indices, values);
   }
 

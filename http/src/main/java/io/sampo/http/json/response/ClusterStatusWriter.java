@@ -9,7 +9,7 @@ import io.sampo.cluster.control.membership.ClusterStatus.RaftInfo;
 import io.sampo.cluster.control.membership.ClusterTelemetry;
 import io.sampo.cluster.control.membership.CollectionClusterInfo;
 import io.sampo.cluster.data.access.Rights;
-import io.sampo.shard.model.ReplicaHistory;
+import io.sampo.shard.model.VersionVectorSummary;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.ShardId;
 import java.io.IOException;
@@ -100,7 +100,6 @@ public final class ClusterStatusWriter {
     }
   }
 
-  /** Writes the keys of the cluster metadata. */
   public static void keys(List<String> keys, JsonGenerator out) throws IOException {
     out.writeStartArray();
     for (var key : keys) {
@@ -291,7 +290,7 @@ public final class ClusterStatusWriter {
    * Writes a replica's history: its version and a "generations" array. The array is empty before
    * the replica's first operation, and has one entry afterwards.
    */
-  static void history(ReplicaHistory history, JsonObjectWriter members) throws IOException {
+  static void history(VersionVectorSummary history, JsonObjectWriter members) throws IOException {
     members.object(
         "history",
         fields -> {

@@ -33,7 +33,6 @@ public final class CollectionInfoWriter {
     JsonObjectWriter.object(out, response -> response.field("exists", exists));
   }
 
-  /** Writes the result of a count request. */
   public static void count(long count, JsonGenerator out) throws IOException {
     JsonObjectWriter.object(out, response -> response.field("count", count));
   }

@@ -2,11 +2,11 @@ package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.control.catalog.ReshardingStage;
-import io.sampo.cluster.operations.telemetry.Anonymization;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Local;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Remote;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Shard;
+import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
 import io.sampo.http.json.JsonEnumNames;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.ShardKey;
@@ -27,9 +27,9 @@ final class CollectionTelemetryWriter {
   private static final int SHARDS_LEVEL = 3;
   private static final int SEGMENTS_LEVEL = 4;
 
-  private final Anonymization anonymity;
+  private final TelemetryAnonymizationMode anonymity;
 
-  CollectionTelemetryWriter(Anonymization anonymity) {
+  CollectionTelemetryWriter(TelemetryAnonymizationMode anonymity) {
     this.anonymity = anonymity;
   }
 
@@ -114,7 +114,7 @@ final class CollectionTelemetryWriter {
   /** Returns the collection's configuration, without user-defined names if anonymization is on. */
   private CollectionConfig config(CollectionTelemetry collection) {
     var config = collection.config();
-    if (anonymity == Anonymization.NONE) {
+    if (anonymity == TelemetryAnonymizationMode.NONE) {
       return config;
     }
     var params = config.params();
@@ -182,7 +182,9 @@ final class CollectionTelemetryWriter {
   }
 
   private @Nullable Object key(@Nullable ShardKey key) {
-    return key == null || anonymity == Anonymization.NONE ? key : anonymity.name(key.toString());
+    return key == null || anonymity == TelemetryAnonymizationMode.NONE
+        ? key
+        : anonymity.name(key.toString());
   }
 
   private static void remote(int shard, Remote remote, int level, JsonObjectWriter members)
@@ -226,7 +228,7 @@ final class CollectionTelemetryWriter {
     }
     members.object("optimizations", all -> optimizations(collection, shard, local, level, all));
     members.field("async_scorer", false);
-    if (anonymity == Anonymization.NONE) {
+    if (anonymity == TelemetryAnonymizationMode.NONE) {
       ClusterStatusWriter.history(local.history(), members);
     }
     if (level >= SEGMENTS_LEVEL) {
@@ -268,7 +270,8 @@ final class CollectionTelemetryWriter {
                 .field("total_duration_micros", done.total().toNanos() / 1000)
                 .optional("last_responded", done.last() == null ? null : done.last().toString()));
     if (level >= SEGMENTS_LEVEL) {
-      OptimizationsWriter.log(collection.name(), shard, local.stats().optimizer(), members.out());
+      OptimizerStatusJsonWriter.log(
+          collection.name(), shard, local.stats().optimizer(), members.out());
     }
   }
 

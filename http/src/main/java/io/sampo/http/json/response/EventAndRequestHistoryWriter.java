@@ -1,11 +1,11 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.operations.diagnostics.ClusterResult;
+import io.sampo.cluster.operations.diagnostics.ClusterWideResult;
 import io.sampo.cluster.operations.overview.ClusterEvent;
 import io.sampo.cluster.operations.overview.RequestIntervalStats;
 import io.sampo.cluster.operations.telemetry.RequestHistory;
-import io.sampo.cluster.operations.telemetry.ResponseCounts;
+import io.sampo.cluster.operations.telemetry.ResponseLatencyHistogram;
 import io.sampo.http.json.JsonEnumNames;
 import java.io.IOException;
 import java.util.List;
@@ -32,7 +32,7 @@ public final class EventAndRequestHistoryWriter {
         .field("peer_id", change.peer());
   }
 
-  public static void history(ClusterResult<RequestIntervalStats> history, JsonGenerator out)
+  public static void history(ClusterWideResult<RequestIntervalStats> history, JsonGenerator out)
       throws IOException {
     JsonObjectWriter.object(
         out,
@@ -55,7 +55,8 @@ public final class EventAndRequestHistoryWriter {
     }
   }
 
-  private static void rates(ResponseCounts counts, JsonObjectWriter fields) throws IOException {
+  private static void rates(ResponseLatencyHistogram counts, JsonObjectWriter fields)
+      throws IOException {
     fields
         .field("per_sec", (double) counts.total() / RequestHistory.INTERVAL_SECONDS)
         .field("errors_per_sec", (double) counts.errors() / RequestHistory.INTERVAL_SECONDS)

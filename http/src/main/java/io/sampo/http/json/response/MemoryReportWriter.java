@@ -1,11 +1,11 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.operations.diagnostics.ClusterResult;
+import io.sampo.cluster.operations.diagnostics.ClusterWideResult;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.shard.ComponentMemory;
-import io.sampo.storage.shard.ComponentMemory.Kind;
-import io.sampo.storage.shard.ComponentMemory.Usage;
+import io.sampo.storage.shard.ShardComponentMemoryUsage;
+import io.sampo.storage.shard.ShardComponentMemoryUsage.Kind;
+import io.sampo.storage.shard.ShardComponentMemoryUsage.Usage;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.List;
@@ -17,19 +17,21 @@ public final class MemoryReportWriter {
   private final Map<Kind, Map<String, Usage>> byKind = new EnumMap<>(Kind.class);
   private final JsonGenerator out;
 
-  private MemoryReportWriter(List<ComponentMemory> components, JsonGenerator out) {
+  private MemoryReportWriter(List<ShardComponentMemoryUsage> components, JsonGenerator out) {
     this.out = out;
     components.forEach(
         component -> byName(component.kind()).put(component.name(), component.usage()));
   }
 
-  public static void write(ClusterResult<ComponentMemory> report, JsonGenerator out)
+  public static void write(ClusterWideResult<ShardComponentMemoryUsage> report, JsonGenerator out)
       throws IOException {
     var writer = new MemoryReportWriter(report.items(), out);
     out.writeStartObject();
     writer.usage(
         "total",
-        report.items().stream().map(ComponentMemory::usage).reduce(Usage.NONE, Usage::plus));
+        report.items().stream()
+            .map(ShardComponentMemoryUsage::usage)
+            .reduce(Usage.NONE, Usage::plus));
     writer.vectors("vectors", Kind.VECTORS, Kind.VECTOR_INDEX);
     writer.vectors("sparse_vectors", Kind.SPARSE_VECTORS, Kind.SPARSE_INDEX);
     writer.component("payload", Kind.PAYLOAD, "");

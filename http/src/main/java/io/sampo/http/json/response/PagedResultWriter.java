@@ -1,11 +1,11 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
+import io.sampo.cluster.data.collection.api.GroupOrBatchResultPage;
 import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.http.json.JsonEnumNames;
-import io.sampo.http.json.JsonPageWriter;
+import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.JsonValueWriter;
 import io.sampo.storage.model.DistanceMatrix;
 import io.sampo.storage.model.FacetHit;
@@ -13,7 +13,7 @@ import io.sampo.storage.model.PointGroup;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.ScrollPage;
-import io.sampo.storage.shard.HeapSizes;
+import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,17 +32,17 @@ public final class PagedResultWriter {
   }
 
   /** Writes points as an array. */
-  public static JsonPageWriter records(ResultPage<List<PointRecord>> first) {
+  public static JsonFragmentWriter records(ResultPage<List<PointRecord>> first) {
     return array(pages(first, each(PointWriter::record)));
   }
 
   /** Writes points as an array, each with a hash in place of its vectors. */
-  public static JsonPageWriter hashedRecords(ResultPage<List<PointRecord>> first) {
+  public static JsonFragmentWriter hashedRecords(ResultPage<List<PointRecord>> first) {
     return array(pages(first, each(PointWriter::hashedRecord)));
   }
 
   /** Writes a scroll result. {@code next_page_offset} is written even if it is {@code null}. */
-  public static JsonPageWriter scroll(ResultPage<ScrollPage> first) {
+  public static JsonFragmentWriter scroll(ResultPage<ScrollPage> first) {
     var points =
         pages(
             first,
@@ -53,20 +53,20 @@ public final class PagedResultWriter {
               PointWriter.offset(last.next(), out);
               out.writeEndObject();
             });
-    return JsonPageWriter.of(out -> startList("points", out)).then(points);
+    return JsonFragmentWriter.of(out -> startList("points", out)).then(points);
   }
 
   /** Writes hits as a plain array, as the legacy endpoints return them. */
-  public static JsonPageWriter hits(ResultPage<List<ScoredPoint>> first) {
+  public static JsonFragmentWriter hits(ResultPage<List<ScoredPoint>> first) {
     return array(pages(first, each(PointWriter::hit)));
   }
 
-  public static JsonPageWriter query(ResultPage<List<ScoredPoint>> first) {
+  public static JsonFragmentWriter query(ResultPage<List<ScoredPoint>> first) {
     return list("points", pages(first, each(PointWriter::hit)));
   }
 
   /** Writes an array of hit arrays, as the legacy batch endpoints return them. */
-  public static JsonPageWriter hitLists(ResultPage<GroupOrBatchPage<QueryResult>> first) {
+  public static JsonFragmentWriter hitLists(ResultPage<GroupOrBatchResultPage<QueryResult>> first) {
     return array(
         pages(
             first,
@@ -77,7 +77,7 @@ public final class PagedResultWriter {
   }
 
   /** Writes the results of a query batch. */
-  public static JsonPageWriter queries(ResultPage<GroupOrBatchPage<QueryResult>> first) {
+  public static JsonFragmentWriter queries(ResultPage<GroupOrBatchResultPage<QueryResult>> first) {
     return array(
         pages(
             first,
@@ -101,24 +101,26 @@ public final class PagedResultWriter {
     out.writeEndObject();
   }
 
-  public static JsonPageWriter groups(ResultPage<GroupOrBatchPage<PointGroup>> first) {
+  public static JsonFragmentWriter groups(ResultPage<GroupOrBatchResultPage<PointGroup>> first) {
     return list(
         "groups",
         pages(
             first,
             new Nested<>(
-                out -> startList("hits", out), PointGroup::hits, AggregationWriter::endGroup)));
+                out -> startList("hits", out),
+                PointGroup::hits,
+                AggregationResponseWriter::endGroup)));
   }
 
   /** Writes facet values with their point counts. */
-  public static JsonPageWriter facet(List<FacetHit> hits) {
-    return list("hits", pages(facetPage(hits, 0), each(AggregationWriter::facetHit)));
+  public static JsonFragmentWriter facet(List<FacetHit> hits) {
+    return list("hits", pages(facetPage(hits, 0), each(AggregationResponseWriter::facetHit)));
   }
 
   private static ResultPage<List<FacetHit>> facetPage(List<FacetHit> hits, int from) {
     int to = from;
     for (long bytes = 0; to < hits.size() && bytes < FACET_PAGE_BYTES; to++) {
-      bytes += HeapSizes.of(hits.get(to).value());
+      bytes += ResultHeapSizeEstimator.of(hits.get(to).value());
     }
     int next = to;
     return new ResultPage<>(
@@ -127,37 +129,39 @@ public final class PagedResultWriter {
   }
 
   /** Writes a distance matrix as a list of point pairs. */
-  public static JsonPageWriter pairs(ResultPage<DistanceMatrix> first) {
+  public static JsonFragmentWriter pairs(ResultPage<DistanceMatrix> first) {
     var ids = first.content().ids();
-    return list("pairs", cells(first, (cell, out) -> AggregationWriter.pair(cell, ids, out)));
+    return list(
+        "pairs", cells(first, (cell, out) -> AggregationResponseWriter.pair(cell, ids, out)));
   }
 
   /**
    * Writes a distance matrix as parallel arrays of rows, columns and scores, with one pass over the
    * pages per array.
    */
-  public static JsonPageWriter offsets(ResultPage<DistanceMatrix> first) {
-    return JsonPageWriter.of(out -> startList("offsets_row", out))
+  public static JsonFragmentWriter offsets(ResultPage<DistanceMatrix> first) {
+    return JsonFragmentWriter.of(out -> startList("offsets_row", out))
         .then(cells(first, (cell, out) -> out.writeNumber(cell.row())))
         .then(nextList("offsets_col"))
         .then(cells(first, (cell, out) -> out.writeNumber(cell.column())))
         .then(nextList("scores"))
         .then(cells(first, (cell, out) -> PointWriter.number(cell.score(), out)))
         .then(nextList("ids"))
-        .then(JsonPageWriter.of(out -> each(PointWriter::id).write(first.content().ids(), out)))
-        .then(JsonPageWriter.of(PagedResultWriter::endList));
+        .then(JsonFragmentWriter.of(out -> each(PointWriter::id).write(first.content().ids(), out)))
+        .then(JsonFragmentWriter.of(PagedResultWriter::endList));
   }
 
-  private static JsonPageWriter cells(
+  private static JsonFragmentWriter cells(
       ResultPage<DistanceMatrix> first, Part<DistanceMatrix.Cell> cell) {
     return pages(first.map(DistanceMatrix::cells), each(cell));
   }
 
-  private static <T> JsonPageWriter pages(ResultPage<T> page, Part<T> content) {
+  private static <T> JsonFragmentWriter pages(ResultPage<T> page, Part<T> content) {
     return pages(page, content, (_, _) -> {});
   }
 
-  private static <T> JsonPageWriter pages(ResultPage<T> page, Part<T> content, Part<T> afterLast) {
+  private static <T> JsonFragmentWriter pages(
+      ResultPage<T> page, Part<T> content, Part<T> afterLast) {
     return out -> {
       content.write(page.content(), out);
       var next = page.next();
@@ -177,20 +181,20 @@ public final class PagedResultWriter {
     };
   }
 
-  private static JsonPageWriter array(JsonPageWriter elements) {
-    return JsonPageWriter.of(JsonGenerator::writeStartArray)
+  private static JsonFragmentWriter array(JsonFragmentWriter elements) {
+    return JsonFragmentWriter.of(JsonGenerator::writeStartArray)
         .then(elements)
-        .then(JsonPageWriter.of(JsonGenerator::writeEndArray));
+        .then(JsonFragmentWriter.of(JsonGenerator::writeEndArray));
   }
 
-  private static JsonPageWriter list(String name, JsonPageWriter elements) {
-    return JsonPageWriter.of(out -> startList(name, out))
+  private static JsonFragmentWriter list(String name, JsonFragmentWriter elements) {
+    return JsonFragmentWriter.of(out -> startList(name, out))
         .then(elements)
-        .then(JsonPageWriter.of(PagedResultWriter::endList));
+        .then(JsonFragmentWriter.of(PagedResultWriter::endList));
   }
 
-  private static JsonPageWriter nextList(String name) {
-    return JsonPageWriter.of(
+  private static JsonFragmentWriter nextList(String name) {
+    return JsonFragmentWriter.of(
         out -> {
           out.writeEndArray();
           out.writeArrayFieldStart(name);
@@ -211,7 +215,7 @@ public final class PagedResultWriter {
    * Writes a paged list of groups or batch results. The hits of one group or result may span
    * several pages.
    */
-  private static final class Nested<T> implements Part<GroupOrBatchPage<T>> {
+  private static final class Nested<T> implements Part<GroupOrBatchResultPage<T>> {
     private final JsonValueWriter beforeHits;
     private final Function<T, List<ScoredPoint>> hits;
     private final Part<T> afterHits;
@@ -224,7 +228,7 @@ public final class PagedResultWriter {
     }
 
     @Override
-    public void write(GroupOrBatchPage<T> page, JsonGenerator out) throws IOException {
+    public void write(GroupOrBatchResultPage<T> page, JsonGenerator out) throws IOException {
       int left = page.items().size();
       for (var item : page.items()) {
         if (!isOpen) {

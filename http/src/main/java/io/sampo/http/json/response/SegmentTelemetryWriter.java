@@ -1,6 +1,6 @@
 package io.sampo.http.json.response;
 
-import io.sampo.cluster.operations.telemetry.Anonymization;
+import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
 import io.sampo.http.json.JsonEnumNames;
 import io.sampo.storage.shard.ShardStats.GraphStats;
 import io.sampo.storage.shard.ShardStats.SegmentStats;
@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the per-segment part of the telemetry. */
 final class SegmentTelemetryWriter {
-  private final Anonymization anonymity;
+  private final TelemetryAnonymizationMode anonymity;
 
-  SegmentTelemetryWriter(Anonymization anonymity) {
+  SegmentTelemetryWriter(TelemetryAnonymizationMode anonymity) {
     this.anonymity = anonymity;
   }
 

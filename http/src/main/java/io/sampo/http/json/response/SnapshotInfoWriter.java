@@ -30,7 +30,7 @@ public final class SnapshotInfoWriter {
     out.writeEndArray();
   }
 
-  /** Writes a shard's file manifest, as read by {@code PartialSnapshotReader#manifest}. */
+  /** Writes a shard's file manifest, as read by {@code PartialSnapshotRequestReader#manifest}. */
   public static void manifest(ShardManifest manifest, JsonGenerator out) throws IOException {
     out.writeStartObject();
     out.writeArrayFieldStart("files");

@@ -2,12 +2,12 @@ package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.control.membership.ClusterStatus;
-import io.sampo.cluster.operations.telemetry.Anonymization;
 import io.sampo.cluster.operations.telemetry.HostTelemetry;
 import io.sampo.cluster.operations.telemetry.LatencyStats;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry.View;
 import io.sampo.cluster.operations.telemetry.ResponseStats;
 import io.sampo.cluster.operations.telemetry.StaticNodeInfo;
+import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
 import java.io.IOException;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -25,10 +25,11 @@ public final class TelemetryWriter {
 
   private final View view;
   private final int level;
-  private final Anonymization anonymity;
+  private final TelemetryAnonymizationMode anonymity;
   private final boolean perCollection;
 
-  private TelemetryWriter(View view, int level, Anonymization anonymity, boolean perCollection) {
+  private TelemetryWriter(
+      View view, int level, TelemetryAnonymizationMode anonymity, boolean perCollection) {
     this.view = view;
     this.level = level;
     this.anonymity = anonymity;
@@ -42,14 +43,19 @@ public final class TelemetryWriter {
    * @param perCollection whether response statistics are also broken down by collection
    */
   public static void write(
-      View view, int level, Anonymization anonymity, boolean perCollection, JsonGenerator out)
+      View view,
+      int level,
+      TelemetryAnonymizationMode anonymity,
+      boolean perCollection,
+      JsonGenerator out)
       throws IOException {
     new TelemetryWriter(view, level, anonymity, perCollection).write(out);
   }
 
   /** Writes the telemetry for a client without global access: no peers, requests or memory. */
   public static void writeCollections(
-      View view, int level, Anonymization anonymity, JsonGenerator out) throws IOException {
+      View view, int level, TelemetryAnonymizationMode anonymity, JsonGenerator out)
+      throws IOException {
     var writer = new TelemetryWriter(view, level, anonymity, false);
     JsonObjectWriter.object(
         out,
@@ -173,7 +179,7 @@ public final class TelemetryWriter {
     }
     members.field(
         "resharding_enabled",
-        view.facts().cluster().filter(StaticNodeInfo.ClusterFacts::resharding).isPresent());
+        view.facts().cluster().filter(StaticNodeInfo.ClusterConfigInfo::resharding).isPresent());
   }
 
   private static void status(ClusterStatus cluster, JsonObjectWriter members) throws IOException {
@@ -219,7 +225,7 @@ public final class TelemetryWriter {
    * identify the operator.
    */
   private void peers(ClusterStatus cluster, JsonObjectWriter members) throws IOException {
-    if (anonymity == Anonymization.FULL) {
+    if (anonymity == TelemetryAnonymizationMode.FULL) {
       return;
     }
     members.object(
@@ -328,7 +334,7 @@ public final class TelemetryWriter {
   private void quota(JsonObjectWriter members) throws IOException {
     var quotas = view.quotas();
     members
-        .object("config", config -> QuotaAndIssueJson.config(quotas.config(), config))
+        .object("config", config -> QuotaAndIssueJsonCodec.config(quotas.config(), config))
         .object(
             "exceeded",
             exceeded ->

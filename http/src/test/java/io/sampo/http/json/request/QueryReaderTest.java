@@ -3,9 +3,9 @@ package io.sampo.http.json.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
-import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.Filter;
@@ -178,7 +178,7 @@ class QueryReaderTest {
             + " internal.filter.min_should.min_count: min_count must be greater than 0"
       })
   void brokenRulesSayWhere(String body, String violation) {
-    var at = ValidationPath.root();
+    var at = FieldValidationContext.root();
     QueryReader.query(json(body), at);
     assertThat(at.violations()).hasToString("[" + violation + "]");
   }
@@ -222,7 +222,7 @@ class QueryReaderTest {
         "{\"lookup_from\":{\"vector\":\"x\"}}"
       })
   void wrongShapesAreFormatErrors(String body) {
-    assertThatThrownBy(() -> QueryReader.query(json(body), ValidationPath.root()))
+    assertThatThrownBy(() -> QueryReader.query(json(body), FieldValidationContext.root()))
         .isInstanceOf(JsonFormatException.class);
   }
 
@@ -233,7 +233,7 @@ class QueryReaderTest {
 
   @Test
   void theOlderSearchIsTheSameQuery() {
-    var at = ValidationPath.root();
+    var at = FieldValidationContext.root();
     var request =
         LegacySearchReader.search(
             json("{\"vector\":{\"name\":\"n\",\"vector\":[1]},\"top\":3,\"with_vectors\":[\"n\"]}"),
@@ -243,12 +243,13 @@ class QueryReaderTest {
     assertThat(request.vectors()).isEqualTo(new VectorSelector.Named(List.of("n")));
     assertThat(at.violations().isEmpty()).isTrue();
     assertThatThrownBy(
-            () -> LegacySearchReader.search(json("{\"vector\":[1]}"), ValidationPath.root()))
+            () ->
+                LegacySearchReader.search(json("{\"vector\":[1]}"), FieldValidationContext.root()))
         .hasMessage("missing field `limit`");
   }
 
   private static QueryRequest query(String body) {
-    var at = ValidationPath.root();
+    var at = FieldValidationContext.root();
     var request = QueryReader.query(json(body), at);
     assertThat(at.violations().isEmpty()).isTrue();
     return request;

@@ -3,10 +3,10 @@ package io.sampo.http.json.response;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
+import io.sampo.cluster.data.collection.api.GroupOrBatchResultPage;
 import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.cluster.data.collection.api.ResultPage;
-import io.sampo.http.json.JsonPageWriter;
+import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.JsonValueWriter;
 import io.sampo.storage.model.DistanceMatrix;
 import io.sampo.storage.model.PointGroup;
@@ -34,7 +34,7 @@ class PagedResultWriterTest {
             () -> CompletableFuture.completedFuture(pages(contents.subList(1, contents.size()))));
   }
 
-  private static String text(JsonPageWriter first) {
+  private static String text(JsonFragmentWriter first) {
     JsonValueWriter all =
         out -> {
           for (var next = first.write(out); next != null; ) {
@@ -51,9 +51,9 @@ class PagedResultWriterTest {
     var batch =
         pages(
             List.of(
-                new GroupOrBatchPage<>(List.of(result(), result(hit(1))), true),
-                new GroupOrBatchPage<>(List.of(result(hit(2))), false),
-                new GroupOrBatchPage<>(List.of(result(hit(3))), false)));
+                new GroupOrBatchResultPage<>(List.of(result(), result(hit(1))), true),
+                new GroupOrBatchResultPage<>(List.of(result(hit(2))), false),
+                new GroupOrBatchResultPage<>(List.of(result(hit(3))), false)));
 
     assertThat(text(PagedResultWriter.queries(batch)))
         .isEqualTo("[{'points':[]},{'points':[{'id':1},{'id':2}]},{'points':[{'id':3}]}]");
@@ -67,8 +67,9 @@ class PagedResultWriterTest {
     var groups =
         pages(
             List.of(
-                new GroupOrBatchPage<>(List.of(new PointGroup(id, List.of(hit(1)), null)), true),
-                new GroupOrBatchPage<>(
+                new GroupOrBatchResultPage<>(
+                    List.of(new PointGroup(id, List.of(hit(1)), null)), true),
+                new GroupOrBatchResultPage<>(
                     List.of(new PointGroup(id, List.of(), hit(9).toRecord())), false)));
 
     assertThat(text(PagedResultWriter.groups(groups)))

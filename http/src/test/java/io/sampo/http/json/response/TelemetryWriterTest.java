@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sampo.cluster.operations.telemetry.Anonymization;
+import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
 import io.sampo.http.TelemetryFixture;
 import io.sampo.http.json.JsonValueWriter;
 import java.io.IOException;
@@ -17,7 +17,7 @@ class TelemetryWriterTest {
 
   @Test
   void tellsLittleAtLevelZero() throws IOException {
-    var all = written(0, Anonymization.NONE, false);
+    var all = written(0, TelemetryAnonymizationMode.NONE, false);
     assertThat(names(all))
         .containsExactly("id", "app", "collections", "cluster", "requests", "quota");
     assertThat(names(all.get("app"))).containsExactly("name", "version", "jwt_rbac", "startup");
@@ -30,31 +30,31 @@ class TelemetryWriterTest {
 
   @Test
   void addsMembersLevelByLevel() throws IOException {
-    var one = written(1, Anonymization.NONE, false);
+    var one = written(1, TelemetryAnonymizationMode.NONE, false);
     assertThat(names(one)).contains("memory", "hardware", "search_pool");
     assertThat(names(collection(one))).containsExactly("vectors", "optimizers_status", "params");
     assertThat(one.at("/cluster/status/number_of_peers").asInt()).isEqualTo(3);
     assertThat(names(upserts(one))).contains("min_duration_micros", "last_responded");
 
-    var two = written(2, Anonymization.NONE, false);
+    var two = written(2, TelemetryAnonymizationMode.NONE, false);
     assertThat(names(collection(two))).containsExactly("id", "init_time_ms", "config");
     assertThat(names(two.get("cluster"))).contains("config", "peers");
 
-    var three = written(3, Anonymization.NONE, false);
+    var three = written(3, TelemetryAnonymizationMode.NONE, false);
     assertThat(names(collection(three))).contains("shards", "transfers", "resharding");
     assertThat(three.at("/cluster/peer_metadata/33/version").asText()).isEqualTo("1.18.0");
     assertThat(names(three.at("/collections/collections/0/shards/0/local")))
         .contains("update_queue")
         .doesNotContain("segments");
 
-    var four = written(4, Anonymization.NONE, false);
+    var four = written(4, TelemetryAnonymizationMode.NONE, false);
     assertThat(names(four.at("/collections/collections/0/shards/0/local")))
         .contains("segments", "indexed_only_excluded_vectors");
   }
 
   @Test
   void tellsTheStateOfEveryReplicaAndMoreOfThoseHere() throws IOException {
-    var shards = collection(written(4, Anonymization.NONE, false)).get("shards");
+    var shards = collection(written(4, TelemetryAnonymizationMode.NONE, false)).get("shards");
     assertThat(shards.at("/0/replicate_states").toString())
         .isEqualTo("{\"11\":\"Active\",\"22\":\"Active\",\"33\":\"Partial\"}");
     assertThat(shards.at("/1/replicate_states/22").asText()).isEqualTo("Dead");
@@ -80,23 +80,24 @@ class TelemetryWriterTest {
   @Test
   void tellsCollectionsApartOnlyIfAsked() throws IOException {
     assertThat(
-            written(1, Anonymization.NONE, false)
+            written(1, TelemetryAnonymizationMode.NONE, false)
                 .at("/requests/rest")
                 .has("per_collection_responses"))
         .isFalse();
     var split =
-        written(1, Anonymization.NONE, true).at("/requests/rest/per_collection_responses/things");
+        written(1, TelemetryAnonymizationMode.NONE, true)
+            .at("/requests/rest/per_collection_responses/things");
     assertThat(names(split)).contains("PUT /collections/{collection_name}/points");
   }
 
   @Test
   void givesNoNameAndNoAddressAwayIfAsked() throws IOException {
-    var text = written(10, Anonymization.FULL, true).toString();
+    var text = written(10, TelemetryAnonymizationMode.FULL, true).toString();
     assertThat(text).doesNotContain("things", "body", "color", "http://");
   }
 
-  private static JsonNode written(int level, Anonymization anonymity, boolean perCollection)
-      throws IOException {
+  private static JsonNode written(
+      int level, TelemetryAnonymizationMode anonymity, boolean perCollection) throws IOException {
     JsonValueWriter body =
         out -> TelemetryWriter.write(TelemetryFixture.view(), level, anonymity, perCollection, out);
     return JSON.readTree(body.toBytes());

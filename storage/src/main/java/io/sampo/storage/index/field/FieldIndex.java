@@ -21,7 +21,7 @@ import org.roaringbitmap.RoaringBitmap;
  */
 record FieldIndex(
     @Nullable NestedElementRowMap elements,
-    ValueIndex values,
+    ValueToRowsIndex values,
     RowBitmap present,
     RowBitmap nulls,
     @Nullable ValuesCountIndex counts) {

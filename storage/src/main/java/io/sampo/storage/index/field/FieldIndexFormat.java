@@ -1,11 +1,11 @@
 package io.sampo.storage.index.field;
 
-import io.sampo.storage.index.column.SectionReader;
-import io.sampo.storage.index.column.SectionWriter;
+import io.sampo.storage.index.column.IndexFileSectionReader;
+import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
-import io.sampo.storage.text.TextAnalysis;
+import io.sampo.storage.text.TextAnalyzer;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +28,7 @@ public final class FieldIndexFormat {
 
   /** Returns true if the file indexes this field with this schema. Reads only the file's end. */
   public static boolean matches(MemorySegment file, JsonPath field, FieldSchema schema) {
-    var stored = new SectionReader(file, FORMAT).last();
+    var stored = new IndexFileSectionReader(file, FORMAT).last();
     byte[] wanted = definition(field, schema);
     return stored.byteSize() == wanted.length
         && Arrays.equals(stored.toArray(ValueLayout.JAVA_BYTE), wanted);
@@ -44,7 +44,7 @@ public final class FieldIndexFormat {
             field.text(),
             schema.type().name(),
             Objects.requireNonNullElse(schema.params().nested(), ""),
-            schema.type() == FieldType.TEXT ? TextAnalysis.fingerprint(schema.text()) : "")
+            schema.type() == FieldType.TEXT ? TextAnalyzer.fingerprint(schema.text()) : "")
         .getBytes(StandardCharsets.UTF_8);
   }
 
@@ -54,9 +54,9 @@ public final class FieldIndexFormat {
   }
 
   static FieldIndex open(MemorySegment file, FieldSchema schema) {
-    var in = new SectionReader(file, FORMAT);
+    var in = new IndexFileSectionReader(file, FORMAT);
     var elements = schema.params().nested() == null ? null : new NestedElementRowMap(in.nextInts());
-    ValueIndex values =
+    ValueToRowsIndex values =
         switch (schema.type()) {
           case KEYWORD, UUID, BOOL -> TermIndex.open(TermIndex.Kind.of(schema), in);
           case INTEGER, FLOAT, DATETIME -> NumberIndex.open(schema, in);
@@ -69,7 +69,10 @@ public final class FieldIndexFormat {
 
   /** Merges partial indexes, each covering a range of rows, into one index file. */
   static void write(
-      JsonPath field, FieldSchema schema, List<Part<FieldIndex>> byRow, SectionWriter out) {
+      JsonPath field,
+      FieldSchema schema,
+      List<Part<FieldIndex>> byRow,
+      IndexFileSectionWriter out) {
     var parts = byRow;
     if (schema.params().nested() != null) {
       NestedElementRowMap.write(
@@ -91,8 +94,8 @@ public final class FieldIndexFormat {
   }
 
   /**
-   * Returns the parts of a nested index with their base offsets counted in array elements instead
-   * of rows.
+   * Converts the start offset of each partial index from a row number to an array element number,
+   * as nested indexes require.
    */
   private static List<Part<FieldIndex>> byElement(List<Part<FieldIndex>> byRow) {
     var parts = new ArrayList<Part<FieldIndex>>();

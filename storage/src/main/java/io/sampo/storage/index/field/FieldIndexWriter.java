@@ -1,6 +1,6 @@
 package io.sampo.storage.index.field;
 
-import io.sampo.storage.index.column.SectionWriter;
+import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Reservation;
@@ -15,7 +15,10 @@ import java.util.function.Consumer;
  * the heap, spills each full part to a temporary file, and merges the parts. Not thread-safe.
  */
 public final class FieldIndexWriter implements AutoCloseable {
-  /** Peak heap of a partial index as a multiple of its size, reached while an array is doubled. */
+  /**
+   * Ratio of a partial index's peak heap usage to its size. The peak occurs while an array is
+   * copied into one of twice the length.
+   */
   private static final int PEAK_FACTOR = 3;
 
   private final JsonPath field;
@@ -24,13 +27,13 @@ public final class FieldIndexWriter implements AutoCloseable {
   private final long reservedBytes;
   private final Spill spill;
   private final List<Part<FieldIndex>> parts = new ArrayList<>();
-  private GrowingFieldIndex current;
+  private AppendableFieldIndex current;
   private int firstRow;
 
-  /** Stores temporary files. */
+  /** Writes partial indexes to temporary files to free the heap. */
   public interface Spill {
     /** Writes a file and returns its mapping. */
-    MemorySegment write(Consumer<SectionWriter> content);
+    MemorySegment write(Consumer<IndexFileSectionWriter> content);
   }
 
   /**
@@ -49,8 +52,8 @@ public final class FieldIndexWriter implements AutoCloseable {
     current = newPart();
   }
 
-  private GrowingFieldIndex newPart() {
-    return new GrowingFieldIndex(
+  private AppendableFieldIndex newPart() {
+    return new AppendableFieldIndex(
         field, schema, new IndexHeapAccounting(memory, Long.MAX_VALUE, reservedBytes));
   }
 
@@ -71,7 +74,7 @@ public final class FieldIndexWriter implements AutoCloseable {
   }
 
   /** Writes the index of all rows. */
-  public void finish(SectionWriter out) {
+  public void finish(IndexFileSectionWriter out) {
     parts.add(new Part<>(current.view(), firstRow));
     FieldIndexFormat.write(field, schema, parts, out);
   }

@@ -1,11 +1,11 @@
 package io.sampo.storage.index.field;
 
-import static io.sampo.storage.index.column.SectionReader.require;
+import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 
+import io.sampo.storage.index.column.IndexFileSectionReader;
+import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.index.column.Ints;
 import io.sampo.storage.index.column.Longs;
-import io.sampo.storage.index.column.SectionReader;
-import io.sampo.storage.index.column.SectionWriter;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.payload.GeoPredicates;
 import java.util.List;
@@ -18,12 +18,12 @@ import org.roaringbitmap.RoaringBitmap;
  * @param rows the row of each location
  * @param coordinates the longitude and latitude of each location, as the bits of doubles
  */
-record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed) implements ValueIndex {
-  static GeoIndex open(SectionReader in) {
+record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed) implements ValueToRowsIndex {
+  static GeoIndex open(IndexFileSectionReader in) {
     return new GeoIndex(in.nextInts(), in.nextLongs(), RowBitmap.open(in));
   }
 
-  static void write(List<Part<GeoIndex>> parts, SectionWriter out) {
+  static void write(List<Part<GeoIndex>> parts, IndexFileSectionWriter out) {
     for (var part : parts) {
       var rows = part.data().rows;
       for (int at = 0; at < rows.size(); at++) {
@@ -54,7 +54,8 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed) implements Valu
     } else if (condition.geoBoundingBox() != null) {
       test = GeoPredicates.box(condition.geoBoundingBox());
     } else if (condition.geoPolygon() != null && !GeoPredicates.isLarge(condition.geoPolygon())) {
-      // This loop holds the index lock and cannot time out, so large polygons are tested per row.
+      // Only small polygons are tested here, because this scan holds the index lock and cannot time
+      // out. The caller tests large polygons row by row.
       test = GeoPredicates.polygon(condition.geoPolygon());
     } else {
       return null;
@@ -87,7 +88,7 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed) implements Valu
   }
 
   /** A growing geo index on the heap. */
-  static final class Builder implements ValueIndex.Builder {
+  static final class Builder implements ValueToRowsIndex.Builder {
     private final IndexHeapAccounting memory;
     private final RoaringBitmap indexed = new RoaringBitmap();
     private int[] rows = new int[16];

@@ -37,12 +37,17 @@ final class IndexHeapAccounting {
     this.maxBytes = maxBytes;
   }
 
-  /** Returns the bytes in use, including those of a denied allocation. */
+  /**
+   * Returns the heap bytes that the index uses, plus the size of any allocation that was denied.
+   */
   long usedBytes() {
     return usedBytes;
   }
 
-  /** Accounts for more bytes. Reserves ahead, so that few calls take the node budget's lock. */
+  /**
+   * Adds bytes to the index's heap usage. Memory is reserved in larger steps, so that most calls
+   * avoid the memory budget's lock.
+   */
   void grow(long bytes) {
     usedBytes += bytes;
     if (usedBytes <= prepaidBytes + reservedBytes) {

@@ -1,13 +1,13 @@
 package io.sampo.storage.index.field;
 
-import static io.sampo.storage.index.column.SectionReader.require;
+import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 
 import io.sampo.storage.index.column.Ints;
 import io.sampo.storage.index.column.Longs;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
-import io.sampo.storage.text.TextAnalysis;
+import io.sampo.storage.text.TextAnalyzer;
 import java.io.DataInput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +26,7 @@ public final class LegacyIndexReader {
   /** The first format. Its datetime indexes miss some date notations and are not used. */
   private static final int FIRST_FORMAT = 1;
 
-  /** The last format, and the only one with nested indexes and value counts. */
+  /** The newest legacy format version, the only one with nested indexes and value counts. */
   private static final int LAST_FORMAT = 3;
 
   private final DataInput in;
@@ -47,7 +47,7 @@ public final class LegacyIndexReader {
    * @param rows the segment's row count
    */
   public static void read(
-      DataInput in, Map<JsonPath, FieldSchema> wanted, int rows, FieldIndexes indexes)
+      DataInput in, Map<JsonPath, FieldSchema> wanted, int rows, SegmentPayloadIndexes indexes)
       throws IOException {
     int format = in.readByte();
     require(format >= FIRST_FORMAT && format <= LAST_FORMAT, "the file has an unknown format");
@@ -64,9 +64,10 @@ public final class LegacyIndexReader {
     }
   }
 
-  private boolean readField(Map<JsonPath, FieldSchema> wanted, int rows, FieldIndexes indexes)
+  private boolean readField(
+      Map<JsonPath, FieldSchema> wanted, int rows, SegmentPayloadIndexes indexes)
       throws IOException {
-    memory.grow(GrowingFieldIndex.EMPTY_BYTES);
+    memory.grow(AppendableFieldIndex.EMPTY_BYTES);
     byte[] name = memory.resize(new byte[0], in.readInt());
     in.readFully(name);
     var field = JsonPath.of(new String(name, StandardCharsets.UTF_8));
@@ -77,7 +78,7 @@ public final class LegacyIndexReader {
     if (schema == null
         || schema.type() != type
         || !array.equals(Objects.requireNonNullElse(schema.params().nested(), ""))
-        || (type == FieldType.TEXT && !analysis.equals(TextAnalysis.fingerprint(schema.text())))
+        || (type == FieldType.TEXT && !analysis.equals(TextAnalyzer.fingerprint(schema.text())))
         || (type == FieldType.DATETIME && format == FIRST_FORMAT)) {
       // Read and discard the index, because the format has no length by which to skip it.
       readIndex(FieldSchema.of(type, array));
@@ -85,13 +86,13 @@ public final class LegacyIndexReader {
     }
     var index = readIndex(schema);
     index.validate(rows);
-    indexes.put(field, new IndexSlot.Legacy(schema, index, memory));
+    indexes.put(field, new PayloadIndexState.Legacy(schema, index, memory));
     return true;
   }
 
   private FieldIndex readIndex(FieldSchema schema) throws IOException {
     var elements = schema.params().nested() == null ? null : readElements();
-    ValueIndex values =
+    ValueToRowsIndex values =
         switch (schema.type()) {
           case KEYWORD, UUID, BOOL ->
               new TermIndex(
@@ -104,7 +105,7 @@ public final class LegacyIndexReader {
           case GEO -> readLocations();
           case TEXT ->
               new TextIndex(
-                  new TextAnalysis(schema.text()),
+                  new TextAnalyzer(schema.text()),
                   TermDictionary.readLegacy(in, memory),
                   PostingLists.readLegacy(in, memory),
                   readBitmap(),
@@ -136,7 +137,7 @@ public final class LegacyIndexReader {
     return new NestedElementRowMap(Ints.of(rows, rows.length));
   }
 
-  private KeyRowPairs readPairs() throws IOException {
+  private SortedKeyToRowIndex readPairs() throws IOException {
     int size = in.readInt();
     long[] keys = memory.longs(size);
     int[] rows = memory.ints(size);
@@ -144,7 +145,8 @@ public final class LegacyIndexReader {
       keys[i] = in.readLong();
       rows[i] = in.readInt();
     }
-    return new KeyRowPairs(List.of(new KeyRowPairs.Run(Longs.of(keys, size), Ints.of(rows, size))));
+    return new SortedKeyToRowIndex(
+        List.of(new SortedKeyToRowIndex.Run(Longs.of(keys, size), Ints.of(rows, size))));
   }
 
   private GeoIndex readLocations() throws IOException {
@@ -155,8 +157,8 @@ public final class LegacyIndexReader {
     return locations.view();
   }
 
-  private PhraseTokenSequences readPhrases() throws IOException {
-    var phrases = new PhraseTokenSequences.Builder(memory);
+  private PhraseMatchForwardIndex readPhrases() throws IOException {
+    var phrases = new PhraseMatchForwardIndex.Builder(memory);
     for (int row = 0, rows = in.readInt(); row < rows; row++) {
       for (int left = in.readInt(); left > 0; left--) {
         phrases.add(row, in.readInt());

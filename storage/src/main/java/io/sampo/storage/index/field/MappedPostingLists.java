@@ -1,9 +1,9 @@
 package io.sampo.storage.index.field;
 
+import io.sampo.storage.index.column.IndexFileSectionReader;
+import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.index.column.Ints;
 import io.sampo.storage.index.column.Longs;
-import io.sampo.storage.index.column.SectionReader;
-import io.sampo.storage.index.column.SectionWriter;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import org.roaringbitmap.RoaringBitmap;
@@ -15,12 +15,13 @@ import org.roaringbitmap.RoaringBitmap;
  *     many, the length and the bytes of a bitmap
  * @param entries per term: the offset of its list, or the bitwise complement of its only row
  */
-record MappedPostingLists(MemorySegment lists, Longs entries) implements TermRows {
-  static MappedPostingLists open(SectionReader in) {
+record MappedPostingLists(MemorySegment lists, Longs entries) implements PostingListReader {
+  static MappedPostingLists open(IndexFileSectionReader in) {
     return new MappedPostingLists(in.next(), in.nextLongs());
   }
 
-  static void write(List<Part<TermRows>> parts, TermMerge merge, SectionWriter out) {
+  static void write(
+      List<Part<PostingListReader>> parts, TermDictionaryMerger merge, IndexFileSectionWriter out) {
     var entries = out.scratch((long) merge.size() * Long.BYTES);
     for (int id = 0; id < merge.size(); id++) {
       var rows = new RoaringBitmap();
@@ -38,7 +39,7 @@ record MappedPostingLists(MemorySegment lists, Longs entries) implements TermRow
   /**
    * Writes a posting list and returns its offset. A single row is returned inline as {@code ~row}.
    */
-  private static long writeList(RoaringBitmap rows, SectionWriter out) {
+  private static long writeList(RoaringBitmap rows, IndexFileSectionWriter out) {
     int count = rows.getCardinality();
     if (count == 1) {
       return ~rows.first();

@@ -1,12 +1,12 @@
 package io.sampo.storage.index.field;
 
-import static io.sampo.storage.index.column.SectionReader.require;
+import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 
+import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.index.column.Ints;
-import io.sampo.storage.index.column.SectionWriter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.payload.Cbor;
-import io.sampo.storage.payload.PathReader;
+import io.sampo.storage.payload.PayloadPathEvaluator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -37,7 +37,7 @@ record NestedElementRowMap(Ints rows) {
   }
 
   /** Concatenates the element-to-row maps of partial indexes into one file section. */
-  static void write(List<Part<NestedElementRowMap>> parts, SectionWriter out) {
+  static void write(List<Part<NestedElementRowMap>> parts, IndexFileSectionWriter out) {
     for (var part : parts) {
       var rows = part.data().rows;
       for (int element = 0; element < rows.size(); element++) {
@@ -53,7 +53,7 @@ record NestedElementRowMap(Ints rows) {
 
   /** Builds the element-to-row map on the heap. Rows must be added in ascending order. */
   static final class Builder {
-    private final PathReader array;
+    private final PayloadPathEvaluator array;
     private final IndexHeapAccounting memory;
 
     /** The row of each element. Copied on growth, so a reader's reference stays valid. */
@@ -64,7 +64,7 @@ record NestedElementRowMap(Ints rows) {
     /** Creates an empty element-to-row map for the array at a path that ends in {@code []}. */
     Builder(JsonPath array, IndexHeapAccounting memory) {
       this.memory = memory;
-      this.array = new PathReader(array);
+      this.array = new PayloadPathEvaluator(array);
     }
 
     /** Receives an element's number and its offset in the payload. */

@@ -1,7 +1,7 @@
 package io.sampo.storage.index.field;
 
-import io.sampo.storage.index.column.SectionReader;
-import io.sampo.storage.index.column.SectionWriter;
+import io.sampo.storage.index.column.IndexFileSectionReader;
+import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.DatetimeRange;
 import io.sampo.storage.model.Condition.Match;
@@ -23,8 +23,9 @@ import org.roaringbitmap.RoaringBitmap;
  * @param lookup true to support exact matches
  * @param range true to support ranges and ordering
  */
-record NumberIndex(Kind kind, boolean lookup, boolean range, KeyRowPairs pairs, RowBitmap indexed)
-    implements ValueIndex {
+record NumberIndex(
+    Kind kind, boolean lookup, boolean range, SortedKeyToRowIndex pairs, RowBitmap indexed)
+    implements ValueToRowsIndex {
   /** The indexed value type and its key encoding. */
   enum Kind {
     /** Integers, and floats without a fraction, keyed by their value. */
@@ -39,7 +40,7 @@ record NumberIndex(Kind kind, boolean lookup, boolean range, KeyRowPairs pairs, 
     }
   }
 
-  static NumberIndex of(FieldSchema schema, KeyRowPairs pairs, RowBitmap indexed) {
+  static NumberIndex of(FieldSchema schema, SortedKeyToRowIndex pairs, RowBitmap indexed) {
     var kind = Kind.of(schema);
     return new NumberIndex(
         kind,
@@ -49,12 +50,12 @@ record NumberIndex(Kind kind, boolean lookup, boolean range, KeyRowPairs pairs, 
         indexed);
   }
 
-  static NumberIndex open(FieldSchema schema, SectionReader in) {
-    return of(schema, KeyRowPairs.open(in), RowBitmap.open(in));
+  static NumberIndex open(FieldSchema schema, IndexFileSectionReader in) {
+    return of(schema, SortedKeyToRowIndex.open(in), RowBitmap.open(in));
   }
 
-  static void write(List<Part<NumberIndex>> parts, SectionWriter out) {
-    KeyRowPairs.write(Part.map(parts, NumberIndex::pairs), out);
+  static void write(List<Part<NumberIndex>> parts, IndexFileSectionWriter out) {
+    SortedKeyToRowIndex.write(Part.map(parts, NumberIndex::pairs), out);
     RowBitmap.write(Part.map(parts, NumberIndex::indexed), out);
   }
 
@@ -111,7 +112,10 @@ record NumberIndex(Kind kind, boolean lookup, boolean range, KeyRowPairs pairs, 
     return set.toBitmap();
   }
 
-  /** Returns the rows with any value not in {@code values}, by scanning the gaps between them. */
+  /**
+   * Returns the rows that have at least one value outside {@code values}. Scans the key ranges
+   * between the excluded values.
+   */
   private RoaringBitmap except(Set<Long> values, int bound) {
     var set = new RowSet(bound);
     long[] sorted = values.stream().mapToLong(Long::longValue).sorted().toArray();
@@ -227,7 +231,9 @@ record NumberIndex(Kind kind, boolean lookup, boolean range, KeyRowPairs pairs, 
     return true;
   }
 
-  /** Maps a double to an order-preserving key: flips negatives' bits and unifies both zeros. */
+  /**
+   * Converts a double to a long that sorts in the same order. Both -0.0 and 0.0 give the same key.
+   */
   static long key(double value) {
     long bits = Double.doubleToRawLongBits(value + 0.0);
     return bits >= 0 ? bits : bits ^ Long.MAX_VALUE;

@@ -6,11 +6,11 @@ import io.sampo.storage.schema.FieldSchema;
 import org.roaringbitmap.RoaringBitmap;
 
 /** A growing {@link NumberIndex} on the heap. */
-final class NumberIndexBuilder implements ValueIndex.Builder {
+final class NumberIndexBuilder implements ValueToRowsIndex.Builder {
   private final FieldSchema schema;
   private final NumberIndex.Kind kind;
   private final IndexHeapAccounting memory;
-  private final SortedKeyRowRuns pairs;
+  private final AppendableKeyToRowIndex pairs;
   private final RoaringBitmap indexed = new RoaringBitmap();
 
   /** Keys of the row that is being added. */
@@ -22,7 +22,7 @@ final class NumberIndexBuilder implements ValueIndex.Builder {
     this.schema = schema;
     this.memory = memory;
     kind = NumberIndex.Kind.of(schema);
-    pairs = new SortedKeyRowRuns(memory);
+    pairs = new AppendableKeyToRowIndex(memory);
   }
 
   @Override

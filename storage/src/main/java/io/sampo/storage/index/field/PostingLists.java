@@ -9,7 +9,7 @@ import org.roaringbitmap.RoaringBitmap;
  * The growing posting lists of a payload index, by term id. A single row takes four bytes, a few
  * rows use a count-prefixed array, and many rows use a bitmap.
  */
-final class PostingLists implements TermRows {
+final class PostingLists implements PostingListReader {
   /** Heap size of an empty bitmap with its first container. */
   private static final int BITMAP_BYTES = 160;
 

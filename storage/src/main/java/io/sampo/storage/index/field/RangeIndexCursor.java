@@ -1,7 +1,7 @@
 package io.sampo.storage.index.field;
 
 import io.sampo.storage.index.column.Ints;
-import io.sampo.storage.index.field.KeyRowPairs.Run;
+import io.sampo.storage.index.field.SortedKeyToRowIndex.Run;
 import io.sampo.storage.model.OrderValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +45,7 @@ public final class RangeIndexCursor {
     }
   }
 
-  /** Advances to the next row below the bound. Returns false at the end. */
+  /** Advances to the next row that is visible to this read. Returns false at the end. */
   public boolean next() {
     while (true) {
       long lastKey = key;
@@ -54,7 +54,7 @@ public final class RangeIndexCursor {
         return false;
       }
       row = rowsOfElements == null ? number : rowsOfElements.get(number);
-      // Elements of one row with equal values are adjacent; return the row once.
+      // A row is indexed once per array element, so skip repeats of the same row and value.
       boolean isAgain = rowsOfElements != null && row == lastRow && key == lastKey;
       if (row < bound && !isAgain) {
         return true;

@@ -1,9 +1,9 @@
 package io.sampo.storage.index.field;
 
-import static io.sampo.storage.index.column.SectionReader.require;
+import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 
-import io.sampo.storage.index.column.SectionReader;
-import io.sampo.storage.index.column.SectionWriter;
+import io.sampo.storage.index.column.IndexFileSectionReader;
+import io.sampo.storage.index.column.IndexFileSectionWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
@@ -21,13 +21,13 @@ interface RowBitmap {
     return rows::clone;
   }
 
-  static RowBitmap open(SectionReader in) {
+  static RowBitmap open(IndexFileSectionReader in) {
     var section = in.next();
     return () -> decode(section);
   }
 
   /** Writes the union of the partial indexes' bitmaps as one file section. */
-  static void write(List<Part<RowBitmap>> parts, SectionWriter out) {
+  static void write(List<Part<RowBitmap>> parts, IndexFileSectionWriter out) {
     var all = new RoaringBitmap();
     parts.forEach(part -> addShifted(all, part.data().copy(), part.base()));
     out.putBytes(encode(all));

@@ -4,7 +4,7 @@ import io.sampo.storage.index.column.Ints;
 import org.roaringbitmap.BitSetUtil;
 import org.roaringbitmap.RoaringBitmap;
 
-/** A plain bit set that cheaply collects rows below a bound in any order. */
+/** A fixed-size bit set for cheaply collecting row numbers in any order. */
 final class RowSet {
   /** Number of values that a scan copies from a column at a time, chosen to fit in the L1 cache. */
   static final int BLOCK = 512;
@@ -17,7 +17,7 @@ final class RowSet {
     words = new long[(bound + Long.SIZE - 1) / Long.SIZE];
   }
 
-  /** Adds a row, unless it is at or above the bound. */
+  /** Adds a row. Row numbers beyond the set's fixed size are ignored. */
   void add(int row) {
     if (row < bound) {
       words[row >> 6] |= 1L << row;

@@ -1,6 +1,6 @@
 package io.sampo.storage.index.field;
 
-import static io.sampo.storage.index.column.SectionReader.require;
+import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 
 import io.sampo.storage.payload.ByteSearch;
 import java.io.DataInput;

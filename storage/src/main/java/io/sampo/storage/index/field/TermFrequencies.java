@@ -1,11 +1,11 @@
 package io.sampo.storage.index.field;
 
-import static io.sampo.storage.index.column.SectionReader.require;
+import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 
+import io.sampo.storage.index.column.IndexFileSectionReader;
+import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.index.column.Ints;
 import io.sampo.storage.index.column.Longs;
-import io.sampo.storage.index.column.SectionReader;
-import io.sampo.storage.index.column.SectionWriter;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 record TermFrequencies(IntFunction<Ints> pairs, Ints lengths) {
   private static final Ints NONE = Ints.of(new int[0], 0);
 
-  static TermFrequencies open(SectionReader in) {
+  static TermFrequencies open(IndexFileSectionReader in) {
     var pairs = in.next();
     var starts = in.nextLongs();
     return new TermFrequencies(
@@ -28,7 +28,8 @@ record TermFrequencies(IntFunction<Ints> pairs, Ints lengths) {
         in.nextInts());
   }
 
-  static void write(List<Part<TermFrequencies>> parts, TermMerge merge, SectionWriter out) {
+  static void write(
+      List<Part<TermFrequencies>> parts, TermDictionaryMerger merge, IndexFileSectionWriter out) {
     var starts = out.scratch((merge.size() + 1L) * Long.BYTES);
     for (int id = 0; id < merge.size(); id++) {
       merge.forEachSource(id, (part, term) -> writePairs(parts.get(part), term, out));
@@ -48,7 +49,7 @@ record TermFrequencies(IntFunction<Ints> pairs, Ints lengths) {
     out.endSection();
   }
 
-  private static void writePairs(Part<TermFrequencies> part, int term, SectionWriter out) {
+  private static void writePairs(Part<TermFrequencies> part, int term, IndexFileSectionWriter out) {
     var pairs = part.data().pairs.apply(term);
     for (int at = 0; at < pairs.size(); at += 2) {
       out.putInt(part.base() + pairs.get(at));

@@ -1,9 +1,9 @@
 package io.sampo.storage.index.field;
 
-import static io.sampo.storage.index.column.SectionReader.require;
+import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 
-import io.sampo.storage.index.column.SectionReader;
-import io.sampo.storage.index.column.SectionWriter;
+import io.sampo.storage.index.column.IndexFileSectionReader;
+import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.model.FacetValue;
@@ -27,11 +27,11 @@ import org.roaringbitmap.RoaringBitmap;
  * @param indexed the rows with at least one term
  * @param several the rows with several distinct terms
  */
-record TermIndex(Kind kind, Terms terms, TermRows rows, RowBitmap indexed, RowBitmap several)
-    implements ValueIndex {
+record TermIndex(
+    Kind kind, Terms terms, PostingListReader rows, RowBitmap indexed, RowBitmap several)
+    implements ValueToRowsIndex {
   private static final int UUID_BYTES = 16;
 
-  /** The indexed value type. */
   enum Kind {
     KEYWORD,
     UUID,
@@ -42,17 +42,17 @@ record TermIndex(Kind kind, Terms terms, TermRows rows, RowBitmap indexed, RowBi
     }
   }
 
-  static TermIndex open(Kind kind, SectionReader in) {
+  static TermIndex open(Kind kind, IndexFileSectionReader in) {
     return new TermIndex(
         kind,
-        MappedTerms.open(in),
+        MappedTermDictionary.open(in),
         MappedPostingLists.open(in),
         RowBitmap.open(in),
         RowBitmap.open(in));
   }
 
-  static void write(List<Part<TermIndex>> parts, SectionWriter out) {
-    var merge = MappedTerms.write(Part.map(parts, TermIndex::terms), out);
+  static void write(List<Part<TermIndex>> parts, IndexFileSectionWriter out) {
+    var merge = MappedTermDictionary.write(Part.map(parts, TermIndex::terms), out);
     MappedPostingLists.write(Part.map(parts, index -> index.rows), merge, out);
     RowBitmap.write(Part.map(parts, TermIndex::indexed), out);
     RowBitmap.write(Part.map(parts, TermIndex::several), out);

@@ -6,7 +6,7 @@ import java.util.UUID;
 import org.roaringbitmap.RoaringBitmap;
 
 /** A growing {@link TermIndex} on the heap. */
-final class TermIndexBuilder implements ValueIndex.Builder {
+final class TermIndexBuilder implements ValueToRowsIndex.Builder {
   private final TermIndex.Kind kind;
   private final TermDictionary terms;
   private final PostingLists rows;

@@ -32,7 +32,7 @@ public final class TermPostings {
     return pairs.length;
   }
 
-  /** Returns the number of documents before {@code row}. Documents are numbered from 0. */
+  /** Returns the number of BM25 documents (rows, or nested array elements) before {@code row}. */
   public int documents(int row) {
     return elements == null ? row : elements.below(row);
   }
@@ -87,7 +87,7 @@ public final class TermPostings {
       load();
     }
 
-    /** Returns the frequency in the current document, and advances. */
+    /** Returns the term's frequency in the current document, and moves to the next document. */
     int take() {
       int frequency = block[(position & (BLOCK - 1)) + 1];
       position += 2;

@@ -1,18 +1,17 @@
 package io.sampo.storage.index.field;
 
-import static io.sampo.storage.index.column.SectionReader.require;
+import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 
 import java.util.function.IntConsumer;
 import java.util.function.IntUnaryOperator;
 
 /** The distinct byte strings of an inverted index, numbered from 0. */
-sealed interface Terms permits TermDictionary, MappedTerms {
+sealed interface Terms permits TermDictionary, MappedTermDictionary {
   int size();
 
   /** Returns a term's id, or -1 if it is unknown. */
   int find(byte[] term);
 
-  /** Returns a copy of the term's bytes. */
   byte[] get(int term);
 
   /** Visits the ids of the terms that start with {@code prefix}. */

@@ -1,11 +1,11 @@
 package io.sampo.storage.index.field;
 
-import io.sampo.storage.index.column.SectionReader;
-import io.sampo.storage.index.column.SectionWriter;
+import io.sampo.storage.index.column.IndexFileSectionReader;
+import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.schema.FieldSchema.TextParams;
-import io.sampo.storage.text.TextAnalysis;
+import io.sampo.storage.text.TextAnalyzer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
@@ -20,34 +20,34 @@ import org.roaringbitmap.RoaringBitmap;
  * @param indexed the rows that have a text, even one without tokens
  */
 record TextIndex(
-    TextAnalysis analysis,
+    TextAnalyzer analysis,
     Terms terms,
-    TermRows rows,
+    PostingListReader rows,
     RowBitmap indexed,
-    @Nullable PhraseTokenSequences phrases,
+    @Nullable PhraseMatchForwardIndex phrases,
     @Nullable TermFrequencies frequencies)
-    implements ValueIndex {
+    implements ValueToRowsIndex {
 
   static boolean hasPhrases(TextParams params) {
     return Objects.equals(params.phraseMatching(), true);
   }
 
-  static TextIndex open(TextParams params, SectionReader in) {
+  static TextIndex open(TextParams params, IndexFileSectionReader in) {
     return new TextIndex(
-        new TextAnalysis(params),
-        MappedTerms.open(in),
+        new TextAnalyzer(params),
+        MappedTermDictionary.open(in),
         MappedPostingLists.open(in),
         RowBitmap.open(in),
-        hasPhrases(params) ? PhraseTokenSequences.open(in) : null,
+        hasPhrases(params) ? PhraseMatchForwardIndex.open(in) : null,
         params.ranks() ? TermFrequencies.open(in) : null);
   }
 
-  static void write(TextParams params, List<Part<TextIndex>> parts, SectionWriter out) {
-    var merge = MappedTerms.write(Part.map(parts, TextIndex::terms), out);
+  static void write(TextParams params, List<Part<TextIndex>> parts, IndexFileSectionWriter out) {
+    var merge = MappedTermDictionary.write(Part.map(parts, TextIndex::terms), out);
     MappedPostingLists.write(Part.map(parts, index -> index.rows), merge, out);
     RowBitmap.write(Part.map(parts, TextIndex::indexed), out);
     if (hasPhrases(params)) {
-      PhraseTokenSequences.write(
+      PhraseMatchForwardIndex.write(
           Part.map(parts, index -> Objects.requireNonNull(index.phrases)), merge, out);
     }
     if (params.ranks()) {
@@ -110,7 +110,7 @@ record TextIndex(
       return new RoaringBitmap();
     }
     var candidates = withAll(tokens);
-    // A single token matches even if it has no position.
+    // A one-token phrase needs no position check, so tokens indexed without a position match too.
     return tokens.size() == 1 || candidates.isEmpty()
         ? candidates
         : phrases.containing(tokens.stream().mapToInt(this::find).toArray(), candidates);

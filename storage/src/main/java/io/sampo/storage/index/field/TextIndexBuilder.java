@@ -2,25 +2,25 @@ package io.sampo.storage.index.field;
 
 import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.schema.FieldSchema;
-import io.sampo.storage.text.TextAnalysis;
+import io.sampo.storage.text.TextAnalyzer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /** A growing {@link TextIndex} on the heap. */
-final class TextIndexBuilder implements ValueIndex.Builder {
-  private final TextAnalysis analysis;
+final class TextIndexBuilder implements ValueToRowsIndex.Builder {
+  private final TextAnalyzer analysis;
   private final TermDictionary terms;
   private final PostingLists rows;
   private final RoaringBitmap indexed = new RoaringBitmap();
-  private final PhraseTokenSequences.@Nullable Builder phrases;
+  private final PhraseMatchForwardIndex.@Nullable Builder phrases;
   private final TermFrequencies.@Nullable Builder frequencies;
 
   TextIndexBuilder(FieldSchema.TextParams params, IndexHeapAccounting memory) {
-    analysis = new TextAnalysis(params);
+    analysis = new TextAnalyzer(params);
     terms = new TermDictionary(memory);
     rows = new PostingLists(memory);
-    phrases = TextIndex.hasPhrases(params) ? new PhraseTokenSequences.Builder(memory) : null;
+    phrases = TextIndex.hasPhrases(params) ? new PhraseMatchForwardIndex.Builder(memory) : null;
     frequencies = params.ranks() ? new TermFrequencies.Builder(memory) : null;
   }
 
@@ -30,17 +30,17 @@ final class TextIndexBuilder implements ValueIndex.Builder {
       return;
     }
     if (phrases != null && indexed.contains(row)) {
-      phrases.add(row, PhraseTokenSequences.BREAK);
+      phrases.add(row, PhraseMatchForwardIndex.BREAK);
     }
     indexed.add(row);
-    analysis.document(Cbor.string(bytes, at), (token, hasPlace) -> add(row, token, hasPlace));
+    analysis.document(Cbor.string(bytes, at), (token, hasPosition) -> add(row, token, hasPosition));
   }
 
-  private void add(int row, String token, boolean hasPlace) {
+  private void add(int row, String token, boolean hasPosition) {
     byte[] utf8 = token.getBytes(StandardCharsets.UTF_8);
     int term = terms.add(utf8, 0, utf8.length);
     rows.add(term, row);
-    if (phrases != null && hasPlace) {
+    if (phrases != null && hasPosition) {
       phrases.add(row, term);
     }
     if (frequencies != null) {

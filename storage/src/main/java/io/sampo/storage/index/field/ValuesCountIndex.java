@@ -1,7 +1,7 @@
 package io.sampo.storage.index.field;
 
-import io.sampo.storage.index.column.SectionReader;
-import io.sampo.storage.index.column.SectionWriter;
+import io.sampo.storage.index.column.IndexFileSectionReader;
+import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.model.Condition.ValuesCount;
 import java.util.List;
 import java.util.Objects;
@@ -13,23 +13,24 @@ import org.roaringbitmap.RoaringBitmap;
  *
  * @param several the rows with two or more values, keyed by the count
  */
-record ValuesCountIndex(RowBitmap none, RowBitmap one, KeyRowPairs several) {
-  static ValuesCountIndex open(SectionReader in) {
-    return new ValuesCountIndex(RowBitmap.open(in), RowBitmap.open(in), KeyRowPairs.open(in));
+record ValuesCountIndex(RowBitmap none, RowBitmap one, SortedKeyToRowIndex several) {
+  static ValuesCountIndex open(IndexFileSectionReader in) {
+    return new ValuesCountIndex(
+        RowBitmap.open(in), RowBitmap.open(in), SortedKeyToRowIndex.open(in));
   }
 
-  static void write(List<Part<ValuesCountIndex>> parts, SectionWriter out) {
+  static void write(List<Part<ValuesCountIndex>> parts, IndexFileSectionWriter out) {
     RowBitmap.write(Part.map(parts, ValuesCountIndex::none), out);
     RowBitmap.write(Part.map(parts, ValuesCountIndex::one), out);
-    KeyRowPairs.write(Part.map(parts, ValuesCountIndex::several), out);
+    SortedKeyToRowIndex.write(Part.map(parts, ValuesCountIndex::several), out);
   }
 
-  /** Returns the rows below the bound whose count is in the given range. */
+  /** Returns the rows before {@code bound} whose number of values is in the given range. */
   RoaringBitmap rows(ValuesCount asked, int bound) {
     return rows(low(asked), high(asked), bound);
   }
 
-  /** Returns the rows below the bound that have any value, including null. */
+  /** Returns the rows before {@code bound} that have any value, including null. */
   RoaringBitmap all(int bound) {
     return rows(0, Long.MAX_VALUE, bound);
   }
@@ -71,11 +72,11 @@ record ValuesCountIndex(RowBitmap none, RowBitmap one, KeyRowPairs several) {
   static final class Builder {
     private final RoaringBitmap none = new RoaringBitmap();
     private final RoaringBitmap one = new RoaringBitmap();
-    private final SortedKeyRowRuns several;
+    private final AppendableKeyToRowIndex several;
     private final long[] number = new long[1];
 
     Builder(IndexHeapAccounting memory) {
-      several = new SortedKeyRowRuns(memory);
+      several = new AppendableKeyToRowIndex(memory);
     }
 
     /** Records a value count for a row. Rows must ascend. */

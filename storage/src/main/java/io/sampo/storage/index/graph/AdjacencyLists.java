@@ -1,34 +1,40 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.BinaryQuantizedBlock;
+import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /// The adjacency lists of a graph, one fixed-size record per row. A record consists of blocks of 32
 /// slots, each holding a row number or -1, and optionally the neighbors' {@link
-/// BinaryQuantizedBlock} relative to the owning row. Slots are unordered. Readable by any thread.
+/// BinaryQuantizedBlockEncoder} relative to the owning row. Slots are unordered. Readable by any
+/// thread.
 ///
 /// @param places maximum links per row
 /// @param size dimension of rotated vectors, or 0 without inline codes
 /// @param ownBytes space after a row's blocks for the row's own code
 record AdjacencyLists(MemorySegment memory, int places, int size, long ownBytes) {
   static final int FREE = -1;
-  private static final long ROWS = (long) BinaryQuantizedBlock.BLOCK * Integer.BYTES;
+  private static final long ROWS = (long) BinaryQuantizedBlockEncoder.BLOCK * Integer.BYTES;
   private static final ValueLayout.OfInt INT =
       ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private static int blocks(int places) {
-    return (places + BinaryQuantizedBlock.BLOCK - 1) / BinaryQuantizedBlock.BLOCK;
+    return (places + BinaryQuantizedBlockEncoder.BLOCK - 1) / BinaryQuantizedBlockEncoder.BLOCK;
   }
 
-  /** Returns the bytes of a list of {@code places} neighbors, each with a {@code size}-bit code. */
+  /**
+   * Returns the size in bytes of one neighbor list.
+   *
+   * @param places the maximum number of neighbors
+   * @param size bits of the quantized vector that is stored with each neighbor, or 0 for none
+   */
   static long linkBytes(int places, int size) {
     return blocks(places) * blockBytes(size);
   }
 
   private static long blockBytes(int size) {
-    return size == 0 ? ROWS : ROWS + BinaryQuantizedBlock.bytes(size);
+    return size == 0 ? ROWS : ROWS + BinaryQuantizedBlockEncoder.bytes(size);
   }
 
   long blockBytes() {
@@ -50,7 +56,7 @@ record AdjacencyLists(MemorySegment memory, int places, int size, long ownBytes)
 
   /** Returns the maximum number of neighbors per row, rounded up to a multiple of 32. */
   int capacity() {
-    return blocks(places) * BinaryQuantizedBlock.BLOCK;
+    return blocks(places) * BinaryQuantizedBlockEncoder.BLOCK;
   }
 
   boolean areCoded() {
@@ -62,12 +68,15 @@ record AdjacencyLists(MemorySegment memory, int places, int size, long ownBytes)
     return row * strideBytes();
   }
 
-  /** Returns where the neighbors' 1-bit vectors start in a block of 32 adjacency list slots. */
+  /** Returns the byte offset of the binary-quantized vectors in a block of 32 neighbors. */
   static long codes(long block) {
     return block + ROWS;
   }
 
-  /** Returns link {@code place} of the block at offset {@code block}: a row, or -1 if unused. */
+  /**
+   * Returns the neighbor at index {@code place} of the block at byte offset {@code block}, or -1 if
+   * that slot is unused.
+   */
   int at(long block, int place) {
     return memory.get(INT, block + 4L * place);
   }
@@ -77,12 +86,12 @@ record AdjacencyLists(MemorySegment memory, int places, int size, long ownBytes)
    * neighbor list.
    */
   long block(int row, int place) {
-    return offset(row) + place / BinaryQuantizedBlock.BLOCK * blockBytes();
+    return offset(row) + place / BinaryQuantizedBlockEncoder.BLOCK * blockBytes();
   }
 
   /** Returns the row's neighbor at list position {@code place}, or -1 if that is unused. */
   int get(int row, int place) {
-    return at(block(row, place), place % BinaryQuantizedBlock.BLOCK);
+    return at(block(row, place), place % BinaryQuantizedBlockEncoder.BLOCK);
   }
 
   /** Copies a row's whole neighbor list into {@code slots}, with -1 for unused positions. */
@@ -90,16 +99,15 @@ record AdjacencyLists(MemorySegment memory, int places, int size, long ownBytes)
     long block = offset(row);
     for (int place = 0;
         place < places;
-        place += BinaryQuantizedBlock.BLOCK, block += blockBytes()) {
-      MemorySegment.copy(memory, INT, block, slots, place, BinaryQuantizedBlock.BLOCK);
+        place += BinaryQuantizedBlockEncoder.BLOCK, block += blockBytes()) {
+      MemorySegment.copy(memory, INT, block, slots, place, BinaryQuantizedBlockEncoder.BLOCK);
     }
   }
 
-  /** Returns true if {@code from} links to {@code to}. */
   boolean hasLink(int from, int to) {
     long end = offset(from) + linkBytes();
     for (long block = offset(from); block != end; block += blockBytes()) {
-      for (int place = 0; place < BinaryQuantizedBlock.BLOCK; place++) {
+      for (int place = 0; place < BinaryQuantizedBlockEncoder.BLOCK; place++) {
         if (at(block, place) == to) {
           return true;
         }
@@ -108,7 +116,6 @@ record AdjacencyLists(MemorySegment memory, int places, int size, long ownBytes)
     return false;
   }
 
-  /** Returns true if the row has at least one link. */
   boolean hasAny(int row) {
     for (int place = 0; place < capacity(); place++) {
       if (get(row, place) != FREE) {
@@ -124,18 +131,17 @@ record AdjacencyLists(MemorySegment memory, int places, int size, long ownBytes)
   }
 
   void set(int row, int place, int linked) {
-    memory.set(INT, block(row, place) + 4L * (place % BinaryQuantizedBlock.BLOCK), linked);
+    memory.set(INT, block(row, place) + 4L * (place % BinaryQuantizedBlockEncoder.BLOCK), linked);
   }
 
   void free(int row, int place) {
     set(row, place, FREE);
     if (areCoded()) {
-      BinaryQuantizedBlock.clear(
-          memory, codes(block(row, place)), place % BinaryQuantizedBlock.BLOCK);
+      BinaryQuantizedBlockEncoder.clear(
+          memory, codes(block(row, place)), place % BinaryQuantizedBlockEncoder.BLOCK);
     }
   }
 
-  /** Removes all links of a row. */
   void clear(int row) {
     for (int place = 0; place < capacity(); place++) {
       free(row, place);

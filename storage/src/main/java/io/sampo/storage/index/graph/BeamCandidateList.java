@@ -70,7 +70,9 @@ final class BeamCandidateList {
     return entries[index];
   }
 
-  /** Returns the score that a new entry must beat: the worst one if the beam is full. */
+  /**
+   * Returns the score needed to enter the list: its worst if it is full, else negative infinity.
+   */
   float floor() {
     return size < capacity ? Float.NEGATIVE_INFINITY : score(entries[size - 1]);
   }

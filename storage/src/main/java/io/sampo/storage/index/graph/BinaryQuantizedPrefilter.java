@@ -21,7 +21,7 @@ final class BinaryQuantizedPrefilter {
   private final QuantizedQuery query;
   private float errors;
 
-  /** Sink that stops the JIT from removing prefetch reads. */
+  /** Holds the values read by CPU cache prefetches, so that the JIT cannot drop those reads. */
   private int fetched;
 
   private BinaryQuantizedPrefilter(QuantizedRows signs) {
@@ -45,7 +45,8 @@ final class BinaryQuantizedPrefilter {
   }
 
   /**
-   * Compacts {@code rows[0..count)} to those that may score above {@code floor}.
+   * Removes the rows that are unlikely to score above {@code floor} from the first {@code count}
+   * entries of {@code rows}.
    *
    * @return the number of remaining rows
    */
@@ -53,7 +54,7 @@ final class BinaryQuantizedPrefilter {
     if (floor == Float.NEGATIVE_INFINITY) {
       return count;
     }
-    fetched += CachePrefetch.touchAll(signs, rows, count);
+    fetched += CpuCachePrefetcher.touchAll(signs, rows, count);
     int kept = 0;
     for (int i = 0; i < count; i++) {
       int row = rows[i];

@@ -33,7 +33,10 @@ final class EntryPointSelector {
     }
   }
 
-  /** Seeds the candidate list with the graph's entry points that score best by 1-bit estimate. */
+  /**
+   * Fills the candidate list with the graph's entry points that are closest to the query, as
+   * estimated from their binary-quantized vectors.
+   */
   static void choose(Graph graph, BinaryQuantizedQuery query, int most, BeamCandidateList beam) {
     var codes = BinaryQuantizedKernels.forWalk();
     var entries = graph.entries();

@@ -29,6 +29,6 @@ class ExactQueryScorer implements GraphQueryScorer {
 
   @Override
   public int touch(int row) {
-    return CachePrefetch.touch(rows.memory(), rows.offset(row), rows.strideBytes());
+    return CpuCachePrefetcher.touch(rows.memory(), rows.offset(row), rows.strideBytes());
   }
 }

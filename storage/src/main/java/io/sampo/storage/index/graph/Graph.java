@@ -1,6 +1,6 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.QuantizationTransform;
+import io.sampo.storage.quantization.PreQuantizationVectorTransform;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.vector.VectorRows;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +18,8 @@ record Graph(
     VectorRows rows,
     AdjacencyLists links,
     AdjacencyLists entries,
-    QuantizationTransform space,
-    DuplicateVectors copies,
+    PreQuantizationVectorTransform space,
+    DuplicateVectorMap copies,
     @Nullable QuantizedRows codes) {
 
   /** Creates a single-thread search that scores by quantized vectors, if there are any. */
@@ -30,18 +30,18 @@ record Graph(
     }
     return codes == null || links.areCoded()
         ? newWalk(new ExactQueryScorer(rows))
-        : new PlainBeamSearch(space, new QuantizedQueryScorer(codes), null);
+        : new StandardGraphSearch(space, new QuantizedQueryScorer(codes), null);
   }
 
   GraphTraversal newWalk(GraphQueryScorer comparison) {
     return links.areCoded()
-        ? new InlineQuantizedBeamSearch(space, comparison)
-        : new PlainBeamSearch(space, comparison, BinaryQuantizedPrefilter.of(this));
+        ? new InlineStorageGraphSearch(space, comparison)
+        : new StandardGraphSearch(space, comparison, BinaryQuantizedPrefilter.of(this));
   }
 
   /** Creates a single-thread search that scores every visited row by its original vector. */
   GraphTraversal newExactWalk() {
-    return new PlainBeamSearch(space, new ExactQueryScorer(rows), null);
+    return new StandardGraphSearch(space, new ExactQueryScorer(rows), null);
   }
 
   int entryBlocks() {

@@ -1,6 +1,6 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.BinaryQuantizedBlock;
+import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
 import io.sampo.storage.vector.VectorRows;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +70,7 @@ public record GraphBuildParallelLoop(Executor executor, int threads, BooleanSupp
    * go to the same consumer.
    */
   void forEachVector(VectorRows rows, int first, int count, Supplier<VectorConsumer> newConsumer) {
-    int block = BinaryQuantizedBlock.BLOCK;
+    int block = BinaryQuantizedBlockEncoder.BLOCK;
     run(
         Math.ceilDiv(count, block),
         Stream.generate(newConsumer).limit(threads).toList(),

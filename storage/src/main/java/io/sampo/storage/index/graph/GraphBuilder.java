@@ -1,8 +1,8 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.BinaryQuantizedBlock;
+import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
 import io.sampo.storage.quantization.FourBitPairScorer;
-import io.sampo.storage.quantization.QuantizationTransform;
+import io.sampo.storage.quantization.PreQuantizationVectorTransform;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.vector.VectorRows;
 import java.util.ArrayList;
@@ -13,8 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds a graph in off-heap memory. The result is deterministic for any number of threads. */
 final class GraphBuilder {
-  /** Caps an insertion batch at 1/50 of all rows, as rows of a batch cannot link to each other. */
-  private static final int BATCH_SHARE = 50;
+  /**
+   * Limits an insertion batch to 1/50 of all rows. Batches must be small, because rows in the same
+   * batch cannot find each other as neighbors.
+   */
+  private static final int BATCH_SIZE_DIVISOR = 50;
 
   private static final int MIN_BATCH = 32;
 
@@ -30,16 +33,19 @@ final class GraphBuilder {
   private final GraphSettings settings;
   private final GraphBuildParallelLoop workers;
 
-  /** Per subgraph (such as a tenant's), its rows with distinct vectors in insertion order. */
+  /**
+   * The rows of each subgraph, such as a tenant's, in insertion order. Rows with duplicate vectors
+   * are left out.
+   */
   private final List<int[]> groups;
 
   private final int[] all;
   private final float[] lengths;
   private final Graph graph;
-  private final Optional<MergeSourceGraph> inheritance;
+  private final Optional<SegmentMergeInputGraph> reusableLinks;
   private final InsertionBatch batch;
-  private final List<GraphBuildLinker> linkers = new ArrayList<>();
-  private final BuildArena workspace;
+  private final List<GraphBuildWorker> linkers = new ArrayList<>();
+  private final GraphBuildMemoryAllocator workspace;
 
   /**
    * Prepares a build.
@@ -52,40 +58,44 @@ final class GraphBuilder {
       int[] members,
       List<int[]> groups,
       GraphSettings settings,
-      Optional<MergeSourceGraph> inheritance,
+      Optional<SegmentMergeInputGraph> reusableLinks,
       GraphBuildParallelLoop workers,
-      BuildArena workspace) {
+      GraphBuildMemoryAllocator workspace) {
 
     this.workspace = workspace;
     this.settings = settings;
     this.workers = workers;
-    this.inheritance = inheritance.filter(known -> known.isWorth(settings));
+    this.reusableLinks = reusableLinks.filter(known -> known.isWorthReusing(settings));
     var copies =
-        DuplicateVectors.find(
-            rows, groups, row -> this.inheritance.isPresent() && this.inheritance.get().has(row));
-    // Shuffle before deduplicating: a frequent vector then comes early and becomes an entry point.
+        DuplicateVectorMap.find(
+            rows,
+            groups,
+            row -> this.reusableLinks.isPresent() && this.reusableLinks.get().has(row));
+    // Shuffle before removing duplicates, so that a vector with many copies tends to come early and
+    // become an entry point.
     var originals = copies.toOriginals(rows.count());
     this.groups = groups.stream().map(group -> originals.apply(spread(group))).toList();
     all = originals.apply(spread(members));
     lengths = lengths(rows);
     var space =
-        QuantizationTransform.fitting(rows.distance(), EntryPoints.sample(rows, all), max(lengths));
+        PreQuantizationVectorTransform.fitting(
+            rows.distance(), EntryPoints.sample(rows, all), max(lengths));
     long stride = AdjacencyLists.linkBytes(settings.places(), 0);
     var links =
         new AdjacencyLists(workspace.allocate(rows.count() * stride), settings.places(), 0, 0);
     long entriesBytes =
         EntryPoints.blocks(all.length)
-            * AdjacencyLists.linkBytes(BinaryQuantizedBlock.BLOCK, space.size());
+            * AdjacencyLists.linkBytes(BinaryQuantizedBlockEncoder.BLOCK, space.size());
     var entries =
         new AdjacencyLists(
-            workspace.allocate(entriesBytes), BinaryQuantizedBlock.BLOCK, space.size(), 0);
+            workspace.allocate(entriesBytes), BinaryQuantizedBlockEncoder.BLOCK, space.size(), 0);
     var codes = quantize(rows, space, workers, workspace);
     graph = new Graph(rows, links, entries, space, copies, codes);
     var rowTerms = codes == null ? new float[0] : FourBitPairScorer.rowTerms(rows, space);
     var isCrowded = new boolean[rows.count()];
     batch = new InsertionBatch(settings.m());
     for (int i = 0; i < workers.threads(); i++) {
-      linkers.add(new GraphBuildLinker(graph, settings, batch, lengths, isCrowded, rowTerms));
+      linkers.add(new GraphBuildWorker(graph, settings, batch, lengths, isCrowded, rowTerms));
     }
   }
 
@@ -106,7 +116,10 @@ final class GraphBuilder {
     return max;
   }
 
-  /** Permutes rows by a golden-ratio stride, so similar consecutive rows do not share a batch. */
+  /**
+   * Shuffles rows deterministically, using a golden-ratio stride. Consecutive rows are often
+   * similar, and should not be inserted in the same batch.
+   */
   private static int[] spread(int[] members) {
     int count = members.length;
     var order = new int[count];
@@ -135,7 +148,7 @@ final class GraphBuilder {
     for (var group : groups) {
       link(group);
     }
-    if (groups.size() != 1 || inheritance.isPresent()) {
+    if (groups.size() != 1 || reusableLinks.isPresent()) {
       // Pick the entry points again, now among all rows instead of one subgraph or the reused rows.
       EntryPoints.write(graph, all);
     }
@@ -144,11 +157,11 @@ final class GraphBuilder {
 
   /** Inserts the rows in {@code order} into the graph, linking them only to each other. */
   private void link(int[] order) {
-    int done = inheritance.map(known -> inherit(known, order)).orElse(0);
+    int done = reusableLinks.map(known -> inherit(known, order)).orElse(0);
     if (done == 0) {
       done = seed(order);
     }
-    var bulk = new BulkInsertion(graph, settings, workers, linkers);
+    var bulk = new BulkGraphInserter(graph, settings, workers, linkers);
     int bulkStart = bulk.start(order, done, lengths);
     if (done < bulkStart) {
       insertBySearch(order, done, bulkStart);
@@ -162,16 +175,16 @@ final class GraphBuilder {
 
   /** Inserts {@code order[from..to)} in batches, searching the graph for each row's neighbors. */
   private void insertBySearch(int[] order, int from, int to) {
-    var tour = InsertionOrder.of(graph, order, from, to, workers);
+    var tour = CacheFriendlyInsertionOrder.of(graph, order, from, to, workers);
     int done = from;
     while (done < to) {
-      int size = Math.max(MIN_BATCH, Math.min(done / 8, to / BATCH_SHARE));
+      int size = Math.max(MIN_BATCH, Math.min(done / 8, to / BATCH_SIZE_DIVISOR));
       int end = Math.min(to, done + Math.min(size, InsertionBatch.MAX_ROWS));
       tour.sort(order, done, end);
       batch.begin(order, done, end);
-      workers.run(end - done, linkers, GraphBuildLinker::find);
+      workers.run(end - done, linkers, GraphBuildWorker::find);
       batch.groupByTarget(end - done);
-      workers.run(batch.olds(), linkers, GraphBuildLinker::link);
+      workers.run(batch.targetCount(), linkers, GraphBuildWorker::link);
       done = end;
     }
   }
@@ -187,7 +200,7 @@ final class GraphBuilder {
    * Copies links from the old graph, and moves the rows that receive them to the front of {@code
    * order}. Returns the number of these rows. Does nothing and returns 0 if there are too few.
    */
-  private int inherit(MergeSourceGraph from, int[] order) {
+  private int inherit(SegmentMergeInputGraph from, int[] order) {
     var old = Arrays.stream(order).filter(from::has).toArray();
     if (old.length < Math.min(order.length, MIN_REUSED_ROWS)) {
       return 0;
@@ -195,7 +208,7 @@ final class GraphBuilder {
     var others = Arrays.stream(order).filter(row -> !from.has(row)).toArray();
     System.arraycopy(old, 0, order, 0, old.length);
     System.arraycopy(others, 0, order, old.length, others.length);
-    var heirs = linkers.stream().map(_ -> new LinkRepair(graph, from, lengths)).toList();
+    var heirs = linkers.stream().map(_ -> new GraphLinkRepairer(graph, from, lengths)).toList();
     workers.run(
         old.length,
         heirs,
@@ -210,17 +223,20 @@ final class GraphBuilder {
 
   /** Adds reverse links to rows with spare link capacity, which raises recall for free. */
   private void linkBack(int[] order) {
-    inBatches(order, GraphBuildLinker::findOneWay);
+    inBatches(order, GraphBuildWorker::findOneWay);
   }
 
-  /** Runs {@code find} to propose incoming links for each row; adds those that fit free slots. */
-  private void inBatches(int[] order, GraphBuildParallelLoop.Work<GraphBuildLinker> find) {
+  /**
+   * Adds incoming links to the rows, one batch at a time. {@code find} proposes the links, and a
+   * link is added only if its source row has a free slot.
+   */
+  private void inBatches(int[] order, GraphBuildParallelLoop.Work<GraphBuildWorker> find) {
     for (int done = 0; done < order.length; done += InsertionBatch.MAX_ROWS) {
       int size = Math.min(InsertionBatch.MAX_ROWS, order.length - done);
       batch.begin(order, done, done + size);
       workers.run(size, linkers, find);
       batch.groupByTarget(size);
-      workers.run(batch.olds(), linkers, GraphBuildLinker::linkBack);
+      workers.run(batch.targetCount(), linkers, GraphBuildWorker::linkBack);
     }
   }
 
@@ -245,22 +261,23 @@ final class GraphBuilder {
    * early had few close neighbors to choose from, and rows inserted late are rarely linked to.
    */
   private void linkTo(int[] order) {
-    inBatches(order, GraphBuildLinker::findAround);
+    inBatches(order, GraphBuildWorker::findAround);
   }
 
   /** Returns the 4-bit vectors of all rows, or {@code null} if the build must use the originals. */
   private static @Nullable QuantizedRows quantize(
       VectorRows rows,
-      QuantizationTransform space,
+      PreQuantizationVectorTransform space,
       GraphBuildParallelLoop workers,
-      BuildArena workspace) {
+      GraphBuildMemoryAllocator workspace) {
     if (!QuantizedRows.supports(rows.distance()) || rows.dimension() < MIN_QUANTIZED_DIMENSION) {
       return null;
     }
-    int bits = ExactScanPruningVectors.BITS;
+    int bits = QuantizedScanPrefilter.BITS;
     var codes =
         QuantizedRows.withErrorBounds(
-            workspace.allocate(rows.count() * QuantizedRows.limitedBytes(space.size(), bits)),
+            workspace.allocate(
+                rows.count() * QuantizedRows.bytesWithErrorBounds(space.size(), bits)),
             space,
             bits);
     workers.forEachVector(rows, 0, rows.count(), () -> new QuantizedRows.Writer(codes)::put);

@@ -5,9 +5,9 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
-import io.sampo.storage.quantization.BinaryQuantizedBlock;
-import io.sampo.storage.quantization.BinaryQuantizedTable;
-import io.sampo.storage.quantization.QuantizationTransform;
+import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
+import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
+import io.sampo.storage.quantization.PreQuantizationVectorTransform;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.quantization.RandomRotation;
 import io.sampo.storage.schema.Distance;
@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 /// | section | content |
 /// |---|---|
 /// | header | 64 bytes; see the constants |
-/// | centroid | the centroid of the {@link QuantizationTransform} |
+/// | centroid | the centroid of the {@link PreQuantizationVectorTransform} |
 /// | entry points | {@link AdjacencyLists} records of 32 slots with codes, one per 32 entry points |
 /// | links | {@link AdjacencyLists} of all rows |
-/// | 1-bit codes | {@link BinaryQuantizedTable} of all rows, relative to the centroid |
+/// | 1-bit codes | {@link BinaryQuantizedVectorTable} of all rows, relative to the centroid |
 /// | quantized rows | {@link QuantizedRows} of all rows, if quantization is on |
 /// | 4-bit codes | {@link QuantizedRows} with error bounds, if they guide the search or prune exact scans |
-/// | duplicates | {@link DuplicateVectors}, if there are any |
+/// | duplicates | {@link DuplicateVectorMap}, if there are any |
 final class GraphFile {
   private static final long CHUNK = 64L << 20;
   private static final int ALIGNMENT = 64;
@@ -66,7 +66,10 @@ final class GraphFile {
   private static final int BITS_AT = 32;
   private static final int OWN_AT = 36;
 
-  /** Header offset of the bit width of the vectors that prune exact scans (0 if absent). */
+  /**
+   * Offset of the header field that holds the bits per dimension of the quantized vectors used to
+   * speed up exact scans. The field is 0 if the file has no such vectors.
+   */
   private static final int PRUNING_BITS_AT = 40;
 
   private static final int GROUP_AT = 44;
@@ -83,7 +86,9 @@ final class GraphFile {
    */
   private static final int FITTED = 1;
 
-  /** The flag for {@link GraphSettings#pointByPoint}. */
+  /**
+   * Header flag that is set if bulk insertion was disabled; see {@link GraphSettings#pointByPoint}.
+   */
   private static final int POINT_BY_POINT = 2;
 
   private static final ValueLayout.OfInt INT =
@@ -107,7 +112,7 @@ final class GraphFile {
       GraphSettings settings,
       int linked,
       Graph graph,
-      BinaryQuantizedTable table,
+      BinaryQuantizedVectorTable table,
       @Nullable QuantizedRows compact,
       boolean isLegacy) {}
 
@@ -128,7 +133,7 @@ final class GraphFile {
       Disk disk,
       Path path,
       Graph graph,
-      GraphSectionEncoder sections,
+      GraphFileSectionEncoder sections,
       GraphSettings settings,
       int linked) {
     var file =
@@ -137,7 +142,7 @@ final class GraphFile {
             format(graph) == FIRST_FORMAT ? path : path.resolveSibling(path.getFileName() + SUFFIX),
             CHUNK);
     try (var arena = Arena.ofConfined()) {
-      var outlines = sections.codes();
+      var scanPrefilter = sections.codes();
       var header = arena.allocate(ALIGNMENT);
       header.set(INT, FORMAT_AT, format(graph));
       header.set(INT, DIMENSION_AT, graph.rows().dimension());
@@ -150,7 +155,7 @@ final class GraphFile {
       header.set(INT, BITS_AT, settings.bits());
       header.set(INT, OWN_AT, (int) sections.ownBytes());
       header.set(INT, GROUP_AT, settings.group());
-      header.set(INT, PRUNING_BITS_AT, outlines == null ? 0 : outlines.bits());
+      header.set(INT, PRUNING_BITS_AT, scanPrefilter == null ? 0 : scanPrefilter.bits());
       header.set(INT, FLAGS_AT, FITTED | (settings.pointByPoint() ? POINT_BY_POINT : 0));
       header.set(INT, CENTRED_AT, graph.space().isCentred() ? 1 : 0);
       header.set(FLOAT, MAX_LENGTH_AT, graph.space().maxLength());
@@ -165,8 +170,8 @@ final class GraphFile {
         sections.writeQuantized(part -> appendUnpadded(file, part));
         pad(file, ALIGNMENT);
       }
-      if (outlines != null) {
-        append(file, outlines.memory());
+      if (scanPrefilter != null) {
+        append(file, scanPrefilter.memory());
       }
       append(file, graph.copies().memory());
     } catch (RuntimeException e) {
@@ -235,13 +240,14 @@ final class GraphFile {
     long middleBytes = VectorRows.plainBytes(rows.dimension());
     long entriesAt = middleAt + aligned(middleBytes);
     long entriesBytes =
-        memory.get(INT, ENTRIES_AT) * AdjacencyLists.linkBytes(BinaryQuantizedBlock.BLOCK, size);
+        memory.get(INT, ENTRIES_AT)
+            * AdjacencyLists.linkBytes(BinaryQuantizedBlockEncoder.BLOCK, size);
     long linksAt = entriesAt + aligned(entriesBytes);
     long ownBytes = memory.get(INT, OWN_AT);
     long linksBytes =
         rows.count() * (AdjacencyLists.linkBytes(settings.places(), coded) + ownBytes);
     long tableAt = linksAt + aligned(linksBytes);
-    long tableBytes = BinaryQuantizedTable.bytes(rows.count(), size);
+    long tableBytes = BinaryQuantizedVectorTable.bytes(rows.count(), size);
     long compactAt =
         settings.bits() == 0 ? tableAt + tableBytes : aligned(tableAt + tableBytes, PAGES);
     long compactBytes =
@@ -249,14 +255,14 @@ final class GraphFile {
     int outlineBits = memory.get(INT, PRUNING_BITS_AT);
     long outlinesAt = aligned(compactAt + compactBytes);
     long outlinesBytes =
-        outlineBits == 0 ? 0 : rows.count() * QuantizedRows.limitedBytes(size, outlineBits);
+        outlineBits == 0 ? 0 : rows.count() * QuantizedRows.bytesWithErrorBounds(size, outlineBits);
     long copiesBytes = (long) memory.get(INT, COPIES_AT) * Long.BYTES;
     boolean isLegacy = (memory.get(INT, FLAGS_AT) & FITTED) == 0;
     var entries =
         new AdjacencyLists(
-            memory.asSlice(entriesAt, entriesBytes), BinaryQuantizedBlock.BLOCK, size, 0);
+            memory.asSlice(entriesAt, entriesBytes), BinaryQuantizedBlockEncoder.BLOCK, size, 0);
     var space =
-        new QuantizationTransform(
+        new PreQuantizationVectorTransform(
             rows.distance(),
             memory.asSlice(middleAt, middleBytes).toArray(FLOAT),
             memory.get(INT, CENTRED_AT) != 0,
@@ -270,7 +276,8 @@ final class GraphFile {
                 memory.asSlice(linksAt, linksBytes), settings.places(), coded, ownBytes),
             entries,
             space,
-            new DuplicateVectors(memory.asSlice(aligned(outlinesAt + outlinesBytes), copiesBytes)),
+            new DuplicateVectorMap(
+                memory.asSlice(aligned(outlinesAt + outlinesBytes), copiesBytes)),
             outlineBits == 0
                 ? null
                 : QuantizedRows.withErrorBounds(
@@ -280,7 +287,7 @@ final class GraphFile {
         settings,
         memory.get(INT, LINKED_AT),
         graph,
-        new BinaryQuantizedTable(memory.asSlice(tableAt, tableBytes), space),
+        new BinaryQuantizedVectorTable(memory.asSlice(tableAt, tableBytes), space),
         settings.bits() == 0
             ? null
             : new QuantizedRows(memory.asSlice(compactAt, compactBytes), space, settings.bits()),

@@ -4,8 +4,8 @@ import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.memory.GradualPageCachePreload;
-import io.sampo.storage.memory.MappedPages;
-import io.sampo.storage.quantization.BinaryQuantizedTable;
+import io.sampo.storage.memory.MappedFilePrefetcher;
+import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.vector.VectorRows;
 import java.nio.file.Path;
@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The memory-mapped approximate nearest-neighbor index of a segment's vectors. Thread-safe. */
 public final class GraphIndex {
-  /** Minimum quantization bits per dimension at which a graph search may stop early. */
+  /**
+   * Minimum bits per dimension that quantized vectors need for early termination of a graph search.
+   */
   private static final int MIN_EARLY_STOP_BITS = 4;
 
   /**
@@ -37,16 +39,20 @@ public final class GraphIndex {
 
   private final GraphFile.Content content;
 
-  private final GraphSearchPool exact;
+  private final PooledGraphSearcher exact;
 
-  /** Searches on quantized rows; {@code null} if the graph has none. */
-  private final @Nullable GraphSearchPool estimating;
-
-  /** Searches on original vectors, used if quantized scores are too coarse to rank the hits. */
-  private final GraphSearchPool withoutCodes;
+  /** Reusable searchers that score quantized vectors, or {@code null} if the graph has none. */
+  private final @Nullable PooledGraphSearcher estimating;
 
   /**
-   * Whether the graph's recall is good. Computed lazily, as it may read a sample of the vectors.
+   * Reusable searchers that score the original vectors. They are the fallback when quantized scores
+   * are too imprecise to rank the hits.
+   */
+  private final PooledGraphSearcher withoutCodes;
+
+  /**
+   * Caches whether the graph's recall is good enough to search it; {@code null} until checked. Only
+   * graphs of older releases can fail the check, which samples their vectors.
    */
   private volatile @Nullable Boolean isReliable;
 
@@ -60,15 +66,15 @@ public final class GraphIndex {
     var graph = content.graph();
     var compact = content.compact();
 
-    withoutCodes = GraphSearchPool.asFound(graph, graph::newExactWalk);
+    withoutCodes = PooledGraphSearcher.asFound(graph, graph::newExactWalk);
     exact =
         InlineQuantizedVectors.of(graph) == null && graph.codes() == null
-            ? GraphSearchPool.asFound(graph, graph::newWalk)
-            : GraphSearchPool.rescored(graph, graph::newWalk);
+            ? PooledGraphSearcher.asFound(graph, graph::newWalk)
+            : PooledGraphSearcher.rescored(graph, graph::newWalk);
     estimating =
         compact == null
             ? null
-            : GraphSearchPool.asFound(
+            : PooledGraphSearcher.asFound(
                 graph, () -> graph.newWalk(new QuantizedQueryScorer(compact)));
   }
 
@@ -93,7 +99,7 @@ public final class GraphIndex {
    * @param rows the sealed vectors
    * @param members the rows that have a vector, ascending; at least one
    * @param groups disjoint subsets of members to link among themselves
-   * @param inheritance an older graph whose links can be reused
+   * @param reusableLinks an older graph whose links can be reused
    * @throws java.util.concurrent.CancellationException if the build is cancelled
    */
   public static GraphIndex build(
@@ -103,13 +109,13 @@ public final class GraphIndex {
       int[] members,
       List<int[]> groups,
       GraphSettings settings,
-      Optional<MergeSourceGraph> inheritance,
+      Optional<SegmentMergeInputGraph> reusableLinks,
       GraphBuildParallelLoop workers) {
-    try (var workspace = BuildArena.beside(disk, path)) {
+    try (var workspace = GraphBuildMemoryAllocator.beside(disk, path)) {
       var builder =
-          new GraphBuilder(rows, members, groups, settings, inheritance, workers, workspace);
+          new GraphBuilder(rows, members, groups, settings, reusableLinks, workers, workspace);
       var graph = builder.build();
-      var sections = new GraphSectionEncoder(graph, settings, workers, workspace);
+      var sections = new GraphFileSectionEncoder(graph, settings, workers, workspace);
       int linked = groups.stream().mapToInt(group -> group.length).sum();
       var file = GraphFile.write(disk, path, graph, sections, settings, linked);
       return new GraphIndex(GraphFile.read(file, rows));
@@ -121,7 +127,6 @@ public final class GraphIndex {
     return List.of(name, name + GraphFile.SUFFIX);
   }
 
-  /** Opens a graph that {@link #build} wrote. */
   public static GraphIndex open(
       Disk disk, Path path, FileLengthAndChecksums extent, VectorRows rows) {
     return new GraphIndex(GraphFile.read(GraphFile.open(disk, path, extent), rows));
@@ -154,8 +159,9 @@ public final class GraphIndex {
     if (cacheChecks.getAndIncrement() % CACHE_CHECK_INTERVAL == 0) {
       var codes = compact() == null ? graph().codes() : compact();
       isCached =
-          MappedPages.areCached(graph().links().memory())
-              && MappedPages.areCached(codes == null ? graph().rows().memory() : codes.memory());
+          MappedFilePrefetcher.areCached(graph().links().memory())
+              && MappedFilePrefetcher.areCached(
+                  codes == null ? graph().rows().memory() : codes.memory());
     }
     return isCached;
   }
@@ -175,7 +181,7 @@ public final class GraphIndex {
     if (isGuidedByFourBits()) {
       return START_NANOS + (long) (Math.min(ef, linked()) * (500 + 3.6 * graph().space().size()));
     }
-    return costNanos(ef, graph().rows().effortBytes());
+    return costNanos(ef, graph().rows().scoringCostBytes());
   }
 
   private long costNanos(int ef, long bytes) {
@@ -184,21 +190,22 @@ public final class GraphIndex {
   }
 
   /** Returns the binary-quantized vectors of all rows, for scans. */
-  public BinaryQuantizedTable table() {
+  public BinaryQuantizedVectorTable table() {
     return content.table();
   }
 
   /** Returns the 8-bit or 4-bit vectors by which {@link #search} ranks rows, or {@code null}. */
-  public @Nullable QuantizedRows ownCodes() {
+  public @Nullable QuantizedRows rankingVectors() {
     return settings().coded() ? InlineQuantizedVectors.of(graph()) : graph().codes();
   }
 
-  /** Returns the quantized vectors whose score bounds prune exact scans, or {@code null}. */
-  public @Nullable ExactScanPruningVectors outlines() {
+  /** Returns the quantized vectors that let exact scans skip distant rows, or {@code null}. */
+  public @Nullable QuantizedScanPrefilter scanPrefilter() {
     var rows = graph().codes();
-    return rows == null || !ExactScanPruningVectors.areWorth(graph().rows(), rows.space().size())
+    return rows == null
+            || !QuantizedScanPrefilter.canSpeedUpScan(graph().rows(), rows.space().size())
         ? null
-        : new ExactScanPruningVectors(rows);
+        : new QuantizedScanPrefilter(rows);
   }
 
   /** Estimates the single-thread cost of a graph search on quantized vectors. */
@@ -234,21 +241,22 @@ public final class GraphIndex {
   }
 
   /**
-   * Searches by a caller-supplied similarity. Requires a graph whose links are plain row numbers.
+   * Searches the graph with a caller-supplied similarity function. The graph must not use inline
+   * storage.
    *
    * @param near a preprocessed vector that selects the entry points
    */
   public void searchBy(
       float[] near,
-      CustomRowSimilarity similarity,
+      QuerySimilarityFunction similarity,
       int ef,
       GraphSearchFilter scope,
       int limit,
       Hits hits) {
     int most = Math.min(limit, linked());
     var _ =
-        GraphSearchPool.by(graph(), similarity)
-            .search(near, StopCriteria.of(width(ef, scope, most)), scope, most, hits);
+        PooledGraphSearcher.by(graph(), similarity)
+            .search(near, GraphSearchStopCriteria.of(width(ef, scope, most)), scope, most, hits);
   }
 
   private static int width(int ef, GraphSearchFilter scope, int most) {
@@ -269,7 +277,7 @@ public final class GraphIndex {
   }
 
   private void search(
-      GraphSearchPool searches,
+      PooledGraphSearcher searches,
       float[] query,
       int ef,
       GraphSearchFilter scope,
@@ -280,10 +288,11 @@ public final class GraphIndex {
     var isRough = searches == estimating && settings().bits() < MIN_EARLY_STOP_BITS;
     var reach =
         scope.accepted() == null && !isRough
-            ? StopCriteria.of(settings(), wanted, most, content.graph().rows().distance())
-            : StopCriteria.of(settings().width(wanted));
+            ? GraphSearchStopCriteria.of(
+                settings(), wanted, most, content.graph().rows().distance())
+            : GraphSearchStopCriteria.of(settings().width(wanted));
     if (!searches.search(query, reach, scope, most, hits)) {
-      var _ = withoutCodes.search(query, StopCriteria.of(wanted), scope, most, hits);
+      var _ = withoutCodes.search(query, GraphSearchStopCriteria.of(wanted), scope, most, hits);
     }
   }
 }

@@ -24,12 +24,10 @@ public record GraphSettings(
     m = Math.min(m, MAX_LINKS);
   }
 
-  /** Creates settings for one graph over all rows, not split by payload value. */
   public GraphSettings(int m, int ef, boolean coded, int bits) {
     this(m, ef, coded, bits, 0, false);
   }
 
-  /** Creates settings for a graph of all rows, without quantization. */
   public GraphSettings(int m, int ef, boolean coded) {
     this(m, ef, coded, 0);
   }
@@ -42,7 +40,7 @@ public record GraphSettings(
   /**
    * Returns true if both settings produce the same links, regardless of layout and quantization.
    */
-  boolean linksAsIn(GraphSettings other) {
+  boolean producesSameLinksAs(GraphSettings other) {
     return m == other.m
         && ef == other.ef
         && group == other.group

@@ -11,7 +11,7 @@ interface GraphTraversal {
   void search(
       Graph graph,
       float[] vector,
-      StopCriteria reach,
+      GraphSearchStopCriteria reach,
       GraphSearchFilter scope,
       BeamCandidateList found);
 

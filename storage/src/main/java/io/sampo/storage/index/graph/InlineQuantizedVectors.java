@@ -21,7 +21,8 @@ final class InlineQuantizedVectors {
   }
 
   /**
-   * Returns the bytes of the quantized vector stored with a row's links, or 0 if none would help.
+   * Returns the size in bytes of the quantized vector that follows each row's neighbor list.
+   * Returns 0 if storing one would not speed up searches.
    *
    * @param size dimension of rotated vectors
    */

@@ -15,11 +15,14 @@ final class InsertionBatch {
   private final long[] links;
   private final int[] counts = new int[MAX_ROWS];
 
-  /** The batch's new links, sorted by target: longs of (target row, link index). */
-  private long[] byOld = new long[0];
+  /**
+   * The links that this batch adds, sorted by target row. Each long packs the target row and the
+   * link's index.
+   */
+  private long[] linksByTarget = new long[0];
 
   private int[] starts = new int[0];
-  private int olds;
+  private int targetCount;
 
   InsertionBatch(int m) {
     this.m = m;
@@ -54,45 +57,53 @@ final class InsertionBatch {
 
   /** Groups the links of the first {@code size} rows by their target row. */
   void groupByTarget(int size) {
-    if (byOld.length < size * m) {
-      byOld = new long[size * m];
+    if (linksByTarget.length < size * m) {
+      linksByTarget = new long[size * m];
       starts = new int[size * m + 1];
     }
     int count = 0;
     for (int index = 0; index < size; index++) {
       for (int link = index * m; link < index * m + counts[index]; link++) {
-        byOld[count++] = ((long) BeamCandidateList.row(links[link]) << 32) | link;
+        linksByTarget[count++] = ((long) BeamCandidateList.row(links[link]) << 32) | link;
       }
     }
-    Arrays.sort(byOld, 0, count);
-    olds = 0;
+    Arrays.sort(linksByTarget, 0, count);
+    targetCount = 0;
     for (int i = 0; i < count; i++) {
-      if (i == 0 || byOld[i] >>> 32 != byOld[i - 1] >>> 32) {
-        starts[olds++] = i;
+      if (i == 0 || linksByTarget[i] >>> 32 != linksByTarget[i - 1] >>> 32) {
+        starts[targetCount++] = i;
       }
     }
-    starts[olds] = count;
+    starts[targetCount] = count;
   }
 
   /** Returns the number of existing rows that receive reverse links. */
-  int olds() {
-    return olds;
+  int targetCount() {
+    return targetCount;
   }
 
   int old(int index) {
-    return (int) (byOld[starts[index]] >>> 32);
+    return (int) (linksByTarget[starts[index]] >>> 32);
   }
 
-  /** Returns the number of reverse links that the batch adds to its {@code old}-th target row. */
+  /**
+   * Returns how many of the batch's new rows link to one existing row. {@code old} is that row's
+   * index in the batch's list of link targets.
+   */
   int added(int old) {
     return starts[old + 1] - starts[old];
   }
 
   private int link(int old, int index) {
-    return (int) byOld[starts[old] + index];
+    return (int) linksByTarget[starts[old] + index];
   }
 
-  /** Returns the batch position of the {@code index}-th new row linking to target {@code old}. */
+  /**
+   * Returns the position in the batch of a new row that links to an existing row.
+   *
+   * @param old the existing row's index among the batch's link targets
+   * @param index selects one of the new rows that link to it
+   */
   int newIndex(int old, int index) {
     return link(old, index) / m;
   }

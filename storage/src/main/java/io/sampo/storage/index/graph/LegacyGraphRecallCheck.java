@@ -1,7 +1,7 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.QuantizationTransform;
-import io.sampo.storage.quantization.VectorSample;
+import io.sampo.storage.quantization.PreQuantizationVectorTransform;
+import io.sampo.storage.quantization.QuantizationTrainingSample;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.vector.VectorRows;
 import java.util.Arrays;
@@ -17,15 +17,24 @@ final class LegacyGraphRecallCheck {
   /** Number of rows sampled. */
   private static final int SAMPLE = 128;
 
-  /** Number of rows, and of neighbors per row, sampled to detect clusters too tight to quantize. */
+  /**
+   * Number of rows, and of neighbors per row, that are sampled to detect tight clusters. Quantized
+   * scores cannot rank the vectors within such a cluster.
+   */
   private static final int ROWS = 32;
 
   private static final int LINKS = 4;
 
-  /** A neighbor this many times closer than the centroid is too close to rank when quantized. */
+  /**
+   * A row is in a tight cluster if its neighbor is this many times closer to it than the centroid
+   * is. Quantized scores are too coarse to rank such rows.
+   */
   private static final double CROWDED = 5;
 
-  /** Maximum ratio of the longest to the median vector length, for dot products. */
+  /**
+   * An old dot-product graph has poor recall if its longest vector exceeds the median length by
+   * more than this factor.
+   */
   private static final double MAX_LENGTH_RATIO = 1.5;
 
   private LegacyGraphRecallCheck() {}
@@ -48,13 +57,15 @@ final class LegacyGraphRecallCheck {
     }
     var sampled = sampled(graph.entries());
     var sample = EntryPoints.sample(rows, sampled);
-    var fitting = QuantizationTransform.fitting(rows.distance(), sample, graph.space().maxLength());
+    var fitting =
+        PreQuantizationVectorTransform.fitting(rows.distance(), sample, graph.space().maxLength());
     boolean hasOutliers =
         sample.radius(graph.space().centroid()) > 2 * sample.radius(fitting.centroid());
     boolean hasUnequalLengths =
         graph.space().maxLength() > MAX_LENGTH_RATIO * sample.radius(new float[rows.dimension()]);
     boolean hasCopies =
-        DuplicateVectors.find(rows, List.of(EntryPoints.rows(graph.entries())), _ -> false).count()
+        DuplicateVectorMap.find(rows, List.of(EntryPoints.rows(graph.entries())), _ -> false)
+                .count()
             > 1;
     return !(fitting.isCentred()
         || hasOutliers
@@ -75,12 +86,13 @@ final class LegacyGraphRecallCheck {
 
   private static boolean isCrowded(Graph graph, int row) {
     var vector = graph.rows().get(row);
-    double limit = VectorSample.distance(vector, graph.space().centroid()) / CROWDED;
+    double limit = QuantizationTrainingSample.distance(vector, graph.space().centroid()) / CROWDED;
     return IntStream.range(0, LINKS)
         .map(place -> graph.links().get(row, place))
         .anyMatch(
             linked ->
                 linked != AdjacencyLists.FREE
-                    && VectorSample.distance(vector, graph.rows().get(linked)) < limit);
+                    && QuantizationTrainingSample.distance(vector, graph.rows().get(linked))
+                        < limit);
   }
 }

@@ -15,7 +15,7 @@ import java.util.BitSet;
  */
 final class NeighborSelector {
   private final Distance distance;
-  private final NeighborPairScorer pairs;
+  private final CandidateToNeighborScorer pairs;
 
   /** Vector length per row; empty unless the similarity is the dot product. */
   private final float[] lengths;
@@ -25,7 +25,10 @@ final class NeighborSelector {
 
   private final long[] selected;
 
-  /** Per selected neighbor, the factor that stops a long vector from winning every dot product. */
+  /**
+   * For each selected neighbor, the factor by which its dot products are scaled down. Without
+   * scaling, one long vector would prune all other candidates.
+   */
   private final float[] scales;
 
   /**
@@ -39,7 +42,7 @@ final class NeighborSelector {
 
   private int count;
 
-  NeighborSelector(Graph graph, NeighborPairScorer pairs, float[] lengths) {
+  NeighborSelector(Graph graph, CandidateToNeighborScorer pairs, float[] lengths) {
     int most = graph.links().places();
     distance = graph.rows().distance();
     this.pairs = pairs;
@@ -53,7 +56,7 @@ final class NeighborSelector {
   /** Returns a selector that compares original rather than quantized vectors. */
   static NeighborSelector exact(Graph graph, float[] lengths) {
     return new NeighborSelector(
-        graph, NeighborPairScorer.exact(graph, graph.links().places()), lengths);
+        graph, CandidateToNeighborScorer.exact(graph, graph.links().places()), lengths);
   }
 
   int count() {
@@ -116,8 +119,8 @@ final class NeighborSelector {
   }
 
   /**
-   * Runs one selection pass, which adds at least one candidate if any remain. Neighbors from
-   * earlier passes do not prune.
+   * Runs one pass of neighbor selection, which selects at least one of the remaining candidates.
+   * Candidates are compared only with the neighbors selected in this pass.
    */
   private void addRound(int row, BeamCandidateList candidates, int most, float share) {
     int first = count;
@@ -129,7 +132,7 @@ final class NeighborSelector {
       pairs.set(other);
       if (isDiverse(
           first,
-          SimilarityAtScaledDistance.of(distance, BeamCandidateList.score(candidate), share))) {
+          ScaledDistanceScoreConverter.of(distance, BeamCandidateList.score(candidate), share))) {
         taken.set(i);
         pairs.keep(count);
         scales[count] =

@@ -10,14 +10,13 @@ public final class QuantizedQueryScorer implements GraphQueryScorer {
   private final QuantizedQuery query;
   private final long rowBytes;
 
-  /** Sink that stops the JIT from removing prefetch reads. */
+  /** Holds the values read by CPU cache prefetches, so that the JIT cannot drop those reads. */
   private int touched;
 
   QuantizedQueryScorer(QuantizedRows rows) {
     this(rows, new QuantizedQuery(rows));
   }
 
-  /** Creates a scorer for an already quantized query. */
   public QuantizedQueryScorer(QuantizedRows rows, QuantizedQuery query) {
     this.rows = rows;
     this.query = query;
@@ -40,7 +39,7 @@ public final class QuantizedQueryScorer implements GraphQueryScorer {
 
   @Override
   public void scores(int[] chosen, int count, float[] scores) {
-    touched += CachePrefetch.touchAll(rows, chosen, count);
+    touched += CpuCachePrefetcher.touchAll(rows, chosen, count);
     for (int i = 0; i < count; i++) {
       scores[i] = query.score(chosen[i]);
     }
@@ -60,7 +59,7 @@ public final class QuantizedQueryScorer implements GraphQueryScorer {
 
   @Override
   public int touch(int row) {
-    return CachePrefetch.touch(rows.memory(), rows.offset(row), rowBytes);
+    return CpuCachePrefetcher.touch(rows.memory(), rows.offset(row), rowBytes);
   }
 
   @Override

@@ -39,12 +39,12 @@ final class VisitedRows {
   }
 
   /**
-   * Marks the rows of an adjacency list, and appends the newly marked ones to {@code
-   * fresh[0..size)}, which needs room for all slots. Has no branch on whether a row is marked, as
-   * that is unpredictable.
+   * Marks all rows of a neighbor list as visited, and appends those not visited before to {@code
+   * fresh}. The loop is branch-free, because the CPU cannot predict which rows were visited.
    *
-   * @param owner a marked row, which stands in for unused slots
-   * @return the new size
+   * @param owner an already visited row, which is substituted for unused slots
+   * @param fresh holds {@code size} rows, and must have room for the whole neighbor list
+   * @return the new number of rows in {@code fresh}
    */
   int addAll(int[] slots, int owner, int[] fresh, int size) {
     int end = size;

@@ -17,7 +17,7 @@ public final class AppendableSparseIndex implements InvertedIndex {
    * Open-addressing hash table. Each posting list holds its key in a final field, which makes its
    * publication to readers safe.
    */
-  private volatile @Nullable GrowingPostings[] table = new GrowingPostings[INITIAL];
+  private volatile @Nullable AppendablePostingList[] table = new AppendablePostingList[INITIAL];
 
   private int count;
   private long weights;
@@ -63,10 +63,10 @@ public final class AppendableSparseIndex implements InvertedIndex {
   public Postings find(int index) {
     var current = table;
     var found = current[place(current, index)];
-    return found == null ? NoPostings.INSTANCE : found;
+    return found == null ? EmptyPostings.INSTANCE : found;
   }
 
-  private GrowingPostings postings(int index) {
+  private AppendablePostingList postings(int index) {
     int place = place(table, index);
     var found = table[place];
     if (found == null) {
@@ -74,14 +74,14 @@ public final class AppendableSparseIndex implements InvertedIndex {
         grow();
         place = place(table, index);
       }
-      found = new GrowingPostings(index);
+      found = new AppendablePostingList(index);
       table[place] = found;
     }
     return found;
   }
 
   private void grow() {
-    var larger = new GrowingPostings[2 * table.length];
+    var larger = new AppendablePostingList[2 * table.length];
     for (var postings : table) {
       if (postings != null) {
         larger[place(larger, postings.index())] = postings;
@@ -91,7 +91,7 @@ public final class AppendableSparseIndex implements InvertedIndex {
   }
 
   /** Returns the hash table position that holds, or would hold, a dimension's postings. */
-  private static int place(@Nullable GrowingPostings[] table, int index) {
+  private static int place(@Nullable AppendablePostingList[] table, int index) {
     int place = SparseDimensionHash.spread(index) & (table.length - 1);
     for (var there = table[place]; there != null && there.index() != index; there = table[place]) {
       place = (place + 1) & (table.length - 1);

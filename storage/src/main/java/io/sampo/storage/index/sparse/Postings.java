@@ -1,8 +1,8 @@
 package io.sampo.storage.index.sparse;
 
 /**
- * The posting list of one sparse dimension: ascending rows and their weights. It may grow beyond a
- * reader's bound. Thread-safe.
+ * The posting list of one sparse dimension: ascending rows and their weights. It may contain rows
+ * that were added after a read began. Thread-safe.
  */
 public interface Postings {
   int count();

@@ -79,7 +79,7 @@ public final class PostingsFile implements InvertedIndex {
         high = middle - 1;
       }
     }
-    return NoPostings.INSTANCE;
+    return EmptyPostings.INSTANCE;
   }
 
   private record Mapped(MemorySegment memory, long rowsAt, int count, WeightEncoding encoding)

@@ -5,7 +5,7 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Reservation;
-import io.sampo.storage.vector.SparseRows;
+import io.sampo.storage.vector.SparseVectorRows;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
@@ -21,25 +21,28 @@ public final class PostingsWriter {
 
   private static final long POSTING_BYTES = Integer.BYTES + Float.BYTES;
 
-  private final SparseRows rows;
+  private final SparseVectorRows rows;
   private final int rowCount;
   private final WeightEncoding encoding;
   private final long bufferBytes;
-  private final PostingCounts counts;
+  private final PostingCountsByDimension counts;
 
-  /** Buffer write offset per dimension (by hash slot), or -1 if another pass handles it. */
+  /**
+   * The next write offset in the buffer for each sparse dimension, indexed by hash table slot. It
+   * is -1 for dimensions that the current pass does not write.
+   */
   private long[] next = {};
 
   /** Number of rows with a non-empty vector. */
   private int weighted;
 
   PostingsWriter(
-      SparseRows rows,
+      SparseVectorRows rows,
       int rowCount,
       WeightEncoding encoding,
       long bufferBytes,
       Reservation memory) {
-    this.counts = new PostingCounts(memory);
+    this.counts = new PostingCountsByDimension(memory);
     this.rows = rows;
     this.rowCount = rowCount;
     this.encoding = encoding;
@@ -50,7 +53,7 @@ public final class PostingsWriter {
   public static PostingsFile write(
       Disk disk,
       Path path,
-      SparseRows rows,
+      SparseVectorRows rows,
       int rowCount,
       WeightEncoding encoding,
       Reservation memory) {
@@ -69,10 +72,10 @@ public final class PostingsWriter {
   PostingsFile write(AppendFile file) {
     for (int row = 0; row < rowCount; row++) {
       var weights = rows.memory(row);
-      int size = SparseRows.size(weights);
+      int size = SparseVectorRows.size(weights);
       weighted += size == 0 ? 0 : 1;
       for (int i = 0; i < size; i++) {
-        counts.add(SparseRows.index(weights, i));
+        counts.add(SparseVectorRows.index(weights, i));
       }
     }
     var places = counts.places();
@@ -130,14 +133,14 @@ public final class PostingsWriter {
 
   private void put(int row, MemorySegment buffer) {
     var weights = rows.memory(row);
-    int size = SparseRows.size(weights);
+    int size = SparseVectorRows.size(weights);
     for (int i = 0; i < size; i++) {
-      int place = counts.place(SparseRows.index(weights, i));
+      int place = counts.place(SparseVectorRows.index(weights, i));
       long at = next[place];
       if (at >= 0) {
         buffer.set(PostingsFile.INT, at, row);
         long toWeight = (long) counts.count(place) * Integer.BYTES;
-        buffer.set(PostingsFile.FLOAT, at + toWeight, SparseRows.weight(weights, i));
+        buffer.set(PostingsFile.FLOAT, at + toWeight, SparseVectorRows.weight(weights, i));
         next[place] = at + Integer.BYTES;
       }
     }

@@ -17,7 +17,10 @@ public enum WeightEncoding {
   FLOAT32(""),
   /** Weights beyond the range of float16 are clamped. */
   FLOAT16("-float16"),
-  /** One of 256 levels per weight, followed by the list's minimum and step as floats. */
+  /**
+   * Quantizes each weight to one byte. The posting list ends with two floats for decoding: the
+   * minimum weight and the step size.
+   */
   UINT8("-uint8");
 
   private static final ValueLayout.OfShort SHORT =

@@ -1,10 +1,10 @@
 package io.sampo.storage.qdrant.segment;
 
-import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.ImportMemoryTracker;
 import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.SourceFile;
 import io.sampo.storage.qdrant.source.SourceFolder;
-import io.sampo.storage.qdrant.source.UnreadableException;
+import io.sampo.storage.qdrant.source.UnreadableQdrantDataException;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
@@ -32,7 +32,8 @@ interface FixedSizeRecordReader {
    * Opens records that are stored in chunk files. The status file gives the number of flushed
    * records, and any beyond that are ignored.
    */
-  static FixedSizeRecordReader chunked(SourceFolder folder, int recordBytes, HeapAccount heap) {
+  static FixedSizeRecordReader chunked(
+      SourceFolder folder, int recordBytes, ImportMemoryTracker heap) {
     var slots = slots(folder, recordBytes, heap);
     long count = folder.file("status.dat").count(0);
     return index -> index < count ? Optional.of(slots.apply(index)) : Optional.empty();
@@ -42,14 +43,15 @@ interface FixedSizeRecordReader {
    * Returns a lookup from a record's index to its bytes in the preallocated chunk files. The lookup
    * does not check the index against the flushed record count.
    */
-  static LongFunction<SourceFile> slots(SourceFolder folder, int recordBytes, HeapAccount heap) {
+  static LongFunction<SourceFile> slots(
+      SourceFolder folder, int recordBytes, ImportMemoryTracker heap) {
     var file = folder.file("config.json");
     var config = ParsedJsonValue.json(file, heap);
     long perChunk = config.get("chunk_size_vectors").integer(1, Integer.MAX_VALUE);
     file.require(
         config.get("chunk_size_bytes").unsigned() == perChunk * recordBytes,
         "its sizes differ from the settings of the vector");
-    var chunks = new StorageChunkFiles(folder, "chunk_", ".mmap");
+    var chunks = new LazilyOpenedChunkFiles(folder, "chunk_", ".mmap");
     return index -> chunks.get(index / perChunk).slice(index % perChunk * recordBytes, recordBytes);
   }
 
@@ -63,7 +65,8 @@ interface FixedSizeRecordReader {
    */
   static FixedSizeRecordReader inGraph(SourceFile graph, int recordBytes) {
     if (graph.i64(8) != 0xFFFF_FFFF_FFFF_FF02L) {
-      throw UnreadableException.unsupported(graph.path(), "a newer format of inline storage");
+      throw UnreadableQdrantDataException.unsupported(
+          graph.path(), "a newer format of inline storage");
     }
     int headerBytes = 80;
     long rows = graph.count(0);

@@ -2,7 +2,7 @@ package io.sampo.storage.qdrant.segment;
 
 import io.sampo.storage.qdrant.source.SourceFile;
 import io.sampo.storage.qdrant.source.SourceFolder;
-import io.sampo.storage.qdrant.source.UnreadableException;
+import io.sampo.storage.qdrant.source.UnreadableQdrantDataException;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
@@ -25,7 +25,7 @@ public final class FormatVersion {
     var version = VERSION.matcher(text);
     file.require(version.matches(), "it holds no version");
     if (Integer.parseInt(version.group(1)) > 0 || Integer.parseInt(version.group(2)) > minor) {
-      throw UnreadableException.unsupported(
+      throw UnreadableQdrantDataException.unsupported(
           file.path(), "the newer " + kind + " format " + text.strip());
     }
   }
@@ -33,7 +33,8 @@ public final class FormatVersion {
   /** Rejects a folder with a file that only Qdrant's serverless mode writes. */
   static void rejectServerless(SourceFolder folder, String file) {
     if (folder.has(file)) {
-      throw UnreadableException.unsupported(folder.pathOf(file), "Qdrant's serverless format");
+      throw UnreadableQdrantDataException.unsupported(
+          folder.pathOf(file), "Qdrant's serverless format");
     }
   }
 }

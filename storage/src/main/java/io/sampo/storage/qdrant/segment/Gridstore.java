@@ -1,10 +1,10 @@
 package io.sampo.storage.qdrant.segment;
 
-import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.ImportMemoryTracker;
 import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.SourceFile;
 import io.sampo.storage.qdrant.source.SourceFolder;
-import io.sampo.storage.qdrant.source.UnreadableException;
+import io.sampo.storage.qdrant.source.UnreadableQdrantDataException;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -31,9 +31,9 @@ final class Gridstore {
 
   private static final int MAX_LZ4_RATIO = 255;
 
-  private final HeapAccount heap;
+  private final ImportMemoryTracker heap;
   private final SourceFile tracker;
-  private final StorageChunkFiles pages;
+  private final LazilyOpenedChunkFiles pages;
   private final long pageBytes;
   private final long blockBytes;
   private final boolean compressed;
@@ -44,21 +44,23 @@ final class Gridstore {
    */
   private final Map<Long, SourceFile> journaled = new HashMap<>();
 
-  Gridstore(SourceFolder folder, HeapAccount heap) {
+  Gridstore(SourceFolder folder, ImportMemoryTracker heap) {
     var config = ParsedJsonValue.json(folder.file("config.json"), heap);
     var mode = config.get("mode").textOr("mutable");
     if (!mode.equals("mutable")) {
-      throw UnreadableException.unsupported(folder.path(), "the storage mode `" + mode + "`");
+      throw UnreadableQdrantDataException.unsupported(
+          folder.path(), "the storage mode `" + mode + "`");
     }
     var compression = config.get("compression").textOr("LZ4");
     this.compressed = compression.equals("LZ4");
     if (!compressed && !compression.equals("None")) {
-      throw UnreadableException.unsupported(folder.path(), "the compression `" + compression + "`");
+      throw UnreadableQdrantDataException.unsupported(
+          folder.path(), "the compression `" + compression + "`");
     }
     this.heap = heap;
     this.pageBytes = config.get("page_size_bytes").integer(1, Integer.MAX_VALUE);
     this.blockBytes = config.get("block_size_bytes").integer(1, pageBytes);
-    this.pages = new StorageChunkFiles(folder, "page_", ".dat");
+    this.pages = new LazilyOpenedChunkFiles(folder, "page_", ".dat");
     this.tracker = folder.file("tracker.dat");
     tracker.require(tracker.has(Integer.BYTES, tracker.u32(0) * POINTER_BYTES), "it is cut short");
     folder.find("tracker_journal.dat").ifPresent(this::readJournal);

@@ -3,7 +3,7 @@ package io.sampo.storage.qdrant.segment;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.qdrant.source.SourceFile;
 import io.sampo.storage.qdrant.source.SourceFolder;
-import io.sampo.storage.qdrant.source.UnreadableException;
+import io.sampo.storage.qdrant.source.UnreadableQdrantDataException;
 import java.util.function.ObjIntConsumer;
 
 /// Reads the mapping from point ids to rows. Each format has a file of 64-bit versions by row.
@@ -35,7 +35,7 @@ final class IdTracker {
     return segment.names().stream().anyMatch(name -> name.startsWith("id_tracker."));
   }
 
-  static void read(SourceFolder segment, PointIdHistoryListener events) {
+  static void read(SourceFolder segment, PointIdMappingListener events) {
     if (!isSealed(segment)) {
       readLog(segment, events);
       return;
@@ -61,7 +61,7 @@ final class IdTracker {
    * is a UUID for even types. Types 1 and 2 assign the id to the row given next. Types 3 and 4
    * delete the id, and types 5 and 6 delete it with a version.
    */
-  private static void readLog(SourceFolder segment, PointIdHistoryListener events) {
+  private static void readLog(SourceFolder segment, PointIdMappingListener events) {
     var log = orEmpty(segment, LOG);
     var versions = orEmpty(segment, LOG_VERSIONS);
     long versionedRows = versions.size() / Long.BYTES;
@@ -88,7 +88,7 @@ final class IdTracker {
         events.linked(
             id,
             row,
-            row < versionedRows ? version(versions, row) : PointIdHistoryListener.NO_VERSION);
+            row < versionedRows ? version(versions, row) : PointIdMappingListener.NO_VERSION);
       } else {
         events.deleted(id, Long.MAX_VALUE);
       }
@@ -120,7 +120,7 @@ final class IdTracker {
     file.require(file.i64(0) == SORTED_MAGIC, "its header is invalid");
     long format = file.u32(8);
     if (format > 2) {
-      throw UnreadableException.unsupported(file.path(), "the newer id format " + format);
+      throw UnreadableQdrantDataException.unsupported(file.path(), "the newer id format " + format);
     }
     long numbers = file.count(16);
     long uuids = file.count(24);

@@ -5,11 +5,11 @@ import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Payloads;
-import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.ImportMemoryTracker;
 import io.sampo.storage.qdrant.source.SourceFile;
 import io.sampo.storage.qdrant.source.SourceFolder;
-import io.sampo.storage.qdrant.source.UnreadableException;
-import io.sampo.storage.shard.HeapSizes;
+import io.sampo.storage.qdrant.source.UnreadableQdrantDataException;
+import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,8 +18,8 @@ import java.util.Map;
 /** Reads the ids and rows of one segment. Qdrant's indexes are ignored. Thread-safe. */
 public final class SegmentReader {
   private final SourceFolder folder;
-  private final HeapAccount heap;
-  private final PendingChanges pending;
+  private final ImportMemoryTracker heap;
+  private final PendingChangesLogReader pending;
   private final Gridstore payloads;
   private final Map<String, VectorStorage> vectors = new LinkedHashMap<>();
 
@@ -30,13 +30,13 @@ public final class SegmentReader {
    * @param deletedAt the WAL index of the last deletion of each vector name
    */
   public SegmentReader(
-      SegmentState state,
-      Map<String, VectorFormat> formats,
+      QdrantSegmentMetadata state,
+      Map<String, VectorStorageFormat> formats,
       Map<String, Long> deletedAt,
-      HeapAccount heap) {
+      ImportMemoryTracker heap) {
     this.folder = state.folder();
     this.heap = heap;
-    this.pending = new PendingChanges(folder, heap);
+    this.pending = new PendingChangesLogReader(folder, heap);
     this.payloads = new Gridstore(folder.folder("payload_storage"), heap);
     var dense = state.dense();
     var sparse = state.sparse();
@@ -56,7 +56,7 @@ public final class SegmentReader {
     }
   }
 
-  public void readIds(PointIdHistoryListener events) {
+  public void readIds(PointIdMappingListener events) {
     IdTracker.read(folder, events);
     pending.readDeletions(events);
   }
@@ -68,7 +68,7 @@ public final class SegmentReader {
     vectors.forEach(
         (name, storage) -> {
           storage.get(row).ifPresent(value -> values.put(name, value));
-          heap.borrow(folder.path(), 2 * HeapSizes.of(payload, values));
+          heap.borrow(folder.path(), 2 * ResultHeapSizeEstimator.of(payload, values));
         });
     return new Point(id, values, payload);
   }
@@ -85,7 +85,7 @@ public final class SegmentReader {
     }
   }
 
-  public UnreadableException damaged(String detail) {
-    return UnreadableException.damaged(folder.path(), detail);
+  public UnreadableQdrantDataException damaged(String detail) {
+    return UnreadableQdrantDataException.damaged(folder.path(), detail);
   }
 }

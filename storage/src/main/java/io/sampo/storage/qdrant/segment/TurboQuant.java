@@ -36,7 +36,7 @@ final class TurboQuant {
    * Decodes one record to the floats that Qdrant would return, and writes them to {@code into} from
    * index {@code at}.
    */
-  static void decode(DenseFormat format, ByteBuffer record, float[] into, int at) {
+  static void decode(DenseVectorStorageFormat format, ByteBuffer record, float[] into, int at) {
     var codes = codes(format, record);
     double codeLength = Math.sqrt(Arrays.stream(codes).map(code -> code * code).sum());
     double scale = record.getFloat();
@@ -46,7 +46,8 @@ final class TurboQuant {
           case EUCLID -> record.getFloat();
           case MANHATTAN -> scale;
         };
-    // Four-bit levels have unit variance; wider codes are stretched to fill their range.
+    // The divisor that scales the decoded vector to unit length. 4-bit values have unit variance,
+    // but wider values are scaled to fill their range, so their actual length is used.
     double unit = format.datatype() == Datatype.TURBO4 ? Math.sqrt(codes.length) : codeLength;
     var vector = Arrays.copyOf(codes, format.size());
     hadamard(vector);
@@ -63,7 +64,7 @@ final class TurboQuant {
    * Reads the quantized coordinates. A 4-bit vector of odd dimension has one extra padding
    * coordinate, which is included.
    */
-  private static double[] codes(DenseFormat format, ByteBuffer record) {
+  private static double[] codes(DenseVectorStorageFormat format, ByteBuffer record) {
     int bits = format.elementBits();
     var codes = new double[bits == 4 ? format.size() + format.size() % 2 : format.size()];
     for (int i = 0; i < codes.length; ) {
@@ -107,7 +108,7 @@ final class TurboQuant {
   private static void hadamard(double[] values) {
     double norm = Math.sqrt(0.5);
     for (int stride = 1; 2 * stride <= values.length; stride *= 2) {
-      int end = values.length & -(2 * stride); // the blocks that are larger than the stride
+      int end = values.length & -(2 * stride); // skip blocks no larger than the stride
       for (int i = 0; i < end; i++) {
         if ((i & stride) == 0) {
           double difference = values[i] - values[i + stride];

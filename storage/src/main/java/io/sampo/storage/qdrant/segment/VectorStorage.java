@@ -1,11 +1,11 @@
 package io.sampo.storage.qdrant.segment;
 
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.ImportMemoryTracker;
 import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.SourceFile;
 import io.sampo.storage.qdrant.source.SourceFolder;
-import io.sampo.storage.qdrant.source.UnreadableException;
+import io.sampo.storage.qdrant.source.UnreadableQdrantDataException;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * @param deleted true for rows without this vector, which may hold a placeholder
  */
 record VectorStorage(
-    VectorFormat format, LongFunction<Optional<SourceFile>> stored, LongPredicate deleted) {
+    VectorStorageFormat format, LongFunction<Optional<SourceFile>> stored, LongPredicate deleted) {
   /**
    * Size of the entry that locates a multivector. It has three 32-bit fields: the index of the
    * first record, the record count and the capacity.
@@ -29,8 +29,8 @@ record VectorStorage(
   }
 
   static VectorStorage dense(
-      SourceFolder segment, String name, ParsedJsonValue params, HeapAccount heap) {
-    var format = DenseFormat.of(params);
+      SourceFolder segment, String name, ParsedJsonValue params, ImportMemoryTracker heap) {
+    var format = DenseVectorStorageFormat.of(params);
     var folder = folder(segment, "vector_storage", name);
     var type = params.get("storage_type").textOr("Memory");
     var prefix = format.isTurbo() ? "tq_" : "";
@@ -46,7 +46,8 @@ record VectorStorage(
               () ->
                   FixedSizeRecordReader.inGraph(
                       folder(segment, "vector_index", name).file("links_comp_vec.bin"), bytes);
-          case "Memory" -> throw UnreadableException.unsupported(segment.path(), "RocksDB");
+          case "Memory" ->
+              throw UnreadableQdrantDataException.unsupported(segment.path(), "RocksDB");
           default -> throw unknownType(segment, type);
         };
     if (folder.names().isEmpty() && params.get("index").get("type").text().equals("plain")) {
@@ -67,18 +68,18 @@ record VectorStorage(
   }
 
   static VectorStorage sparse(
-      SourceFolder segment, String name, ParsedJsonValue params, HeapAccount heap) {
+      SourceFolder segment, String name, ParsedJsonValue params, ImportMemoryTracker heap) {
     var folder = folder(segment, "vector_storage", name);
     var type = params.get("storage_type").textOr("on_disk");
     return switch (type) {
       case "mmap", "empty" ->
           folder.names().isEmpty()
-              ? empty(new SparseFormat())
+              ? empty(new SparseVectorStorageFormat())
               : new VectorStorage(
-                  new SparseFormat(),
+                  new SparseVectorStorageFormat(),
                   new Gridstore(folder.folder("store"), heap)::get,
                   deletedRows(folder));
-      case "on_disk" -> throw UnreadableException.unsupported(segment.path(), "RocksDB");
+      case "on_disk" -> throw UnreadableQdrantDataException.unsupported(segment.path(), "RocksDB");
       default -> throw unknownType(segment, type);
     };
   }
@@ -87,19 +88,20 @@ record VectorStorage(
    * Returns a storage without values. It represents a named vector that was added after the segment
    * was sealed and so has no files.
    */
-  private static VectorStorage empty(VectorFormat format) {
+  private static VectorStorage empty(VectorStorageFormat format) {
     return new VectorStorage(format, _ -> Optional.empty(), _ -> true);
   }
 
-  private static UnreadableException unknownType(SourceFolder segment, String type) {
-    return UnreadableException.unsupported(segment.path(), "the vector storage `" + type + "`");
+  private static UnreadableQdrantDataException unknownType(SourceFolder segment, String type) {
+    return UnreadableQdrantDataException.unsupported(
+        segment.path(), "the vector storage `" + type + "`");
   }
 
   private static SourceFolder folder(SourceFolder segment, String kind, String vector) {
     return segment.folder(vector.isEmpty() ? kind : kind + "-" + vector);
   }
 
-  private static SourceFile matrix(SourceFolder folder, DenseFormat format) {
+  private static SourceFile matrix(SourceFolder folder, DenseVectorStorageFormat format) {
     if (format.isTurbo()) {
       return folder.file("tq_vectors.dat");
     }
@@ -109,7 +111,10 @@ record VectorStorage(
   }
 
   private static Optional<SourceFile> joined(
-      LongFunction<SourceFile> records, SourceFile range, DenseFormat format, HeapAccount heap) {
+      LongFunction<SourceFile> records,
+      SourceFile range,
+      DenseVectorStorageFormat format,
+      ImportMemoryTracker heap) {
     long first = range.u32(0);
     long count = range.u32(4);
     range.require(count <= range.u32(8), "a multivector exceeds its capacity");

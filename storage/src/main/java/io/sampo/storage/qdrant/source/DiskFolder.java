@@ -1,7 +1,7 @@
 package io.sampo.storage.qdrant.source;
 
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.io.WriteOnceFiles;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,7 +11,9 @@ import java.util.Optional;
 public record DiskFolder(String path, Path location, Arena arena) implements SourceFolder {
   @Override
   public List<String> names() {
-    return WriteOnceFiles.isFolder(location) ? LocalDisk.INSTANCE.list(location) : List.of();
+    return ImmutableFileOperations.isFolder(location)
+        ? LocalDisk.INSTANCE.list(location)
+        : List.of();
   }
 
   @Override
@@ -22,7 +24,7 @@ public record DiskFolder(String path, Path location, Arena arena) implements Sou
   @Override
   public Optional<SourceFile> find(String name) {
     return Optional.of(child(name))
-        .filter(WriteOnceFiles::isFile)
+        .filter(ImmutableFileOperations::isFile)
         .map(file -> SourceFile.map(pathOf(name), file, arena));
   }
 
@@ -37,7 +39,7 @@ public record DiskFolder(String path, Path location, Arena arena) implements Sou
    */
   private Path child(String name) {
     if (name.startsWith("/") || name.contains("\0") || ("/" + name + "/").contains("/../")) {
-      throw UnreadableException.damaged(path, "it refers to a file named `" + name + "`");
+      throw UnreadableQdrantDataException.damaged(path, "it refers to a file named `" + name + "`");
     }
     return location.resolve(name);
   }

@@ -32,12 +32,13 @@ public record ParsedJsonValue(String path, String name, @Nullable Object value) 
   /**
    * Parses a JSON settings file. The result's memory stays reserved until {@code heap} is closed.
    */
-  public static ParsedJsonValue json(SourceFile file, HeapAccount heap) {
+  public static ParsedJsonValue json(SourceFile file, ImportMemoryTracker heap) {
     return retained(file, Payloads.JSON, heap);
   }
 
   /** Like {@link #json}, but a file that does not exist has the value null. */
-  public static ParsedJsonValue jsonOrNull(SourceFolder folder, String name, HeapAccount heap) {
+  public static ParsedJsonValue jsonOrNull(
+      SourceFolder folder, String name, ImportMemoryTracker heap) {
     return folder
         .find(name)
         .map(file -> json(file, heap))
@@ -48,7 +49,8 @@ public record ParsedJsonValue(String path, String name, @Nullable Object value) 
    * Parses the first value of a file. The result's memory stays reserved until {@code heap} is
    * closed.
    */
-  public static ParsedJsonValue retained(SourceFile file, JsonFactory format, HeapAccount heap) {
+  public static ParsedJsonValue retained(
+      SourceFile file, JsonFactory format, ImportMemoryTracker heap) {
     var parser = new Parser(file, heap);
     var tree = parser.parse(format);
     heap.retain(parser.heapBytes);
@@ -59,7 +61,8 @@ public record ParsedJsonValue(String path, String name, @Nullable Object value) 
    * Parses the first value of a file. The caller must not retain the result, because its memory
    * reservation is reused for the next value.
    */
-  public static ParsedJsonValue borrowed(SourceFile file, JsonFactory format, HeapAccount heap) {
+  public static ParsedJsonValue borrowed(
+      SourceFile file, JsonFactory format, ImportMemoryTracker heap) {
     return new Parser(file, heap).parse(format);
   }
 
@@ -142,17 +145,18 @@ public record ParsedJsonValue(String path, String name, @Nullable Object value) 
     return type.cast(value);
   }
 
-  public UnreadableException invalid() {
+  public UnreadableQdrantDataException invalid() {
     var subject = name.isEmpty() ? "a value" : "`" + name + "`";
-    return UnreadableException.damaged(path, subject + (isNull() ? " is missing" : " is invalid"));
+    return UnreadableQdrantDataException.damaged(
+        path, subject + (isNull() ? " is missing" : " is invalid"));
   }
 
   private static final class Parser {
     private final SourceFile file;
-    private final HeapAccount heap;
+    private final ImportMemoryTracker heap;
     private long heapBytes;
 
-    Parser(SourceFile file, HeapAccount heap) {
+    Parser(SourceFile file, ImportMemoryTracker heap) {
       this.file = file;
       this.heap = heap;
     }

@@ -1,6 +1,6 @@
 package io.sampo.storage.qdrant.source;
 
-import io.sampo.storage.io.WriteOnceFiles;
+import io.sampo.storage.io.ImmutableFileOperations;
 import java.io.InputStream;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -43,8 +43,8 @@ public final class SourceFile {
 
   /** Maps a file until the arena closes; {@code path} is its name in error messages. */
   public static SourceFile map(String path, Path file, Arena arena) {
-    long size = WriteOnceFiles.size(file);
-    var mapped = WriteOnceFiles.map(file, size, arena);
+    long size = ImmutableFileOperations.size(file);
+    var mapped = ImmutableFileOperations.map(file, size, arena);
     Content content =
         (from, into, at, length) ->
             MemorySegment.copy(mapped, ValueLayout.JAVA_BYTE, from, into, at, length);
@@ -58,9 +58,9 @@ public final class SourceFile {
   }
 
   /**
-   * Returns a sparse file whose stored bytes are those of this file.
+   * Returns a view of this file's data as a sparse file, in which the holes read as zeros.
    *
-   * @param extents the parts of this file, by their offsets in the result
+   * @param extents the slices of this file, keyed by their offsets in the sparse file
    */
   SourceFile withHoles(NavigableMap<Long, SourceFile> extents, long fullSize) {
     Content sparse =
@@ -179,8 +179,8 @@ public final class SourceFile {
     }
   }
 
-  public UnreadableException damaged(String detail) {
-    return UnreadableException.damaged(path, detail);
+  public UnreadableQdrantDataException damaged(String detail) {
+    return UnreadableQdrantDataException.damaged(path, detail);
   }
 
   /** Adds the whole content to a checksum. */

@@ -22,7 +22,7 @@ public interface SourceFolder {
   boolean isArchived();
 
   default SourceFile file(String name) {
-    return find(name).orElseThrow(() -> UnreadableException.missing(pathOf(name)));
+    return find(name).orElseThrow(() -> UnreadableQdrantDataException.missing(pathOf(name)));
   }
 
   default boolean has(String name) {

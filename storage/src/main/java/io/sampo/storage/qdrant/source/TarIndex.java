@@ -42,7 +42,7 @@ public final class TarIndex {
   private record Extent(long offset, long length) {}
 
   private final SourceFile archive;
-  private final HeapAccount heap;
+  private final ImportMemoryTracker heap;
   private final NavigableMap<String, SourceFile> files = new TreeMap<>();
   private long position;
 
@@ -50,7 +50,7 @@ public final class TarIndex {
   private @Nullable String nextName;
   private @Nullable Long nextSize;
 
-  private TarIndex(SourceFile archive, HeapAccount heap) {
+  private TarIndex(SourceFile archive, ImportMemoryTracker heap) {
     this.archive = archive;
     this.heap = heap;
   }
@@ -59,18 +59,19 @@ public final class TarIndex {
    * Indexes a tar archive and returns its root folder. Requires the end-of-archive marker, to
    * detect truncation.
    */
-  public static SourceFolder open(SourceFile archive, HeapAccount heap) {
+  public static SourceFolder open(SourceFile archive, ImportMemoryTracker heap) {
     return open(archive, heap, true);
   }
 
   /**
    * Like {@link #open}, for the archive of a segment, which Qdrant writes without an end marker.
    */
-  public static SourceFolder openUnterminated(SourceFile archive, HeapAccount heap) {
+  public static SourceFolder openUnterminated(SourceFile archive, ImportMemoryTracker heap) {
     return open(archive, heap, false);
   }
 
-  private static SourceFolder open(SourceFile archive, HeapAccount heap, boolean terminated) {
+  private static SourceFolder open(
+      SourceFile archive, ImportMemoryTracker heap, boolean terminated) {
     var index = new TarIndex(archive, heap);
     try {
       index.readEntries();
@@ -78,7 +79,7 @@ public final class TarIndex {
     } catch (IOException | IllegalArgumentException _) {
       throw archive.damaged("a tar header is invalid");
     }
-    return new ArchiveFolder(archive.path(), index.files, "");
+    return new FolderInTarArchive(archive.path(), index.files, "");
   }
 
   private void readEntries() throws IOException {
@@ -119,7 +120,7 @@ public final class TarIndex {
     }
     if (!header.isDirectory() && !header.isGlobalPaxHeader()) {
       heap.retain(HEAP_BYTES_PER_ENTRY + 2L * name.length());
-      files.put(name, file); // as in tar, the last of a name wins
+      files.put(name, file); // as in tar, a later duplicate wins
     }
   }
 
@@ -166,7 +167,8 @@ public final class TarIndex {
       } else if (key.equals("size")) {
         nextSize = Long.parseLong(record.group(2));
       } else if (key.startsWith("GNU.sparse.")) {
-        throw UnreadableException.unsupported(archive.path(), "the sparse files of PAX archives");
+        throw UnreadableQdrantDataException.unsupported(
+            archive.path(), "the sparse files of PAX archives");
       }
     }
   }

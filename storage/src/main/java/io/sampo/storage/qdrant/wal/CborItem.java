@@ -4,10 +4,10 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import io.sampo.storage.payload.Payloads;
-import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.ImportMemoryTracker;
 import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.SourceFile;
-import io.sampo.storage.qdrant.source.UnreadableException;
+import io.sampo.storage.qdrant.source.UnreadableQdrantDataException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  *
  * @param bytes starts with the value, and may extend beyond it
  */
-public record CborItem(SourceFile bytes, HeapAccount heap) {
+public record CborItem(SourceFile bytes, ImportMemoryTracker heap) {
   /** Extra nesting depth allowed for the WAL operation that encloses a payload or a filter. */
   private static final int ENVELOPE_DEPTH = 8;
 
@@ -47,7 +47,7 @@ public record CborItem(SourceFile bytes, HeapAccount heap) {
     return ParsedJsonValue.borrowed(bytes, CBOR, heap);
   }
 
-  /** Decodes the value, and keeps its memory reserved until the heap account is closed. */
+  /** Decodes the value for long-term use. Its memory stays reserved until the reader is closed. */
   public ParsedJsonValue retainedTree() {
     return ParsedJsonValue.retained(bytes, CBOR, heap);
   }
@@ -124,7 +124,7 @@ public record CborItem(SourceFile bytes, HeapAccount heap) {
     return new CborItem(bytes.slice(start, end - start), heap);
   }
 
-  UnreadableException invalid() {
+  UnreadableQdrantDataException invalid() {
     return bytes.damaged("an operation is invalid");
   }
 }

@@ -3,7 +3,7 @@ package io.sampo.storage.qdrant.wal;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.CBORParser;
-import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.ImportMemoryTracker;
 import io.sampo.storage.qdrant.source.SourceFile;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -21,7 +21,7 @@ final class CborScanner implements AutoCloseable {
   private long tokenBytes;
 
   /** Opens a map or an array. */
-  CborScanner(CBORFactory format, SourceFile bytes, HeapAccount heap, JsonToken container)
+  CborScanner(CBORFactory format, SourceFile bytes, ImportMemoryTracker heap, JsonToken container)
       throws IOException {
     this.bytes = bytes;
     this.parser =

@@ -4,10 +4,10 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.payload.PayloadEdit;
-import io.sampo.storage.qdrant.segment.VectorFormat;
+import io.sampo.storage.payload.PayloadEditor;
+import io.sampo.storage.qdrant.segment.VectorStorageFormat;
 import io.sampo.storage.qdrant.source.ParsedJsonValue;
-import io.sampo.storage.qdrant.source.UnreadableException;
+import io.sampo.storage.qdrant.source.UnreadableQdrantDataException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +28,7 @@ public final class WalDecoder {
 
   private final WalEntry entry;
   private final CborItem body;
-  private final Map<String, VectorFormat> formats;
+  private final Map<String, VectorStorageFormat> formats;
   private final Map<String, Long> deletedAt;
   private final Function<ParsedJsonValue, Predicate<Point>> filters;
 
@@ -41,7 +41,7 @@ public final class WalDecoder {
    */
   public WalDecoder(
       WalEntry entry,
-      Map<String, VectorFormat> formats,
+      Map<String, VectorStorageFormat> formats,
       Map<String, Long> deletedAt,
       Function<ParsedJsonValue, Predicate<Point>> filters) {
     this.entry = entry;
@@ -86,13 +86,13 @@ public final class WalDecoder {
             body.get("keys").retainedTree().elements().stream()
                 .map(ParsedJsonValue::jsonPath)
                 .toList();
-        yield byIdsOrFilter(editPayload(payload -> PayloadEdit.delete(payload, keys)));
+        yield byIdsOrFilter(editPayload(payload -> PayloadEditor.delete(payload, keys)));
       }
       case "clear_payload" -> byIds(body.get("points"), editPayload(_ -> Payload.EMPTY));
       case "clear_payload_by_filter" -> byFilter(body, editPayload(_ -> Payload.EMPTY));
       case "create_index", "delete_index", "create_vector_name", DELETE_VECTOR_NAME -> List.of();
       default ->
-          throw UnreadableException.unsupported(
+          throw UnreadableQdrantDataException.unsupported(
               body.bytes().path(), "the operation `" + entry.type() + "`");
     };
   }
@@ -122,7 +122,10 @@ public final class WalDecoder {
     };
   }
 
-  /** Replaces all points in a range of ids, whose end is exclusive. */
+  /**
+   * Decodes Qdrant's sync operation: deletes all points in an id range, whose end is exclusive, and
+   * then upserts {@code points}.
+   */
   private List<WalOperation> sync(List<Point> points) {
     var from = body.get("from_id").retainedTree();
     var to = body.get("to_id").retainedTree();
@@ -190,9 +193,10 @@ public final class WalDecoder {
     var key = body.get("key").retainedTree();
     var path = key.isNull() ? null : key.jsonPath();
     if (path != null) {
-      PayloadEdit.checkDepth(WalPointDecoder.payload(changes.tree()), path);
+      PayloadEditor.checkDepth(WalPointDecoder.payload(changes.tree()), path);
     }
-    return editPayload(old -> PayloadEdit.set(old, WalPointDecoder.payload(changes.tree()), path));
+    return editPayload(
+        old -> PayloadEditor.set(old, WalPointDecoder.payload(changes.tree()), path));
   }
 
   private static Point editVectors(Point point, Consumer<Map<String, VectorValue>> edit) {

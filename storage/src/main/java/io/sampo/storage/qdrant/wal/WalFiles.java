@@ -1,10 +1,10 @@
 package io.sampo.storage.qdrant.wal;
 
-import io.sampo.storage.qdrant.source.HeapAccount;
+import io.sampo.storage.qdrant.source.ImportMemoryTracker;
 import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.SourceFile;
 import io.sampo.storage.qdrant.source.SourceFolder;
-import io.sampo.storage.qdrant.source.UnreadableException;
+import io.sampo.storage.qdrant.source.UnreadableQdrantDataException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,12 +23,12 @@ public final class WalFiles {
   private static final int HEAP_BYTES_PER_ENTRY = 400;
 
   private final SourceFolder folder;
-  private final HeapAccount heap;
+  private final ImportMemoryTracker heap;
   private final long acknowledged;
   private final List<WalEntry> entries = new ArrayList<>();
   private long nextIndex;
 
-  private WalFiles(SourceFolder folder, HeapAccount heap) {
+  private WalFiles(SourceFolder folder, ImportMemoryTracker heap) {
     this.folder = folder;
     this.heap = heap;
     this.acknowledged =
@@ -41,7 +41,7 @@ public final class WalFiles {
   }
 
   /** Returns a shard's entries from the last acknowledged one on, as Qdrant replays them. */
-  public static List<WalEntry> pending(SourceFolder shard, HeapAccount heap) {
+  public static List<WalEntry> pending(SourceFolder shard, ImportMemoryTracker heap) {
     return new WalFiles(shard.folder("wal"), heap).read();
   }
 
@@ -59,7 +59,8 @@ public final class WalFiles {
 
   private void requireEntries(boolean complete) {
     if (!complete) {
-      throw UnreadableException.damaged(folder.path(), "entry " + nextIndex + " is missing");
+      throw UnreadableQdrantDataException.damaged(
+          folder.path(), "entry " + nextIndex + " is missing");
     }
   }
 
@@ -74,7 +75,8 @@ public final class WalFiles {
   private void read(SourceFile file) {
     file.requireMagic("wal");
     if (file.u8(3) != 0) {
-      throw UnreadableException.unsupported(file.path(), "the newer WAL format " + file.u8(3));
+      throw UnreadableQdrantDataException.unsupported(
+          file.path(), "the newer WAL format " + file.u8(3));
     }
     long previous = file.u32(4);
     for (long at = HEADER_BYTES; file.has(at, Long.BYTES + Integer.BYTES); nextIndex++) {

@@ -8,8 +8,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The effect of a WAL entry on any one point. No operation of Qdrant looks at other points, so the
- * WAL can be replayed point by point. An empty {@code Optional} is a point that does not exist.
+ * A Qdrant WAL operation, expressed as a change to a single point. The WAL can be replayed point by
+ * point, because an operation's effect on a point never depends on other points. An empty {@code
+ * Optional} stands for a point that does not exist.
  *
  * @param ids the points that the operation targets, or {@code null} if it may affect any point
  * @param condition tested once, on the point as it is before the operation

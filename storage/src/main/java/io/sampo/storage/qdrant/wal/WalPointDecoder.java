@@ -5,7 +5,7 @@ import io.sampo.storage.model.Point;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.qdrant.segment.SegmentReader;
-import io.sampo.storage.qdrant.segment.VectorFormat;
+import io.sampo.storage.qdrant.segment.VectorStorageFormat;
 import io.sampo.storage.qdrant.source.ParsedJsonValue;
 import io.sampo.storage.qdrant.source.SourceFile;
 import java.util.Collections;
@@ -28,7 +28,7 @@ final class WalPointDecoder {
   }
 
   /** Reads points that a shard transfer sent in their stored encoding. */
-  static List<Point> raw(CborItem points, Map<String, VectorFormat> formats) {
+  static List<Point> raw(CborItem points, Map<String, VectorStorageFormat> formats) {
     return LazyList.map(points.elements(), item -> rawPoint(item.tree(), formats));
   }
 
@@ -83,7 +83,7 @@ final class WalPointDecoder {
         });
   }
 
-  private static Point rawPoint(ParsedJsonValue point, Map<String, VectorFormat> formats) {
+  private static Point rawPoint(ParsedJsonValue point, Map<String, VectorStorageFormat> formats) {
     var vectors = new LinkedHashMap<String, VectorValue>();
     for (var named : point.get("vectors").elements()) {
       var pair = named.elements();

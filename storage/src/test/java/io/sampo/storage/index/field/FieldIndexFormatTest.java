@@ -109,7 +109,7 @@ class FieldIndexFormatTest {
     var field = JsonPath.of("k");
     IntFunction<String> term = row -> (row % 5_000 == 0 ? "x".repeat(40_000) : "") + row + ".";
     int rows = 20_000;
-    var heap = FieldIndexes.empty();
+    var heap = SegmentPayloadIndexes.empty();
     heap.create(
         field,
         FieldSchema.of(FieldType.KEYWORD),
@@ -126,14 +126,15 @@ class FieldIndexFormatTest {
         .isEqualTo(IndexSample.results(heap, field, rows));
   }
 
-  private static FieldIndexes onHeap(JsonPath field, FieldSchema schema, int rows) {
-    var indexes = FieldIndexes.empty();
+  private static SegmentPayloadIndexes onHeap(JsonPath field, FieldSchema schema, int rows) {
+    var indexes = SegmentPayloadIndexes.empty();
     indexes.createOrThrow(field, schema, rows, PAYLOADS::get);
     return indexes;
   }
 
-  private static FieldIndexes mapped(JsonPath field, FieldSchema schema, MemorySegment file) {
-    var indexes = FieldIndexes.empty();
+  private static SegmentPayloadIndexes mapped(
+      JsonPath field, FieldSchema schema, MemorySegment file) {
+    var indexes = SegmentPayloadIndexes.empty();
     indexes.map(field, schema, file, e -> e);
     return indexes;
   }

@@ -1,6 +1,6 @@
 package io.sampo.storage.index.field;
 
-import io.sampo.storage.index.column.SectionWriter;
+import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.schema.FieldSchema;
 import java.io.ByteArrayOutputStream;
@@ -14,11 +14,11 @@ import java.util.function.Consumer;
 public final class InMemoryIndexFiles {
   private InMemoryIndexFiles() {}
 
-  static MemorySegment write(Consumer<SectionWriter> content) {
+  static MemorySegment write(Consumer<IndexFileSectionWriter> content) {
     var bytes = new ByteArrayOutputStream();
     try (var arena = Arena.ofConfined()) {
       content.accept(
-          new SectionWriter(
+          new IndexFileSectionWriter(
               buffer -> {
                 var chunk = new byte[buffer.remaining()];
                 buffer.get(chunk);
@@ -29,13 +29,13 @@ public final class InMemoryIndexFiles {
     return Arena.ofAuto().allocateFrom(ValueLayout.JAVA_BYTE, bytes.toByteArray());
   }
 
-  static MemorySegment write(FieldIndexes indexes, JsonPath field, FieldSchema schema) {
+  static MemorySegment write(SegmentPayloadIndexes indexes, JsonPath field, FieldSchema schema) {
     return write(Objects.requireNonNull(indexes.fileContent(field, schema)));
   }
 
   /** Returns the mapped form of indexes that are on the heap. */
-  public static FieldIndexes mapped(FieldIndexes indexes) {
-    var mapped = FieldIndexes.empty();
+  public static SegmentPayloadIndexes mapped(SegmentPayloadIndexes indexes) {
+    var mapped = SegmentPayloadIndexes.empty();
     indexes
         .schemas()
         .forEach(

@@ -102,7 +102,7 @@ public final class IndexSample {
   }
 
   /** Returns the results of all queries on one field, for the rows below {@code bound}. */
-  public static List<Object> results(FieldIndexes indexes, JsonPath field, int bound) {
+  public static List<Object> results(SegmentPayloadIndexes indexes, JsonPath field, int bound) {
     var results = new ArrayList<Object>();
     var elements = indexes.elements(JsonPath.of("items[]"), bound);
     for (var condition : conditions(field)) {

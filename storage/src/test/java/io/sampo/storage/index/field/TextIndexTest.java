@@ -12,7 +12,7 @@ import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.FieldSchema.Params;
 import io.sampo.storage.schema.FieldSchema.TextParams;
 import io.sampo.storage.schema.FieldSchema.Tokenizer;
-import io.sampo.storage.text.TextAnalysis;
+import io.sampo.storage.text.TextAnalyzer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -43,18 +43,18 @@ class TextIndexTest {
         new Params(null, null, null, null, null, null, null, null, text, null));
   }
 
-  private static FieldIndexes indexes(FieldSchema schema) {
-    var indexes = FieldIndexes.empty();
+  private static SegmentPayloadIndexes indexes(FieldSchema schema) {
+    var indexes = SegmentPayloadIndexes.empty();
     indexes.create(T, schema, ROWS.size(), ROWS::get);
     return indexes;
   }
 
-  private static int[] rows(FieldIndexes indexes, Match match) {
+  private static int[] rows(SegmentPayloadIndexes indexes, Match match) {
     return Objects.requireNonNull(indexes.rows(Condition.Field.match("t", match), ROWS.size()))
         .toArray();
   }
 
-  private static void check(FieldIndexes indexes) {
+  private static void check(SegmentPayloadIndexes indexes) {
     assertThat(rows(indexes, new Match.Text("FOX red"))).containsExactly(0, 1);
     assertThat(rows(indexes, new Match.Text("fox cat"))).isEmpty();
     assertThat(rows(indexes, new Match.Text("?"))).isEmpty();
@@ -74,7 +74,7 @@ class TextIndexTest {
   @Test
   void findsAPhraseAtAnyPositionOfALongText() {
     int rows = 300;
-    var indexes = FieldIndexes.empty();
+    var indexes = SegmentPayloadIndexes.empty();
     indexes.create(
         T,
         schema(true),
@@ -88,7 +88,7 @@ class TextIndexTest {
   void aJoinedNameOfCodeIsAPhraseOfItsOwn() {
     var text = new TextParams(Tokenizer.CODE, null, null, null, null, true, null, null, null);
     var params = new Params(null, null, null, null, null, null, null, null, text, null);
-    var indexes = FieldIndexes.empty();
+    var indexes = SegmentPayloadIndexes.empty();
     var payload = Payloads.encode(Map.of("t", "HashMap::new"));
     indexes.create(T, new FieldSchema(FieldType.TEXT, true, params), 1, _ -> payload);
     assertThat(rows(indexes, new Match.Phrase("hashmap"))).containsExactly(0);
@@ -114,11 +114,11 @@ class TextIndexTest {
             FieldType.TEXT,
             true,
             new Params(null, null, null, null, null, null, null, null, text, null));
-    assertThat(readEmptyLegacyIndex(TextAnalysis.fingerprint(text), wanted).schemas()).hasSize(1);
+    assertThat(readEmptyLegacyIndex(TextAnalyzer.fingerprint(text), wanted).schemas()).hasSize(1);
     assertThat(readEmptyLegacyIndex(text.toString(), wanted).schemas()).isEmpty();
   }
 
-  private static FieldIndexes readEmptyLegacyIndex(String fingerprint, FieldSchema wanted)
+  private static SegmentPayloadIndexes readEmptyLegacyIndex(String fingerprint, FieldSchema wanted)
       throws IOException {
 
     var earlier = new ByteArrayOutputStream();
@@ -137,7 +137,7 @@ class TextIndexTest {
     new RoaringBitmap().serialize(out);
     new RoaringBitmap().serialize(out);
     out.writeBoolean(false); // no value counts
-    var indexes = FieldIndexes.empty();
+    var indexes = SegmentPayloadIndexes.empty();
     LegacyIndexReader.read(
         new DataInputStream(new ByteArrayInputStream(earlier.toByteArray())),
         Map.of(T, wanted),

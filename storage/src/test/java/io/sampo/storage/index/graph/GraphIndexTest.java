@@ -125,7 +125,7 @@ class GraphIndexTest {
   private GraphIndex build(
       VectorRows rows,
       GraphSettings settings,
-      Optional<MergeSourceGraph> known,
+      Optional<SegmentMergeInputGraph> known,
       GraphBuildParallelLoop workers) {
     var members = IntStream.range(0, rows.count()).toArray();
     var file = folder.resolve(known.isPresent() ? "next" : "graph");
@@ -217,7 +217,7 @@ class GraphIndexTest {
           select(
               arena,
               rows(arena, clusters, 64, Distance.EUCLID),
-              IntStream.range(0, BulkInsertion.MIN_ROWS + 2_000)
+              IntStream.range(0, BulkGraphInserter.MIN_ROWS + 2_000)
                   .map(row -> row % clusters)
                   .toArray());
       var random = new Random(2);
@@ -248,7 +248,7 @@ class GraphIndexTest {
       var inline = build(rows, new GraphSettings(16, 100, true), ALONE);
       var reversed =
           select(arena, rows, IntStream.range(0, count).map(row -> count - 1 - row).toArray());
-      var source = new MergeSourceGraph(inline, count, row -> count - 1 - row);
+      var source = new SegmentMergeInputGraph(inline, count, row -> count - 1 - row);
 
       var compact = build(reversed, new GraphSettings(16, 100, false), Optional.of(source), ALONE);
 
@@ -284,7 +284,7 @@ class GraphIndexTest {
       var settings = new GraphSettings(16, 60, true);
       var old = build(rows, settings, ALONE);
       var turned = select(arena, rows, IntStream.range(0, ROWS).map(i -> ROWS - 1 - i).toArray());
-      var known = new MergeSourceGraph(old, ROWS, row -> ROWS - 1 - row);
+      var known = new SegmentMergeInputGraph(old, ROWS, row -> ROWS - 1 - row);
       var links = build(turned, settings, Optional.of(known), ALONE).graph().links();
       for (int row = 0; row < ROWS; row++) {
         for (int place = 0; place < links.capacity(); place++) {
@@ -310,8 +310,8 @@ class GraphIndexTest {
       var rows = select(arena, all, kept);
       var known =
           Optional.of(
-              new MergeSourceGraph(old, kept.length, row -> Arrays.binarySearch(kept, row)));
-      assertThat(known.orElseThrow().isWorth(settings)).isTrue();
+              new SegmentMergeInputGraph(old, kept.length, row -> Arrays.binarySearch(kept, row)));
+      assertThat(known.orElseThrow().isWorthReusing(settings)).isTrue();
 
       var index = build(rows, settings, known, ALONE);
       assertThat(recall(index, rows, 100, _ -> true)).isGreaterThan(0.97);
@@ -397,8 +397,8 @@ class GraphIndexTest {
       var rows = rows(arena, ROWS, 96, Distance.COSINE);
       var settings = new GraphSettings(16, 100, true);
       var graph = build(rows, settings, ALONE).graph();
-      var endless = effort(graph, StopCriteria.of(settings.width(100)));
-      var ended = effort(graph, StopCriteria.of(settings, 60, LIMIT, Distance.COSINE));
+      var endless = effort(graph, GraphSearchStopCriteria.of(settings.width(100)));
+      var ended = effort(graph, GraphSearchStopCriteria.of(settings, 60, LIMIT, Distance.COSINE));
       assertThat(ended.found()).isGreaterThanOrEqualTo(endless.found());
       assertThat(ended.compared()).isLessThan(endless.compared());
     }
@@ -406,7 +406,7 @@ class GraphIndexTest {
 
   private record Effort(int found, int compared) {}
 
-  private static Effort effort(Graph graph, StopCriteria reach) {
+  private static Effort effort(Graph graph, GraphSearchStopCriteria reach) {
     var compared = new int[1];
     var walk =
         graph.newWalk(
@@ -476,9 +476,9 @@ class GraphIndexTest {
               auto,
               Optional.empty(),
               ALONE);
-      var order = new int[BulkInsertion.MIN_ROWS];
+      var order = new int[BulkGraphInserter.MIN_ROWS];
       for (var settings : List.of(auto, new GraphSettings(16, 100, false, 0, 0, true))) {
-        var bulk = new BulkInsertion(index.graph(), settings, ALONE, List.of());
+        var bulk = new BulkGraphInserter(index.graph(), settings, ALONE, List.of());
         assertThat(bulk.start(order, 0, new float[0]) < order.length)
             .isEqualTo(!settings.pointByPoint() && DistanceMatrix.isSupported());
       }

@@ -7,7 +7,7 @@ import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.vector.SparseRows;
+import io.sampo.storage.vector.SparseVectorRows;
 import io.sampo.storage.vector.VariableLengthRows;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ class InvertedIndexTest {
   private final List<VectorValue.Sparse> vectors = new ArrayList<>();
 
   /** Creates short and long sparse rows that straddle chunk boundaries. */
-  private SparseRows rows() {
+  private SparseVectorRows rows() {
     var disk = LocalDisk.INSTANCE;
     var store =
         VariableLengthRows.create(disk, folder.resolve("vectors"), folder.resolve("ends"), 4096);
@@ -56,7 +56,7 @@ class InvertedIndexTest {
     }
     store.content().append(content.content());
     store.ends().append(ends.content());
-    return new SparseRows(store);
+    return new SparseVectorRows(store);
   }
 
   @Test

@@ -42,7 +42,6 @@ public interface CollectionsApi {
   CompletionStage<Boolean> create(
       String collection, NewCollection settings, @Nullable Duration timeout);
 
-  /** Updates a collection's settings. */
   CompletionStage<Boolean> update(
       String collection, CollectionDiff diff, @Nullable Duration timeout);
 
@@ -52,7 +51,6 @@ public interface CollectionsApi {
   /** Applies alias actions in order. Stops at the first failure without undoing earlier actions. */
   CompletionStage<Boolean> changeAliases(List<AliasAction> actions, @Nullable Duration timeout);
 
-  /** Returns the aliases of all collections. */
   List<Alias> aliases();
 
   /** Returns a collection's aliases, or an empty list if it does not exist. */
@@ -61,7 +59,10 @@ public interface CollectionsApi {
   /** Returns the shard keys in creation order, or empty with automatic sharding. */
   Optional<List<ShardKey>> shardKeys(String collection);
 
-  /** Creates a shard key and waits for ready replicas, unless their initial state is given. */
+  /**
+   * Creates a shard key. Waits until its replicas are ready, unless the request specifies their
+   * initial state.
+   */
   CompletionStage<Boolean> createShardKey(
       String collection, NewShardKey key, @Nullable Duration timeout);
 
@@ -75,7 +76,7 @@ public interface CollectionsApi {
 
   /** Starts or aborts resharding, or waits for one of its stages. */
   CompletionStage<Boolean> reshard(
-      String collection, ReshardingChange change, @Nullable Duration timeout);
+      String collection, ReshardingControlRequest change, @Nullable Duration timeout);
 
   /**
    * Deletes the points of a local shard that belong to other shards after resharding.
@@ -93,7 +94,6 @@ public interface CollectionsApi {
   CompletionStage<UpdateResult> deleteFieldIndex(
       String collection, JsonPath field, WriteOptions options);
 
-  /** Adds a named vector. */
   CompletionStage<UpdateResult> createVectorName(
       String collection, String name, NewVector vector, WriteOptions options);
 

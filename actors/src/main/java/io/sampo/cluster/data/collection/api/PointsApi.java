@@ -33,7 +33,6 @@ public interface PointsApi {
   CompletionStage<List<UpdateResult>> updateBatch(
       String collection, List<UpdateRequest> requests, WriteOptions options);
 
-  /** Retrieves points by id. */
   CompletionStage<List<PointRecord>> retrieve(
       String collection, ReadRequest.Retrieve request, ReadOptions options);
 
@@ -41,7 +40,6 @@ public interface PointsApi {
   CompletionStage<ScrollPage> scroll(
       String collection, ReadRequest.Scroll request, ReadOptions options);
 
-  /** Counts the points that match a filter. */
   CompletionStage<Long> count(String collection, ReadRequest.Count request, ReadOptions options);
 
   /** Runs a query and returns its top hits. */
@@ -70,7 +68,10 @@ public interface PointsApi {
     return retrieve(collection, request, options).thenApply(ResultPage::of);
   }
 
-  /** Scrolls, loading pages on demand. The last page holds the next request's offset. */
+  /**
+   * Runs a scroll request and returns its result in pages that are loaded on demand. The last page
+   * holds the offset for the next scroll request.
+   */
   default CompletionStage<ResultPage<ScrollPage>> scrollPages(
       String collection, ReadRequest.Scroll request, ReadOptions options) {
     return scroll(collection, request, options).thenApply(ResultPage::of);
@@ -83,22 +84,25 @@ public interface PointsApi {
   }
 
   /** Runs a query and returns its hits, grouped by a payload field, as pages loaded on demand. */
-  default CompletionStage<ResultPage<GroupOrBatchPage<PointGroup>>> queryGroupsPages(
+  default CompletionStage<ResultPage<GroupOrBatchResultPage<PointGroup>>> queryGroupsPages(
       String collection, GroupRequest request, ReadOptions options) {
     return queryGroups(collection, request, options)
-        .thenApply(groups -> ResultPage.of(new GroupOrBatchPage<>(groups, false)));
+        .thenApply(groups -> ResultPage.of(new GroupOrBatchResultPage<>(groups, false)));
   }
 
-  /** Returns a sample's distance matrix in pages loaded on demand; each carries all point ids. */
+  /**
+   * Returns the distance matrix of a random sample of points, in pages that are loaded on demand.
+   * Every page includes the ids of all sampled points.
+   */
   default CompletionStage<ResultPage<DistanceMatrix>> matrixPages(
       String collection, MatrixRequest request, ReadOptions options) {
     return matrix(collection, request, options).thenApply(ResultPage::of);
   }
 
   /** Runs several queries and returns their hits as pages that are loaded on demand. */
-  default CompletionStage<ResultPage<GroupOrBatchPage<QueryResult>>> queryBatchPages(
+  default CompletionStage<ResultPage<GroupOrBatchResultPage<QueryResult>>> queryBatchPages(
       String collection, QueryBatchRequest batch, ReadOptions options) {
     return queryBatch(collection, batch, options)
-        .thenApply(lists -> ResultPage.of(new GroupOrBatchPage<>(lists, false)));
+        .thenApply(lists -> ResultPage.of(new GroupOrBatchResultPage<>(lists, false)));
   }
 }

@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The error of one query of a batch; {@code point} is set with {@link Code#POINT_NOT_FOUND}. */
 public record QueryError(Code code, String message, @Nullable PointId point) {
-  /** The category of an error. */
   public enum Code {
     POINT_NOT_FOUND,
     NOT_FOUND,

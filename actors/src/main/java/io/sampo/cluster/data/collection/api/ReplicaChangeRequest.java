@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A client's request to transfer or drop a shard replica. */
 public sealed interface ReplicaChangeRequest {
-  /** Returns this change, using {@code method} if it is a transfer that specifies none. */
+  /**
+   * Returns this request with {@code method} as its transfer method, if it is a transfer request
+   * without one. Other requests are returned unchanged.
+   */
   default ReplicaChangeRequest withDefaultMethod(@Nullable TransferMethod method) {
     return this instanceof Transfer(var way, var keepsSource, var named) && named == null
         ? new Transfer(way, keepsSource, method)
@@ -19,7 +22,10 @@ public sealed interface ReplicaChangeRequest {
 
   /** A transfer's source and target. A null {@code toShard} means the source shard. */
   record TransferRoute(ShardId shard, @Nullable ShardId toShard, PeerId from, PeerId to) {
-    /** Returns an error if source and target are equal. REST and gRPC add the field path. */
+    /**
+     * Returns a validation message if source and target are equal. The caller prefixes the message
+     * with the name of the request field.
+     */
     public Optional<String> validationError() {
       boolean sameShard = toShard == null || toShard.equals(shard);
       return sameShard && from.equals(to)
@@ -41,7 +47,10 @@ public sealed interface ReplicaChangeRequest {
 
   /** Copies the points that match a filter from one shard key to another. */
   record CopyPoints(ShardKey from, ShardKey to, Filter filter) implements ReplicaChangeRequest {
-    /** Returns an error if the two keys are equal. REST and gRPC add the field path. */
+    /**
+     * Returns a validation message if the two shard keys are equal. The caller prefixes the message
+     * with the name of the request field.
+     */
     public Optional<String> fault() {
       return from.equals(to)
           ? Optional.of("Validation error: must be different from from_shard_key [{}]")

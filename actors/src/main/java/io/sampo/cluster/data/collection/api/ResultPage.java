@@ -36,8 +36,8 @@ public record ResultPage<T>(T content, @Nullable Supplier<CompletionStage<Result
   }
 
   /**
-   * Returns a copy of this result in which {@code around} wraps the loading of every later page.
-   * The function receives the supplier that loads the page.
+   * Returns a copy of this result that loads each later page through {@code around}. That function
+   * receives the original page loader, and can add behavior before and after calling it.
    */
   public ResultPage<T> intercept(
       Function<Supplier<CompletionStage<ResultPage<T>>>, CompletionStage<ResultPage<T>>> around) {

@@ -14,7 +14,10 @@ public final class ValidationErrors {
   /** Maximum length of a collection name, in characters. */
   public static final int MAX_COLLECTION_NAME = 255;
 
-  /** Maximum violations listed in one error, since a batch can have one per point. */
+  /**
+   * The maximum number of validation errors listed in one message. Without a limit, a large batch
+   * could list an error for every point.
+   */
   private static final int MAX_ITEMS = 100;
 
   private static final String FORBIDDEN_IN_NEW = "<>:\"/\\|?*\0\u001F";

@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.collection.api;
 
-/** A validation rule for one value of a request. */
 @FunctionalInterface
 public interface ValidationRule<T> {
   void check(ValidationErrors violations, String path, T value);

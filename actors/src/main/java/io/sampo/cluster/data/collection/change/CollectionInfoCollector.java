@@ -3,8 +3,8 @@ package io.sampo.cluster.data.collection.change;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.collection.api.CollectionOptimizerReport;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
-import io.sampo.cluster.data.collection.routing.ReplicaSummary;
-import io.sampo.cluster.data.strict.DataSize;
+import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
+import io.sampo.cluster.data.strict.PointCountAndBytes;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -44,17 +44,20 @@ public record CollectionInfoCollector(
   }
 
   /** Returns the collection's point count and its vector and payload sizes. */
-  public CompletionStage<DataSize> sizes(CollectionEntry entry) {
+  public CompletionStage<PointCountAndBytes> sizes(CollectionEntry entry) {
     return all(entry)
         .thenApply(
             shards ->
                 shards.stream()
-                    .map(one -> new DataSize(one.points(), one.vectorBytes(), one.payloadBytes()))
-                    .reduce(DataSize.NONE, DataSize::plus));
+                    .map(
+                        one ->
+                            new PointCountAndBytes(
+                                one.points(), one.vectorBytes(), one.payloadBytes()))
+                    .reduce(PointCountAndBytes.NONE, PointCountAndBytes::plus));
   }
 
-  private CompletionStage<List<ReplicaSummary>> all(CollectionEntry entry) {
-    var shards = new ArrayList<CompletableFuture<ReplicaSummary>>();
+  private CompletionStage<List<ReplicaStatusAndCounts>> all(CollectionEntry entry) {
+    var shards = new ArrayList<CompletableFuture<ReplicaStatusAndCounts>>();
     for (var shard : entry.shardIds()) {
       shards.add(stats(entry, shard).toCompletableFuture());
     }
@@ -78,7 +81,7 @@ public record CollectionInfoCollector(
         executor);
   }
 
-  private CompletionStage<ReplicaSummary> stats(CollectionEntry entry, ShardId shard) {
+  private CompletionStage<ReplicaStatusAndCounts> stats(CollectionEntry entry, ShardId shard) {
     var id = entry.replica(shard);
     var local = replicas.find(id);
     var holders = new ArrayList<PeerId>();
@@ -98,11 +101,14 @@ public record CollectionInfoCollector(
         peer ->
             peer.equals(self)
                 ? CompletableFuture.supplyAsync(
-                    () -> ReplicaSummary.of(local.orElseThrow()), executor)
+                    () -> ReplicaStatusAndCounts.of(local.orElseThrow()), executor)
                 : others.stats(peer, id));
   }
 
-  /** Sorts replicas that serve reads first, because the others may be empty, partial or stale. */
+  /**
+   * Sorts the peers so that those whose replicas serve reads come first. The other replicas may be
+   * empty, partial or stale.
+   */
   static List<PeerId> servingFirst(List<PeerId> holders, CollectionEntry entry, ShardId shard) {
     return holders.stream()
         .sorted(
@@ -111,15 +117,15 @@ public record CollectionInfoCollector(
         .toList();
   }
 
-  private static CompletionStage<ReplicaSummary> first(
-      Iterator<PeerId> holders, Function<PeerId, CompletionStage<ReplicaSummary>> ask) {
+  private static CompletionStage<ReplicaStatusAndCounts> first(
+      Iterator<PeerId> holders, Function<PeerId, CompletionStage<ReplicaStatusAndCounts>> ask) {
     return ask.apply(holders.next())
         .exceptionallyCompose(
             failure ->
                 holders.hasNext() ? first(holders, ask) : CompletableFuture.failedFuture(failure));
   }
 
-  static CollectionInfo sum(CollectionEntry entry, List<ReplicaSummary> shards) {
+  static CollectionInfo sum(CollectionEntry entry, List<ReplicaStatusAndCounts> shards) {
     var status = Status.GREEN;
     String error = null;
     long points = 0;

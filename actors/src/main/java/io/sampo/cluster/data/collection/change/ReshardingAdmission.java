@@ -3,9 +3,9 @@ package io.sampo.cluster.data.collection.change;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.data.collection.api.ReshardingChange;
+import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
 import io.sampo.cluster.operations.balance.BalancerState;
-import io.sampo.cluster.operations.upkeep.NewShardHeapCheck;
+import io.sampo.cluster.operations.upkeep.ShardCreationMemoryCheck;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -23,11 +23,11 @@ import java.util.function.Supplier;
 public record ReshardingAdmission(
     Catalog catalog,
     ClusterMembershipView peers,
-    NewShardHeapCheck capacity,
+    ShardCreationMemoryCheck capacity,
     Supplier<UUID> ids,
     boolean isAllowed) {
   /** Returns the command for the coordinator, or throws a {@link RejectedException}. */
-  public CatalogCommand command(CollectionEntry entry, ReshardingChange.Start start) {
+  public CatalogCommand command(CollectionEntry entry, ReshardingControlRequest.Start start) {
     if (!isAllowed) {
       throw new RejectedException(
           new Rejection.BadRequest("resharding is switched off by cluster.resharding_enabled"));

@@ -3,7 +3,7 @@ package io.sampo.cluster.data.collection.change;
 import io.sampo.cluster.control.catalog.CatalogCommand.StartResharding;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;
-import io.sampo.cluster.data.collection.api.ReshardingChange;
+import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -35,7 +35,7 @@ final class ReshardingPlanner {
    */
   static StartResharding command(
       CollectionEntry entry,
-      ReshardingChange.Start start,
+      ReshardingControlRequest.Start start,
       List<PeerId> known,
       List<PeerId> alive,
       Set<PeerId> draining,
@@ -123,7 +123,8 @@ final class ReshardingPlanner {
    * Returns a new shard's replica count. A shard key's own replication factor is not stored, so it
    * is derived from the key's existing shards.
    */
-  private static int replicationFactor(CollectionEntry entry, ReshardingChange.Start start) {
+  private static int replicationFactor(
+      CollectionEntry entry, ReshardingControlRequest.Start start) {
     int ofCollection = Math.max(1, entry.config().params().replicationFactor());
     if (start.key() == null) {
       return ofCollection;
@@ -136,7 +137,10 @@ final class ReshardingPlanner {
     return Math.max(ofCollection, ofKey);
   }
 
-  /** Returns the requested peer, or else one with an Active replica of the shard being removed. */
+  /**
+   * Selects the peer to report for a scale-down. This is the peer named in the request, or else a
+   * peer with an Active replica of the shard being removed.
+   */
   private static List<PeerId> holder(
       CollectionEntry entry, @Nullable PeerId asked, ShardId removed) {
     if (asked != null) {

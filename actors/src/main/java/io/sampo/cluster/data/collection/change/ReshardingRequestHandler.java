@@ -7,8 +7,8 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;
 import io.sampo.cluster.control.catalog.ReshardingStage;
-import io.sampo.cluster.control.coordinator.MetadataGateway;
-import io.sampo.cluster.data.collection.api.ReshardingChange;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -18,7 +18,7 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.UpdateResult.Status;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReshardingRequestHandler(
     Catalog catalog,
-    MetadataGateway gateway,
+    MetadataCommandClient gateway,
     ClusterMembershipView peers,
     PeerId self,
     ReshardingPointMigrator mover,
@@ -44,15 +44,16 @@ public record ReshardingRequestHandler(
   private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(2);
 
   CompletionStage<Boolean> apply(
-      CollectionEntry entry, ReshardingChange change, @Nullable Duration timeout) {
+      CollectionEntry entry, ReshardingControlRequest change, @Nullable Duration timeout) {
     return switch (change) {
-      case ReshardingChange.Start start ->
+      case ReshardingControlRequest.Start start ->
           gateway.execute(admission.command(entry, start), timeout);
-      case ReshardingChange.Abort() ->
+      case ReshardingControlRequest.Abort() ->
           gateway.execute(
               new CatalogCommand.AbortResharding(entry.uuid(), 0, "user request"), timeout);
-      case ReshardingChange.MigratePoints(var shard, var to) -> given(entry, shard, to);
-      case ReshardingChange.Await(var step, var shard) -> reached(entry, step, shard, timeout);
+      case ReshardingControlRequest.MigratePoints(var shard, var to) -> given(entry, shard, to);
+      case ReshardingControlRequest.Await(var step, var shard) ->
+          reached(entry, step, shard, timeout);
     };
   }
 
@@ -72,7 +73,7 @@ public record ReshardingRequestHandler(
 
   private CompletionStage<Boolean> reached(
       CollectionEntry entry,
-      ReshardingChange.Step step,
+      ReshardingControlRequest.Step step,
       @Nullable ShardId shard,
       @Nullable Duration timeout) {
     var running = entry.resharding();
@@ -83,7 +84,7 @@ public record ReshardingRequestHandler(
       // resharding finished before the request arrived
       return CompletableFuture.completedFuture(true);
     }
-    if (step == ReshardingChange.Step.POINTS_MIGRATED && !running.up() && shard == null) {
+    if (step == ReshardingControlRequest.Step.POINTS_MIGRATED && !running.up() && shard == null) {
       throw rejected("shard ID must be specified when resharding down");
     }
     return catalog
@@ -92,7 +93,7 @@ public record ReshardingRequestHandler(
                 running(state, entry.uuid(), running.number())
                     .map(now -> hasReached(now.stage(), step))
                     .orElse(true),
-            Objects.requireNonNullElse(timeout, MetadataGateway.DEFAULT_TIMEOUT))
+            Objects.requireNonNullElse(timeout, MetadataCommandClient.DEFAULT_TIMEOUT))
         .exceptionallyCompose(_ -> reject(stageNotReachedMessage(entry, running, step)))
         .thenApply(
             _ -> {
@@ -105,8 +106,8 @@ public record ReshardingRequestHandler(
   }
 
   /**
-   * Returns {@code response} once the other peers have applied this peer's catalog, or after two
-   * seconds, so that the client does not see an older resharding stage there.
+   * Delays {@code response} until the other peers have caught up with this peer's catalog, for at
+   * most two seconds. Otherwise the client could see an older resharding stage on another peer.
    */
   private <T> CompletionStage<T> whenKnown(T response) {
     return peers
@@ -132,7 +133,7 @@ public record ReshardingRequestHandler(
         .orElseGet(() -> entry(state, collection).filter(now -> now.ring() >= number).isEmpty());
   }
 
-  private static boolean hasReached(ReshardingStage stage, ReshardingChange.Step step) {
+  private static boolean hasReached(ReshardingStage stage, ReshardingControlRequest.Step step) {
     if (stage == ReshardingStage.ABORTING) {
       return true;
     }
@@ -144,7 +145,7 @@ public record ReshardingRequestHandler(
   }
 
   private String stageNotReachedMessage(
-      CollectionEntry entry, ReshardingEntry running, ReshardingChange.Step step) {
+      CollectionEntry entry, ReshardingEntry running, ReshardingControlRequest.Step step) {
     var stage =
         running(catalog.state(), entry.uuid(), running.number())
             .map(now -> now.stage().label())
@@ -190,7 +191,7 @@ public record ReshardingRequestHandler(
         .exceptionallyCompose(
             failure ->
                 CompletableFuture.failedFuture(
-                    Failures.cause(failure) instanceof TimeoutException
+                    FutureExceptionUnwrapper.cause(failure) instanceof TimeoutException
                         ? new RejectedException(new Rejection.Timeout("Shard cleanup", limit))
                         : failure));
   }

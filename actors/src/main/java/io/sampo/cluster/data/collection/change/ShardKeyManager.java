@@ -3,12 +3,12 @@ package io.sampo.cluster.data.collection.change;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
-import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.cluster.operations.balance.BalancerState;
-import io.sampo.cluster.operations.upkeep.NewShardHeapCheck;
+import io.sampo.cluster.operations.upkeep.ShardCreationMemoryCheck;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
@@ -36,16 +36,16 @@ import org.slf4j.LoggerFactory;
 record ShardKeyManager(
     Catalog catalog,
     RoutingTable routes,
-    MetadataGateway gateway,
+    MetadataCommandClient gateway,
     ClusterMembershipView peers,
     ShardReadinessWaiter shards,
-    NewShardHeapCheck capacity,
+    ShardCreationMemoryCheck capacity,
     Supplier<UUID> ids) {
   private static final Logger LOG = LoggerFactory.getLogger(ShardKeyManager.class);
 
   CompletionStage<Boolean> create(
       String collection, NewShardKey wanted, @Nullable Duration timeout) {
-    var allowed = Objects.requireNonNullElse(timeout, MetadataGateway.DEFAULT_TIMEOUT);
+    var allowed = Objects.requireNonNullElse(timeout, MetadataCommandClient.DEFAULT_TIMEOUT);
     var end = peers.now().plus(allowed);
     Supplier<Duration> left = () -> atLeastOneMilli(Duration.between(peers.now(), end));
     CollectionEntry entry;
@@ -57,7 +57,7 @@ record ShardKeyManager(
               .resolve(collection)
               .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(collection)));
       command =
-          ShardKeyPlanner.command(
+          CreateShardKeyCommandFactory.command(
               entry,
               wanted,
               peers.known(),
@@ -96,8 +96,8 @@ record ShardKeyManager(
   }
 
   /**
-   * Waits until the key's replicas are open, indexed and known to all peers. A timeout is only
-   * logged, because these steps finish in the background.
+   * Waits until the new shard key's replicas are open, have their payload indexes, and are known to
+   * all peers. A timeout is only logged, because these steps finish in the background.
    */
   private CompletionStage<Void> finished(
       CollectionEntry collection,
@@ -142,7 +142,7 @@ record ShardKeyManager(
                                         routes
                                             .router(entry.replica(shard))
                                             .write(
-                                                new ShardWrite.Schema(
+                                                new ShardWriteRequest.Schema(
                                                     new UpdateOperation.CreateFieldIndex(
                                                         JsonPath.of(field), schema)),
                                                 options)))));

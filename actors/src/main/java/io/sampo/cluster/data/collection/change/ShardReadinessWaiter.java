@@ -3,7 +3,7 @@ package io.sampo.cluster.data.collection.change;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.shard.actor.ReplicaHost;
+import io.sampo.shard.actor.LocalReplicaManager;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -24,7 +24,10 @@ import org.apache.pekko.actor.typed.ActorRef;
  * Thread-safe.
  */
 record ShardReadinessWaiter(
-    Catalog catalog, ClusterMembershipView peers, ActorRef<ReplicaHost.Command> host, PeerId self) {
+    Catalog catalog,
+    ClusterMembershipView peers,
+    ActorRef<LocalReplicaManager.Command> host,
+    PeerId self) {
   /** A subset of one collection's shards. */
   record Group(UUID collection, Function<CollectionEntry, List<ShardId>> shards) {
     static Group all(UUID collection) {
@@ -68,7 +71,7 @@ record ShardReadinessWaiter(
   /** Completes when the local replicas of these shards are open. */
   CompletionStage<Void> opened(Group group) {
     var opened = new CompletableFuture<Void>();
-    host.tell(new ReplicaHost.Command.Await(group.replicas(catalog.state(), self), opened));
+    host.tell(new LocalReplicaManager.Command.Await(group.replicas(catalog.state(), self), opened));
     return opened;
   }
 

@@ -1,11 +1,11 @@
 package io.sampo.cluster.data.collection.read;
 
-import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
+import io.sampo.cluster.data.collection.api.GroupOrBatchResultPage;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.data.collection.read.QueryExecutor.Prepared;
 import io.sampo.cluster.data.query.GroupCollector;
 import io.sampo.cluster.data.query.QueryPlan;
-import io.sampo.storage.memory.ChildReservation;
+import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.GroupRequest;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.JsonPath.Step;
@@ -34,8 +34,11 @@ public final class GroupQueryExecutor {
     this.records = records;
   }
 
-  public CompletionStage<ResultPage<GroupOrBatchPage<PointGroup>>> query(
-      String collection, GroupRequest request, ReadOptions options, PagedRead read) {
+  public CompletionStage<ResultPage<GroupOrBatchResultPage<PointGroup>>> query(
+      String collection,
+      GroupRequest request,
+      ReadOptions options,
+      StreamingReadResourceTracker read) {
     var query = request.query();
     var deadline = read.deadline();
     var grouping =
@@ -68,13 +71,13 @@ public final class GroupQueryExecutor {
             prepared.of(
                 QueryPlan.round(
                     prepared.request(), grouping.filter(), grouping.limit(), request.groupSize())));
-    var scratch = ChildReservation.within(deadline.memory());
-    var round = deadline.reserving(scratch).loadingAtMost(HitLoader.PAGE_BYTES);
+    var scratch = ChildMemoryReservation.within(deadline.memory());
+    var round = deadline.reserving(scratch).loadingAtMost(HitPayloadAndVectorLoader.PAGE_BYTES);
     return queries
         .rank(stage, 0, new RankedHits.Source(prepared.shards(), grouped), round)
         .thenCompose(
             ranking ->
-                HitLoader.pages(ranking, () -> round)
+                HitPayloadAndVectorLoader.pages(ranking, () -> round)
                     .thenCompose(page -> page.forEach(grouping::add))
                     .thenRun(() -> grouping.endRound(ranking.hits().size())))
         .whenComplete((_, _) -> scratch.close())
@@ -86,12 +89,12 @@ public final class GroupQueryExecutor {
   }
 
   /** Loads the content of each group's hits and {@code with_lookup} point, page by page. */
-  private CompletionStage<ResultPage<GroupOrBatchPage<PointGroup>>> pages(
+  private CompletionStage<ResultPage<GroupOrBatchResultPage<PointGroup>>> pages(
       List<PointGroup> groups,
       Prepared prepared,
       GroupRequest.@Nullable WithLookup lookup,
       ReadOptions options,
-      PagedRead read) {
+      StreamingReadResourceTracker read) {
     var source = new RankedHits.Source(prepared.shards(), prepared.selection());
     return lookUp(groups, lookup, source, options, read.deadline())
         .thenCompose(
@@ -105,7 +108,7 @@ public final class GroupQueryExecutor {
                     new RankedHits(
                         group.id().point().map(byId::get).stream().toList(), found.source()));
               }
-              return HitLoader.pages(rankings, read::deadline);
+              return HitPayloadAndVectorLoader.pages(rankings, read::deadline);
             })
         .thenApply(page -> page.map(slices -> parts(groups, slices)));
   }
@@ -128,8 +131,8 @@ public final class GroupQueryExecutor {
    * Converts a page of hit lists to groups. List 2n holds the hits of group n, and list 2n + 1 its
    * {@code with_lookup} point.
    */
-  private static GroupOrBatchPage<PointGroup> parts(
-      List<PointGroup> groups, HitLoader.Slices slices) {
+  private static GroupOrBatchResultPage<PointGroup> parts(
+      List<PointGroup> groups, HitPayloadAndVectorLoader.Slices slices) {
     var lists = slices.lists().items();
     int first = slices.first();
     int end = first + lists.size();
@@ -141,6 +144,6 @@ public final class GroupQueryExecutor {
           new PointGroup(
               groups.get(at / 2).id(), hits, found.isEmpty() ? null : found.getFirst().toRecord()));
     }
-    return new GroupOrBatchPage<>(parts, end % 2 == 1);
+    return new GroupOrBatchResultPage<>(parts, end % 2 == 1);
   }
 }

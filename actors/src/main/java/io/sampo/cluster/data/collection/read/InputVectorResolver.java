@@ -3,8 +3,8 @@ package io.sampo.cluster.data.collection.read;
 import io.sampo.cluster.data.collection.routing.CollectionRoutes;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.collection.routing.ShardReadTarget;
-import io.sampo.cluster.data.query.QueryPointIdSubstitution;
-import io.sampo.cluster.data.query.QueryPointIdSubstitution.LookupTarget;
+import io.sampo.cluster.data.query.PointIdToVectorRewriter;
+import io.sampo.cluster.data.query.PointIdToVectorRewriter.LookupTarget;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
@@ -15,7 +15,7 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,7 +52,7 @@ final class InputVectorResolver {
             _ -> {
               var found = new HashMap<LookupTarget, Map<PointId, VectorValue>>();
               lookups.forEach((place, vectors) -> found.put(place, vectors.join()));
-              return QueryPointIdSubstitution.resolved(request, found);
+              return PointIdToVectorRewriter.resolved(request, found);
             });
   }
 
@@ -75,7 +75,7 @@ final class InputVectorResolver {
     return ScatterGather.over(holders.keySet(), ReadOptions.DEFAULT)
         .ask(
             source ->
-                new ShardRead.Retrieve(
+                new ShardReadRequest.Retrieve(
                     holders.getOrDefault(source.shard(), List.of()),
                     PayloadSelector.NONE,
                     selected),

@@ -1,13 +1,13 @@
 package io.sampo.cluster.data.collection.read;
 
-import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
+import io.sampo.cluster.data.collection.api.GroupOrBatchResultPage;
 import io.sampo.cluster.data.collection.api.QueryBatchRequest;
 import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.data.collection.routing.CollectionRoutes;
 import io.sampo.cluster.data.query.QueryPlan;
 import io.sampo.cluster.data.query.QueryStage;
-import io.sampo.storage.memory.ChildReservation;
+import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.QueryRequest;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ShardKeySelector;
@@ -25,12 +25,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a batch of queries in waves, so that its memory does not grow with its length. All queries
- * are validated before the first one runs. Once enough hits are ranked, further queries wait until
- * the pages of those hits have been consumed. Never blocks.
+ * Runs a batch of queries a few at a time, so that memory use does not depend on the batch size.
+ * All queries are validated before the first one runs. If too many hits are waiting to be sent to
+ * the client, the remaining queries are delayed. Never blocks.
  */
 final class QueryBatch {
-  /** Limit on the total number of hits that a batch's concurrently running queries can return. */
+  /**
+   * Limits the concurrency within a batch: the sum of the result limits of the queries that run at
+   * the same time.
+   */
   private static final long MAX_WAVE_HITS = 50_000;
 
   /** No more queries of a batch start while this many hits wait for their payloads and vectors. */
@@ -38,18 +41,19 @@ final class QueryBatch {
 
   private final QueryExecutor queries;
   private final CollectionRoutes target;
-  private final QueryBatchErrors errors;
-  private final PagedRead read;
+  private final QueryBatchErrorCollector errors;
+  private final StreamingReadResourceTracker read;
   private final Executor reads;
 
   /**
-   * One hit source per set of shards and payload and vector selector. Queries share a source so
-   * that the payloads and vectors of their hits are loaded together.
+   * Caches one source of payloads and vectors for each combination of shards and selector. Queries
+   * with the same source have their hits' payloads and vectors loaded together.
    */
-  private final IdentityHashMap<QueriedShards, Map<PayloadAndVectorSelector, RankedHits.Source>>
+  private final IdentityHashMap<
+          PerQueryShardReaders, Map<PayloadAndVectorSelector, RankedHits.Source>>
       sources = new IdentityHashMap<>();
 
-  /** The plan of each query; empty for one that has failed. */
+  /** The plan of each query in the batch; empty for a query that has already failed. */
   private final List<Optional<Planned>> planned = new ArrayList<>();
 
   /** The index of the first query that has not started. */
@@ -64,8 +68,8 @@ final class QueryBatch {
   private QueryBatch(
       QueryExecutor queries,
       CollectionRoutes target,
-      QueryBatchErrors errors,
-      PagedRead read,
+      QueryBatchErrorCollector errors,
+      StreamingReadResourceTracker read,
       Executor reads) {
     this.queries = queries;
     this.target = target;
@@ -75,30 +79,30 @@ final class QueryBatch {
   }
 
   /** Starts the batch and returns its first page. Queries that must wait run on {@code reads}. */
-  static CompletionStage<ResultPage<GroupOrBatchPage<QueryResult>>> run(
+  static CompletionStage<ResultPage<GroupOrBatchResultPage<QueryResult>>> run(
       QueryExecutor queries,
       CollectionRoutes target,
       QueryBatchRequest batch,
       ReadOptions options,
-      PagedRead read,
+      StreamingReadResourceTracker read,
       Executor reads) {
-    var errors = new QueryBatchErrors(batch.onError(), read.deadline().memory());
+    var errors = new QueryBatchErrorCollector(batch.onError(), read.deadline().memory());
     var run = new QueryBatch(queries, target, errors, read, reads);
     return run.plan(batch.queries(), options).thenCompose(_ -> run.pages());
   }
 
   private CompletionStage<Void> plan(List<QueryRequest> requests, ReadOptions options) {
     var deadline = read.deadline();
-    var shards = new HashMap<@Nullable ShardKeySelector, QueriedShards>();
+    var shards = new HashMap<@Nullable ShardKeySelector, PerQueryShardReaders>();
     var plans = new ArrayList<CompletionStage<Optional<Planned>>>();
     for (var request : requests) {
       deadline.check();
-      Supplier<QueriedShards> queried =
+      Supplier<PerQueryShardReaders> queried =
           () ->
               shards.computeIfAbsent(
                   request.shardKey(),
                   key ->
-                      new QueriedShards(
+                      new PerQueryShardReaders(
                           target, ScatterGather.over(target.readers(key), options), deadline));
       plans.add(
           errors.attempt(
@@ -120,13 +124,13 @@ final class QueryBatch {
             query.selection(), selection -> new RankedHits.Source(query.shards(), selection));
   }
 
-  private CompletionStage<ResultPage<GroupOrBatchPage<QueryResult>>> pages() {
+  private CompletionStage<ResultPage<GroupOrBatchResultPage<QueryResult>>> pages() {
     int start = next;
-    var memory = ChildReservation.within(read.deadline().memory());
+    var memory = ChildMemoryReservation.within(read.deadline().memory());
     Supplier<Deadline> deadlines = () -> read.deadline().reserving(memory);
     return CompletableFuture.completedFuture(deadlines.get())
         .thenCompose(deadline -> rank(new ArrayList<>(), 0, deadline))
-        .thenCompose(rankings -> HitLoader.pages(rankings, deadlines))
+        .thenCompose(rankings -> HitPayloadAndVectorLoader.pages(rankings, deadlines))
         .thenApply(
             first -> {
               var page =
@@ -141,10 +145,14 @@ final class QueryBatch {
             });
   }
 
-  /** Runs more queries and appends to {@code rankings}, which has {@code hits} hits so far. */
+  /**
+   * Runs the next queries of the batch, and appends their results to {@code rankings}. {@code hits}
+   * is the number of hits already in that list.
+   */
   private CompletionStage<List<RankedHits>> rank(
       List<RankedHits> rankings, long hits, Deadline deadline) {
-    var share = deadline.loadingAtMost(HitLoader.PAGE_BYTES / Math.max(1, planned.size()));
+    var share =
+        deadline.loadingAtMost(HitPayloadAndVectorLoader.PAGE_BYTES / Math.max(1, planned.size()));
     var wave = new ArrayList<CompletionStage<RankedHits>>();
     for (long size = 0; next < planned.size(); next++) {
 
@@ -179,7 +187,7 @@ final class QueryBatch {
   }
 
   private RankedHits noHits(Deadline deadline) {
-    var shards = new QueriedShards(target, new ScatterGather(List.of()), deadline);
+    var shards = new PerQueryShardReaders(target, new ScatterGather(List.of()), deadline);
     return new RankedHits(List.of(), new RankedHits.Source(shards, PayloadAndVectorSelector.NONE));
   }
 }

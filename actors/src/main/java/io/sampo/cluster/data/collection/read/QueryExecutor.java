@@ -1,16 +1,16 @@
 package io.sampo.cluster.data.collection.read;
 
-import io.sampo.cluster.data.collection.api.GroupOrBatchPage;
+import io.sampo.cluster.data.collection.api.GroupOrBatchResultPage;
 import io.sampo.cluster.data.collection.api.QueryBatchRequest;
 import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.data.collection.routing.CollectionRoutes;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
+import io.sampo.cluster.data.query.PointIdToVectorRewriter;
 import io.sampo.cluster.data.query.QueryPlan;
-import io.sampo.cluster.data.query.QueryPointIdSubstitution;
 import io.sampo.cluster.data.query.QueryStage;
 import io.sampo.cluster.data.query.QueryValidator;
-import io.sampo.storage.memory.ChildReservation;
+import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PayloadSelector;
@@ -22,7 +22,7 @@ import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.search.QueryVectorValidator;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.HeapSizes;
+import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -60,7 +60,10 @@ public final class QueryExecutor {
    * @param without a filter that excludes the input points from the results
    */
   record Prepared(
-      QueryRequest request, QueriedShards shards, QueryVectorValidator vectors, Filter without) {
+      QueryRequest request,
+      PerQueryShardReaders shards,
+      QueryVectorValidator vectors,
+      Filter without) {
     Prepared of(QueryRequest other) {
       return new Prepared(other, shards, vectors, without);
     }
@@ -71,7 +74,10 @@ public final class QueryExecutor {
   }
 
   public CompletionStage<ResultPage<List<ScoredPoint>>> query(
-      String collection, QueryRequest request, ReadOptions options, PagedRead read) {
+      String collection,
+      QueryRequest request,
+      ReadOptions options,
+      StreamingReadResourceTracker read) {
     return prepare(collection, request, options, read.deadline())
         .thenCompose(
             prepared ->
@@ -79,13 +85,16 @@ public final class QueryExecutor {
                     plan(prepared),
                     QueryPlan.offset(request),
                     new RankedHits.Source(prepared.shards(), prepared.selection()),
-                    read.deadline().loadingAtMost(HitLoader.PAGE_BYTES)))
-        .thenCompose(ranking -> HitLoader.pages(ranking, read::deadline));
+                    read.deadline().loadingAtMost(HitPayloadAndVectorLoader.PAGE_BYTES)))
+        .thenCompose(ranking -> HitPayloadAndVectorLoader.pages(ranking, read::deadline));
   }
 
   /** Runs several queries. The results are in the same order. */
-  public CompletionStage<ResultPage<GroupOrBatchPage<QueryResult>>> batch(
-      String collection, QueryBatchRequest batch, ReadOptions options, PagedRead read) {
+  public CompletionStage<ResultPage<GroupOrBatchResultPage<QueryResult>>> batch(
+      String collection,
+      QueryBatchRequest batch,
+      ReadOptions options,
+      StreamingReadResourceTracker read) {
     return QueryBatch.run(this, routes.of(collection), batch, options, read, reads);
   }
 
@@ -106,7 +115,7 @@ public final class QueryExecutor {
         request,
         options,
         () ->
-            new QueriedShards(
+            new PerQueryShardReaders(
                 target,
                 ScatterGather.over(target.readers(request.shardKey(), options), options),
                 deadline));
@@ -117,16 +126,16 @@ public final class QueryExecutor {
       CollectionRoutes target,
       QueryRequest request,
       ReadOptions options,
-      Supplier<QueriedShards> queried) {
+      Supplier<PerQueryShardReaders> queried) {
     QueryValidator.check(request);
     RequestVectorValidator.selected(target.entry().config().params(), request.vectors());
     var shards = queried.get();
-    for (var lookup : QueryPointIdSubstitution.lookups(request)) {
+    for (var lookup : PointIdToVectorRewriter.lookups(request)) {
       options.checkLookup(lookup);
       InputVectorResolver.lookedUp(routes, lookup);
     }
     var inputs = new InputVectorResolver(routes, target, shards.deadline());
-    var points = QueryPointIdSubstitution.of(request);
+    var points = PointIdToVectorRewriter.of(request);
     return inputs
         .resolve(request, points)
         .thenApply(
@@ -144,17 +153,18 @@ public final class QueryExecutor {
   }
 
   /**
-   * Runs the stages and returns the ranked hits, with any content that needed no extra round trip.
-   * The hits' memory stays reserved; the stages' scratch memory is released.
+   * Runs a query plan and returns the ranked hits. Hits include payloads and vectors only if those
+   * were available without an extra round trip. Temporary memory is released at the end, but the
+   * memory of the hits stays reserved.
    */
   CompletionStage<RankedHits> rank(
       QueryStage stage, int offset, RankedHits.Source source, Deadline deadline) {
-    var scratch = ChildReservation.within(deadline.memory());
+    var scratch = ChildMemoryReservation.within(deadline.memory());
     return run(stage, source.shards().with(deadline.reserving(scratch)), source.selection())
         .whenComplete((_, _) -> scratch.close())
         .thenApply(
             hits -> {
-              // A copy, because a merged list may be a view of a longer one.
+              // Copy the hits, because a sublist would keep the whole merged list in memory.
               var kept = List.copyOf(hits.subList(Math.min(offset, hits.size()), hits.size()));
               var ranking = new RankedHits(kept, source);
               deadline.memory().grow(ranking.heapBytes());
@@ -167,7 +177,7 @@ public final class QueryExecutor {
    * in another collection are not excluded.
    */
   private static Filter without(
-      InputVectorResolver inputs, Map<QueryPointIdSubstitution.LookupTarget, Set<PointId>> points) {
+      InputVectorResolver inputs, Map<PointIdToVectorRewriter.LookupTarget, Set<PointId>> points) {
     var own =
         points.entrySet().stream()
             .filter(entry -> inputs.isOwn(entry.getKey()))
@@ -177,7 +187,7 @@ public final class QueryExecutor {
   }
 
   private CompletionStage<List<ScoredPoint>> run(
-      QueryStage stage, QueriedShards shards, PayloadAndVectorSelector selection) {
+      QueryStage stage, PerQueryShardReaders shards, PayloadAndVectorSelector selection) {
     shards.deadline().check();
     return stage.inner().isEmpty()
         ? run(stage, List.of(), shards, selection)
@@ -188,7 +198,7 @@ public final class QueryExecutor {
   private CompletionStage<List<ScoredPoint>> run(
       QueryStage stage,
       List<List<ScoredPoint>> lists,
-      QueriedShards shards,
+      PerQueryShardReaders shards,
       PayloadAndVectorSelector selection) {
     return switch (stage) {
       case QueryStage.Find(var request, var limit) -> shards.find(request, limit, selection);
@@ -202,7 +212,7 @@ public final class QueryExecutor {
         yield run(candidates, lists, shards, compared)
             .thenCompose(
                 hits ->
-                    HitLoader.all(
+                    HitPayloadAndVectorLoader.all(
                         new RankedHits(hits, new RankedHits.Source(shards, compared)),
                         shards.deadline()))
             .thenApplyAsync(hits -> diversity.choose(hits, limit, shards.deadline()), reads)
@@ -217,7 +227,7 @@ public final class QueryExecutor {
 
   /** Runs prefetch stages, which need only ids and scores. */
   private CompletionStage<List<List<ScoredPoint>>> runAll(
-      List<QueryStage> stages, QueriedShards shards) {
+      List<QueryStage> stages, PerQueryShardReaders shards) {
     var deadline = shards.deadline();
     return all(stages.stream()
             .map(stage -> run(stage, shards, PayloadAndVectorSelector.NONE))
@@ -228,7 +238,9 @@ public final class QueryExecutor {
               deadline.check();
               deadline
                   .memory()
-                  .grow(lists.stream().mapToLong(List::size).sum() * HeapSizes.RANKED_HIT_BYTES);
+                  .grow(
+                      lists.stream().mapToLong(List::size).sum()
+                          * ResultHeapSizeEstimator.RANKED_HIT_BYTES);
               return lists;
             });
   }

@@ -5,7 +5,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorSelector;
-import io.sampo.storage.payload.PayloadEdit;
+import io.sampo.storage.payload.PayloadEditor;
 import io.sampo.storage.schema.CollectionParams;
 
 /**
@@ -29,7 +29,7 @@ public final class RequestVectorValidator {
           new VectorWriteValidator(params).check(delete.names());
       case UpdateRequest.SetPayload(var payload, _, var key, _) -> {
         if (key != null) {
-          PayloadEdit.checkDepth(payload, key);
+          PayloadEditor.checkDepth(payload, key);
         }
       }
       case UpdateRequest.Delete _,

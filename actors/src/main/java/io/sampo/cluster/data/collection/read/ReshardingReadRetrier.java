@@ -19,7 +19,10 @@ public record ReshardingReadRetrier(
     RoutingTable routes, ClusterMembershipView peers, Scheduler scheduler) {
   private static final Duration POLL = Duration.ofMillis(20);
 
-  /** Limits the wait for missed catalog changes to 3 s; the read then trusts the local catalog. */
+  /**
+   * The maximum number of polls (3 s in total) while a read waits for this peer's catalog to catch
+   * up. After that, the read uses the local catalog as it is.
+   */
   private static final int MAX_POLLS = 150;
 
   /** Bounds retries, so that consecutive reshardings cannot keep a slow read running forever. */
@@ -34,7 +37,10 @@ public record ReshardingReadRetrier(
     return read(collection, read, MAX_ATTEMPTS);
   }
 
-  /** Runs a paged read. A hash ring change retries the first page but fails later ones. */
+  /**
+   * Runs a paged read. If resharding changes the hash ring during the first page, the read is
+   * retried. If it does so during a later page, the read fails.
+   */
   public <T> CompletionStage<ResultPage<T>> pages(
       String collection, Supplier<CompletionStage<ResultPage<T>>> read) {
     return read(
@@ -86,8 +92,8 @@ public record ReshardingReadRetrier(
   }
 
   /**
-   * Polls up to {@code polls} times until this peer is sure that its catalog is current. Resharding
-   * does not wait for peers that are paused or down.
+   * Waits until this peer has confirmed that its catalog is current, checking at most {@code polls}
+   * times. A peer that was paused or down may have missed a resharding.
    */
   private CompletionStage<Void> awaitCurrentCatalog(int polls) {
     return polls > 0 && peers.mayHaveMissedMetadata()

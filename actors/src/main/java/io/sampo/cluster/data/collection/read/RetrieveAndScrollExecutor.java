@@ -5,7 +5,7 @@ import io.sampo.cluster.data.collection.routing.CollectionRoutes;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.collection.routing.ShardReadTarget;
 import io.sampo.cluster.data.query.ShardResultMerger;
-import io.sampo.storage.memory.ChildReservation;
+import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
@@ -16,8 +16,8 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.ScrollPage;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.HeapSizes;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ResultHeapSizeEstimator;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,7 +29,10 @@ import java.util.function.Supplier;
 /** Runs retrieve and scroll requests across shards. Never blocks. */
 public record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetrier divided) {
   public CompletionStage<ResultPage<List<PointRecord>>> retrieve(
-      String collection, ReadRequest.Retrieve request, ReadOptions options, PagedRead read) {
+      String collection,
+      ReadRequest.Retrieve request,
+      ReadOptions options,
+      StreamingReadResourceTracker read) {
     return divided.pages(
         collection,
         () ->
@@ -44,7 +47,7 @@ public record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetri
         collection,
         () -> {
           options.checkLookup(collection);
-          // Never partial: a response names the missing shards of the queried collection only.
+          // Disallow partial results: the response cannot list missing shards of this collection.
           return find(
               InputVectorResolver.lookedUp(routes, collection),
               request,
@@ -59,14 +62,15 @@ public record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetri
       ReadOptions options,
       Deadline deadline) {
     RequestVectorValidator.selected(target.entry().config().params(), request.vectors());
-    deadline.memory().grow(request.ids().size() * HeapSizes.RANKED_HIT_BYTES);
+    deadline.memory().grow(request.ids().size() * ResultHeapSizeEstimator.RANKED_HIT_BYTES);
     var ids = new LinkedHashSet<>(request.ids());
     var local = options.local();
     var holders =
         local == null
             ? target.holders(request.shardKey(), ids)
             : Map.of(target.localReader(local), List.copyOf(ids));
-    var shards = new QueriedShards(target, ScatterGather.over(holders.keySet(), options), deadline);
+    var shards =
+        new PerQueryShardReaders(target, ScatterGather.over(holders.keySet(), options), deadline);
     var source =
         new RankedHits.Source(
             shards, new PayloadAndVectorSelector(request.payload(), request.vectors()));
@@ -74,12 +78,12 @@ public record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetri
         .all()
         .ask(
             holder ->
-                new ShardRead.Retrieve(
+                new ShardReadRequest.Retrieve(
                     holders.getOrDefault(holder.shard(), List.of()),
                     request.payload(),
                     request.vectors()),
             ShardReadTarget::keyed,
-            deadline.loadingAtMost(HitLoader.PAGE_BYTES))
+            deadline.loadingAtMost(HitPayloadAndVectorLoader.PAGE_BYTES))
         .thenApply(
             lists -> {
               var found = new HashMap<PointId, PointRecord>();
@@ -100,11 +104,11 @@ public record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetri
       String collection,
       ReadRequest.Scroll request,
       ReadOptions options,
-      PagedRead read,
+      StreamingReadResourceTracker read,
       int step) {
     int left = request.orderBy() == null ? request.limit() - step : 0;
     var first = left > 0 ? request.from(request.offset(), step) : request;
-    var memory = ChildReservation.within(read.deadline().memory());
+    var memory = ChildMemoryReservation.within(read.deadline().memory());
     return divided
         .pages(
             collection,
@@ -141,13 +145,13 @@ public record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetri
     var filter = Objects.requireNonNullElse(request.filter(), Filter.ALL);
     var read =
         order == null
-            ? new ShardRead.Scroll(
+            ? new ShardReadRequest.Scroll(
                 request.offset(), limit + 1, filter, request.payload(), request.vectors())
-            : new ShardRead.OrderedScrollRead(
+            : new ShardReadRequest.OrderedScrollRead(
                 order, limit, filter, request.payload(), request.vectors());
     var deadline = deadlines.get();
     var shards =
-        new QueriedShards(
+        new PerQueryShardReaders(
             target,
             ScatterGather.over(target.readers(request.shardKey(), options), options),
             deadline);
@@ -156,7 +160,10 @@ public record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetri
             shards, new PayloadAndVectorSelector(request.payload(), request.vectors()));
     return shards
         .all()
-        .ask(_ -> read, ShardReadTarget::keyed, deadline.loadingAtMost(HitLoader.PAGE_BYTES))
+        .ask(
+            _ -> read,
+            ShardReadTarget::keyed,
+            deadline.loadingAtMost(HitPayloadAndVectorLoader.PAGE_BYTES))
         .thenCompose(
             lists -> {
               var found =
@@ -172,7 +179,7 @@ public record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetri
 
   private static CompletionStage<ResultPage<List<PointRecord>>> pages(
       RankedHits found, Supplier<Deadline> deadlines) {
-    return HitLoader.pages(found, deadlines)
+    return HitPayloadAndVectorLoader.pages(found, deadlines)
         .thenApply(page -> page.map(hits -> hits.stream().map(ScoredPoint::toRecord).toList()));
   }
 }

@@ -3,8 +3,8 @@ package io.sampo.cluster.data.collection.read;
 import io.sampo.cluster.data.collection.routing.ShardReadTarget;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.ShardRead;
-import io.sampo.storage.shard.ShardView;
+import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ShardReader;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -13,7 +13,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Sends a read to several shards in parallel. Local shards are read as of the read's start. */
+/**
+ * Sends a read to several shards in parallel. Each local shard is read from a snapshot taken when
+ * the read started.
+ */
 public record ScatterGather(List<Source> sources) {
 
   /** Estimated heap for the request, task and futures of one shard's read. */
@@ -25,8 +28,8 @@ public record ScatterGather(List<Source> sources) {
    */
   private static final int SHARE_SLACK = 4;
 
-  /** A shard and the view through which it is read. */
-  public record Source(ShardReadTarget shard, ShardView view) {}
+  /** A shard to query, and the interface for reading it. */
+  public record Source(ShardReadTarget shard, ShardReader view) {}
 
   public ScatterGather {
     sources = List.copyOf(sources);
@@ -40,7 +43,10 @@ public record ScatterGather(List<Source> sources) {
             .toList());
   }
 
-  /** Returns the deadline with its response byte limit scaled to one shard's share of the hits. */
+  /**
+   * Returns the request limits for a shard that holds {@code part} of {@code whole} hits. The
+   * response byte limit is reduced in proportion, with some slack; the timeout is unchanged.
+   */
   static Deadline share(Deadline deadline, int part, int whole) {
     long bytes = deadline.maxContentBytes();
     return bytes == Deadline.ALL_CONTENT || (long) SHARE_SLACK * part >= whole
@@ -55,7 +61,7 @@ public record ScatterGather(List<Source> sources) {
    * @param named attaches the shard key to a shard's result
    */
   public <A> CompletionStage<List<A>> ask(
-      Function<Source, ShardRead<A>> request,
+      Function<Source, ShardReadRequest<A>> request,
       BiFunction<ShardReadTarget, A, A> named,
       Deadline deadline) {
     deadline.memory().grow(sources.size() * PENDING_READ_BYTES);

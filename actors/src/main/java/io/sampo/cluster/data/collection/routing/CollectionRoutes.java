@@ -85,7 +85,6 @@ public final class CollectionRoutes {
     return entry;
   }
 
-  /** Returns the routers of all shards. */
   public Collection<ShardRouter> all() {
     return routers.values();
   }
@@ -115,7 +114,7 @@ public final class CollectionRoutes {
   public List<ShardReadTarget> readers(@Nullable ShardKeySelector selector) {
     return selected(selector).stream()
         .flatMap(ring -> ring.shards().stream().map(shard -> reader(ring, shard)))
-        .filter(shard -> isAsked(selector, shard.shard()))
+        .filter(shard -> mustQueryShard(selector, shard.shard()))
         .toList();
   }
 
@@ -125,7 +124,7 @@ public final class CollectionRoutes {
     return local == null ? readers(selector) : List.of(localReader(local));
   }
 
-  /** Returns the target of a read of one local replica. */
+  /** Returns the shard to read for a request that explicitly addresses a replica on this peer. */
   public ShardReadTarget localReader(ReadOptions.LocalShard local) {
     var shard = local.shard();
     if (!routers.containsKey(shard)) {
@@ -163,7 +162,7 @@ public final class CollectionRoutes {
     for (var ring : selected(selector)) {
       for (var id : ids) {
         var shard = ring.owner(id);
-        if (isAsked(selector, shard)) {
+        if (mustQueryShard(selector, shard)) {
           byShard.computeIfAbsent(reader(ring, shard), _ -> new ArrayList<>()).add(id);
         }
       }
@@ -186,11 +185,11 @@ public final class CollectionRoutes {
    * skips shards that have no Active replica. A key that is still being created therefore does not
    * block the read.
    */
-  private boolean isAsked(@Nullable ShardKeySelector selector, ShardId shard) {
+  private boolean mustQueryShard(@Nullable ShardKeySelector selector, ShardId shard) {
     return selector != null || !entry.isKeyed() || entry.hasActive(shard);
   }
 
-  /** Returns the hash ring of each shard key that a write selects; never empty. */
+  /** Returns the hash ring of each shard key that a write addresses. The list is never empty. */
   public List<ShardKeyHashRing> writers(@Nullable ShardKeySelector selector) {
     if (selector != null) {
       return ShardKeyResolver.writers(selector, this::replicas).stream().map(this::writer).toList();
@@ -201,7 +200,10 @@ public final class CollectionRoutes {
     return writing;
   }
 
-  /** Returns a shard key's write hash ring. The key is null with automatic sharding. */
+  /**
+   * Returns the hash ring that routes writes for a shard key. {@code key} is null with automatic
+   * sharding.
+   */
   public ShardKeyHashRing writer(@Nullable ShardKey key) {
     return writing.stream()
         .filter(ring -> Objects.equals(ring.key(), key))

@@ -1,10 +1,10 @@
 package io.sampo.cluster.data.collection.routing;
 
 import io.sampo.cluster.wire.CoarseTimeoutScheduler;
-import io.sampo.shard.replication.ReadFanOut;
+import io.sampo.shard.replication.ReadFanOutSettings;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 public final class HedgedRead<T> {
   private final List<Supplier<CompletionStage<T>>> candidates;
   private final int needed;
-  private final ReadFanOut spread;
+  private final ReadFanOutSettings spread;
   private final CompletableFuture<List<T>> result = new CompletableFuture<>();
   private final List<T> responses = new ArrayList<>();
   private final List<String> failures = new ArrayList<>();
@@ -28,7 +28,8 @@ public final class HedgedRead<T> {
 
   private int notServing;
 
-  private HedgedRead(List<Supplier<CompletionStage<T>>> candidates, int needed, ReadFanOut spread) {
+  private HedgedRead(
+      List<Supplier<CompletionStage<T>>> candidates, int needed, ReadFanOutSettings spread) {
     this.candidates = candidates;
     this.needed = needed;
     this.spread = spread;
@@ -42,7 +43,7 @@ public final class HedgedRead<T> {
    * @param spread how many extra replicas to query at once, and the delay before hedging
    */
   public static <T> CompletionStage<List<T>> ask(
-      List<Supplier<CompletionStage<T>>> candidates, int needed, ReadFanOut spread) {
+      List<Supplier<CompletionStage<T>>> candidates, int needed, ReadFanOutSettings spread) {
     var fan = new HedgedRead<>(candidates, needed, spread);
     int atOnce = Math.min(candidates.size(), needed + spread.more());
     for (int i = 0; i < atOnce; i++) {
@@ -106,7 +107,7 @@ public final class HedgedRead<T> {
     if (result.isDone()) {
       return;
     }
-    var cause = Failures.cause(failure);
+    var cause = FutureExceptionUnwrapper.cause(failure);
     if (cause instanceof RejectedException rejected && !isRetryable(rejected.rejection())) {
       result.completeExceptionally(rejected);
       return;

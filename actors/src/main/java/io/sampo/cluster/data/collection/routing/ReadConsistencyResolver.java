@@ -6,7 +6,7 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -27,26 +27,28 @@ final class ReadConsistencyResolver {
   private ReadConsistencyResolver() {}
 
   /** Merges the replicas' responses to one request. */
-  static <A> A of(ShardRead<A> request, List<A> responses, ReadQuorum need) {
+  static <A> A of(ShardReadRequest<A> request, List<A> responses, ReadQuorum need) {
     if (responses.size() == 1) {
       return responses.getFirst();
     }
     return request.respond(
         switch (request) {
-          case ShardRead.Retrieve _, ShardRead.Scroll _, ShardRead.OrderedScrollRead _ ->
+          case ShardReadRequest.Retrieve _,
+              ShardReadRequest.Scroll _,
+              ShardReadRequest.OrderedScrollRead _ ->
               records(as(responses), need);
-          case ShardRead.Search _,
-              ShardRead.ByExamples _,
-              ShardRead.SearchText _,
-              ShardRead.EvaluateFormula _,
-              ShardRead.LoadContent _,
-              ShardRead.Sample _ ->
+          case ShardReadRequest.Search _,
+              ShardReadRequest.ByExamples _,
+              ShardReadRequest.SearchText _,
+              ShardReadRequest.EvaluateFormula _,
+              ShardReadRequest.LoadContent _,
+              ShardReadRequest.Sample _ ->
               hits(as(responses), need);
-          case ShardRead.Count _ -> count(as(responses), need);
-          case ShardRead.MatchingIds _,
-              ShardRead.Facet _,
-              ShardRead.ReadPointStates _,
-              ShardRead.ComputeDigest _ ->
+          case ShardReadRequest.Count _ -> count(as(responses), need);
+          case ShardReadRequest.MatchingIds _,
+              ShardReadRequest.Facet _,
+              ShardReadRequest.ReadPointStates _,
+              ShardReadRequest.ComputeDigest _ ->
               responses.getFirst();
         });
   }
@@ -81,9 +83,9 @@ final class ReadConsistencyResolver {
   }
 
   /**
-   * Removes a point's payload and vectors from all responses if any replica omitted them because of
-   * the byte limit. Replicas may omit them for different points, and this must not count as a
-   * mismatch. They are compared later, when they are loaded.
+   * Makes replica responses comparable. If any replica omitted a point's payload and vectors
+   * because of the response byte limit, removes them from all responses. Otherwise the omission
+   * would count as a mismatch. The removed data is compared later, when it is loaded.
    */
   private static <T> List<List<T>> stripUnloaded(
       List<List<T>> responses,

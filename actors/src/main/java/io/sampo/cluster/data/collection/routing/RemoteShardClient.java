@@ -7,8 +7,8 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
-import io.sampo.storage.shard.ReadWatermark;
-import io.sampo.storage.shard.ShardView;
+import io.sampo.storage.shard.ShardReader;
+import io.sampo.storage.shard.WriteVisibilityWatermark;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,16 +17,20 @@ import java.util.concurrent.CompletionStage;
 /** The client for remote replicas. Thread-safe; futures fail with {@code RejectedException}. */
 public interface RemoteShardClient {
   /** Fetches the statistics of a peer's replica. */
-  CompletionStage<ReplicaSummary> stats(PeerId peer, ReplicaId replica);
+  CompletionStage<ReplicaStatusAndCounts> stats(PeerId peer, ReplicaId replica);
 
   /**
-   * Fetches a replica's read watermark: the operation up to which its writes are visible to reads.
-   * The default implementation uses the replica's statistics, which only show whether any points
-   * are hidden while they wait to be indexed.
+   * Fetches the sequence number up to which a replica's writes are visible to reads. The default
+   * implementation approximates it from the replica's statistics, which show only whether any
+   * points are still hidden pending indexing.
    */
-  default CompletionStage<ReadWatermark> visibility(PeerId peer, ReplicaId replica) {
+  default CompletionStage<WriteVisibilityWatermark> visibility(PeerId peer, ReplicaId replica) {
     return stats(peer, replica)
-        .thenApply(stats -> stats.deferred() == 0 ? ReadWatermark.ALL : ReadWatermark.UNKNOWN);
+        .thenApply(
+            stats ->
+                stats.deferred() == 0
+                    ? WriteVisibilityWatermark.ALL
+                    : WriteVisibilityWatermark.UNKNOWN);
   }
 
   /** Encodes a filter in the peer wire format. */
@@ -34,11 +38,11 @@ public interface RemoteShardClient {
     throw new IllegalStateException("there are no other peers");
   }
 
-  /** Returns a view for reading a peer's replica. */
-  ShardView view(PeerId peer, ReplicaId replica);
+  ShardReader view(PeerId peer, ReplicaId replica);
 
   /**
-   * Forwards a write to the peer that is to apply and replicate it as leader.
+   * Forwards a write to {@code peer}, which acts as the leader: it applies the write and replicates
+   * it.
    *
    * @param hops how many more times the write may be forwarded
    * @param handover the deadline by which the peer must start the write
@@ -47,22 +51,22 @@ public interface RemoteShardClient {
   CompletionStage<UpdateResult> write(
       PeerId peer,
       ReplicaId replica,
-      ShardWrite write,
+      ShardWriteRequest write,
       WriteOptions options,
       int hops,
-      Optional<ForwardingDeadline> handover,
+      Optional<ForwardedWriteDeadline> handover,
       Duration limit);
 
   /** Returns the implementation for a single node, on which every call fails. */
   static RemoteShardClient none() {
     return new RemoteShardClient() {
       @Override
-      public CompletionStage<ReplicaSummary> stats(PeerId peer, ReplicaId replica) {
+      public CompletionStage<ReplicaStatusAndCounts> stats(PeerId peer, ReplicaId replica) {
         return CompletableFuture.failedFuture(elsewhere(peer, replica));
       }
 
       @Override
-      public ShardView view(PeerId peer, ReplicaId replica) {
+      public ShardReader view(PeerId peer, ReplicaId replica) {
         throw elsewhere(peer, replica);
       }
 
@@ -70,10 +74,10 @@ public interface RemoteShardClient {
       public CompletionStage<UpdateResult> write(
           PeerId peer,
           ReplicaId replica,
-          ShardWrite write,
+          ShardWriteRequest write,
           WriteOptions options,
           int hops,
-          Optional<ForwardingDeadline> handover,
+          Optional<ForwardedWriteDeadline> handover,
           Duration limit) {
         return CompletableFuture.failedFuture(elsewhere(peer, replica));
       }

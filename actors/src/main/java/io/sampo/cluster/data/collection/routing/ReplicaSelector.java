@@ -4,9 +4,9 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.Failures;
-import io.sampo.storage.shard.ShardRead;
-import io.sampo.storage.shard.ShardView;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
+import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ShardReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,19 +25,26 @@ import org.jspecify.annotations.Nullable;
  * an occasional probe: a copy of a read, for which no client waits. Thread-safe.
  */
 final class ReplicaSelector {
-  /** A replica is slow if its latency exceeds the best by half, plus this allowance for jitter. */
+  /**
+   * Jitter allowance: a replica is slow if its latency exceeds 1.5 times the best plus this value.
+   */
   private static final long TOLERANCE_NANOS = Duration.ofMillis(2).toNanos();
 
-  /** A replica is probed after this many reads went elsewhere, which adds 2 % of load. */
+  /**
+   * After this many reads have bypassed a replica, one is copied to it to measure its latency. This
+   * adds 2% load.
+   */
   private static final int PROBE_INTERVAL_READS = 50;
 
-  /** Older measurements are not reported. */
+  /** A replica's latency is reported only if it has responded within this time. */
   private static final long REPORT_WINDOW_NANOS = Duration.ofMinutes(1).toNanos();
 
   private static final Comparator<Rank> BEST_FIRST =
       Comparator.comparingLong(Rank::excessNanos).thenComparing(Rank::tier);
 
-  /** The order of preference among replicas that are not slow. */
+  /**
+   * Read preference by zone and peer state, best first. It ranks replicas with acceptable latency.
+   */
   enum Tier {
     OWN_ZONE,
     OTHER_ZONE,
@@ -47,17 +54,20 @@ final class ReplicaSelector {
 
   private record Rank(PeerId peer, long excessNanos, Tier tier) {}
 
-  private final Function<PeerId, ShardView> views;
+  private final Function<PeerId, ShardReader> views;
   private final LongSupplier nanoTime;
   private final Map<PeerId, MeasuredView> replicas = new LinkedHashMap<>();
   private int turn;
 
-  ReplicaSelector(Function<PeerId, ShardView> views, LongSupplier nanoTime) {
+  ReplicaSelector(Function<PeerId, ShardReader> views, LongSupplier nanoTime) {
     this.views = views;
     this.nanoTime = nanoTime;
   }
 
-  /** Orders the given peers best first, and forgets all others. Equally good ones take turns. */
+  /**
+   * Sorts the peers by read preference, rotating among equally good ones. Also discards the latency
+   * history of peers that are not in the list.
+   */
   synchronized List<PeerId> order(List<PeerId> peers, Function<PeerId, Tier> tiers) {
     replicas.keySet().retainAll(peers);
     long now = nanoTime.getAsLong();
@@ -86,28 +96,35 @@ final class ReplicaSelector {
     return limit;
   }
 
-  /** Returns a view of a peer's replica. Its reads are measured if the peer has been ranked. */
-  synchronized ShardView view(PeerId peer) {
+  /**
+   * Returns a reader for a peer's replica. It records latencies only if the peer was a candidate in
+   * the latest replica ranking.
+   */
+  synchronized ShardReader view(PeerId peer) {
     var measured = replicas.get(peer);
     return measured == null ? views.apply(peer) : measured;
   }
 
-  /** Returns the latencies of the replicas that have responded recently. */
-  synchronized List<PeerReadLatency> latencies() {
+  /** Returns this peer's read latency to each remote replica that has responded recently. */
+  synchronized List<PeerReadLatencyReport> latencies() {
     long now = nanoTime.getAsLong();
     long limit = slowAboveNanos(now);
-    var found = new ArrayList<PeerReadLatency>();
+    var found = new ArrayList<PeerReadLatencyReport>();
     for (var replica : replicas.values()) {
       boolean slow = replica.latency.estimateNanos(now) > limit;
       replica
           .latency
           .medianNanos(now - REPORT_WINDOW_NANOS)
-          .ifPresent(nanos -> found.add(new PeerReadLatency(replica.peer.value(), nanos, slow)));
+          .ifPresent(
+              nanos -> found.add(new PeerReadLatencyReport(replica.peer.value(), nanos, slow)));
     }
     return found;
   }
 
-  /** Counts a read from {@code chosen}, and returns a replica that is due for a probe, if any. */
+  /**
+   * Records that a read went to {@code chosen}. Returns another replica that has gone unused long
+   * enough to need a latency probe, or {@code null}.
+   */
   private synchronized @Nullable MeasuredView nextProbe(MeasuredView chosen) {
     chosen.skipped = 0;
     MeasuredView due = null;
@@ -120,10 +137,10 @@ final class ReplicaSelector {
     return due;
   }
 
-  /** A remote replica with its measurements, which the selector's lock guards. */
-  private final class MeasuredView implements ShardView {
+  /** Reads a remote replica and records its latency. The selector's lock guards the fields. */
+  private final class MeasuredView implements ShardReader {
     private final PeerId peer;
-    private final ReplicaLatency latency = new ReplicaLatency();
+    private final ReplicaReadLatencyTracker latency = new ReplicaReadLatencyTracker();
     private long skipped;
     private int inFlight;
 
@@ -132,7 +149,7 @@ final class ReplicaSelector {
     }
 
     @Override
-    public <A> CompletionStage<A> read(ShardRead<A> request, Deadline deadline) {
+    public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
       var probed = nextProbe(this);
       var response = measure(request, deadline);
       if (probed != null) {
@@ -141,7 +158,7 @@ final class ReplicaSelector {
       return response;
     }
 
-    private <A> CompletionStage<A> measure(ShardRead<A> request, Deadline deadline) {
+    private <A> CompletionStage<A> measure(ShardReadRequest<A> request, Deadline deadline) {
       long sentNanos = nanoTime.getAsLong();
       synchronized (ReplicaSelector.this) {
         inFlight++;
@@ -154,10 +171,12 @@ final class ReplicaSelector {
 
     private void record(long sentNanos, @Nullable Throwable failure, Deadline deadline) {
       var rejection =
-          failure != null && Failures.cause(failure) instanceof RejectedException rejected
+          failure != null
+                  && FutureExceptionUnwrapper.cause(failure) instanceof RejectedException rejected
               ? rejected.rejection()
               : null;
-      // A response that arrives after its request has ended gets no memory to be decoded in.
+      // A response that arrives after its request has ended fails as Overloaded, because the
+      // request's memory reservation is closed. It still counts as a latency sample.
       boolean late = rejection instanceof Rejection.Overloaded && !deadline.memory().tryGrow(0);
       synchronized (ReplicaSelector.this) {
         inFlight--;

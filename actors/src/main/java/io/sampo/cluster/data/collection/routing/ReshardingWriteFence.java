@@ -26,7 +26,10 @@ public final class ReshardingWriteFence {
   private final Catalog catalog;
   private volatile CachedRings known = new CachedRings(-1, Map.of());
 
-  /** The hash ring state of all collections that are or were resharded, at one catalog index. */
+  /**
+   * The cached hash ring state of each collection that has ever been resharded. It is valid for
+   * catalog version {@code index}.
+   */
   private record CachedRings(long index, Map<UUID, RingState> collections) {}
 
   private record RingState(long ring, Optional<ReshardingHashRings> division) {}
@@ -35,16 +38,16 @@ public final class ReshardingWriteFence {
     this.catalog = catalog;
   }
 
-  boolean admits(ReplicaId shard, ShardWrite write) {
+  boolean admits(ReplicaId shard, ShardWriteRequest write) {
     var divided = known(catalog.state()).get(shard.collection());
     return switch (write) {
-      case ShardWrite.Points(var part, var ring) ->
+      case ShardWriteRequest.Points(var part, var ring) ->
           divided == null
               ? ring == null
               : Objects.requireNonNullElse(ring, 0L) == divided.ring()
                   && divided.division().filter(now -> holds(now, shard, part)).isEmpty();
-      case ShardWrite.Schema _ -> true;
-      case ShardWrite.Moved(var number, var points) ->
+      case ShardWriteRequest.Schema _ -> true;
+      case ShardWriteRequest.Moved(var number, var points) ->
           points.stream().noneMatch(ReshardingWriteFence::isAlive)
               || (divided != null
                   && divided
@@ -75,9 +78,12 @@ public final class ReshardingWriteFence {
     return state.stamps().alive();
   }
 
-  /** Returns true if the write must wait until its points have switched shards. */
+  /**
+   * Returns true if the write must wait, because resharding is handing its points over to another
+   * shard.
+   */
   private static boolean holds(ReshardingHashRings now, ReplicaId shard, UpdateRequest part) {
-    return now.change().stage().holdsWrites()
+    return now.change().stage().blocksWrites()
         && now.concerns(shard.shard())
         && ids(part).map(ids -> ids.stream().anyMatch(now::moves)).orElse(true);
   }

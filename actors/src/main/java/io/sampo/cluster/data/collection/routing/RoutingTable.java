@@ -68,9 +68,9 @@ public final class RoutingTable {
   }
 
   /** Returns the latency of each peer that this one has recently read from. */
-  public List<PeerReadLatency> readLatencies() {
+  public List<PeerReadLatencyReport> readLatencies() {
     var ofShards = routers.values().stream().flatMap(router -> router.latencies().stream());
-    return List.copyOf(PeerReadLatency.combine(ofShards).values());
+    return List.copyOf(PeerReadLatencyReport.combine(ofShards).values());
   }
 
   private void evictDeleted(CatalogState state) {

@@ -25,7 +25,10 @@ public record ShardKeyHashRing(
         key, List.copyOf(shards), new HashRing(shards.size() == 1 ? List.of() : shards), Map.of());
   }
 
-  /** Builds a ring with ownership filters, which hide other shards' points during resharding. */
+  /**
+   * Builds a hash ring with one filter per shard that matches only the points that the shard owns.
+   * During resharding, shards also store points that they do not own.
+   */
   static ShardKeyHashRing hiding(@Nullable ShardKey key, List<ShardId> shards) {
     var ring = new HashRing(shards);
     return new ShardKeyHashRing(

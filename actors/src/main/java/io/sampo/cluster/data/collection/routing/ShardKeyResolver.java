@@ -24,7 +24,7 @@ final class ShardKeyResolver {
     Optional<List<ReplicaSet>> of(ShardKey key);
   }
 
-  /** Returns the distinct keys that a read must query; empty if the selector is empty. */
+  /** Returns the distinct shard keys that a read must query; empty if the selector is empty. */
   static List<ShardKey> readers(ShardKeySelector selector, Keys keys) {
     var fallback = fallback(selector);
     if (fallback.isEmpty()) {
@@ -36,7 +36,7 @@ final class ShardKeyResolver {
         : List.of(requireFallback(target, fallback.get(), keys));
   }
 
-  /** Returns the distinct keys that receive a write; never empty. */
+  /** Returns the distinct shard keys that a write is sent to; never empty. */
   static List<ShardKey> writers(ShardKeySelector selector, Keys keys) {
     var fallback = fallback(selector);
     if (fallback.isEmpty()) {
@@ -46,7 +46,8 @@ final class ShardKeyResolver {
       return named(selector, keys, Rejection.BadInput::new);
     }
     var target = selector.keys().getFirst();
-    if (isUsable(keys.of(target), ReplicaState::isActive) || isAboutToLead(keys.of(target))) {
+    if (isUsable(keys.of(target), ReplicaState::isActive)
+        || isTakingOverFromFallback(keys.of(target))) {
       return List.of(target);
     }
     var instead = requireFallback(target, fallback.get(), keys);
@@ -88,10 +89,11 @@ final class ShardKeyResolver {
   }
 
   /**
-   * Returns true if a transfer is copying the last points from the fallback shard key to these
-   * shards. A write must then wait for them, because a write to the fallback would miss the copy.
+   * Returns true if these shards are about to take over from the fallback shard key, because a
+   * transfer is copying the last points. Writes must wait during this phase; a write to the
+   * fallback key would not be copied.
    */
-  private static boolean isAboutToLead(Optional<List<ReplicaSet>> shards) {
+  private static boolean isTakingOverFromFallback(Optional<List<ReplicaSet>> shards) {
     return shards.orElse(List.of()).stream()
         .anyMatch(set -> List.copyOf(set.states().values()).equals(List.of(ReplicaState.RECOVERY)));
   }

@@ -5,7 +5,7 @@ import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,37 +20,41 @@ public record ShardReadTarget(
     @Nullable ShardKey key, ShardId shard, ShardRouter router, @Nullable Filter own) {
   /** Restricts a read to the points that this shard owns. */
   @SuppressWarnings("unchecked") // each case returns the same request type
-  public <A> ShardRead<A> restrictToOwned(ShardRead<A> read) {
-    return own == null ? read : (ShardRead<A>) restrictToOwned(read, own);
+  public <A> ShardReadRequest<A> restrictToOwned(ShardReadRequest<A> read) {
+    return own == null ? read : (ShardReadRequest<A>) restrictToOwned(read, own);
   }
 
-  private static ShardRead<?> restrictToOwned(ShardRead<?> read, Filter own) {
+  private static ShardReadRequest<?> restrictToOwned(ShardReadRequest<?> read, Filter own) {
     return switch (read) {
-      case ShardRead.Scroll(var from, var limit, var filter, var payload, var vectors) ->
-          new ShardRead.Scroll(from, limit, filter.and(own), payload, vectors);
-      case ShardRead.OrderedScrollRead(
+      case ShardReadRequest.Scroll(var from, var limit, var filter, var payload, var vectors) ->
+          new ShardReadRequest.Scroll(from, limit, filter.and(own), payload, vectors);
+      case ShardReadRequest.OrderedScrollRead(
               var order,
               var limit,
               var filter,
               var payload,
               var vectors) ->
-          new ShardRead.OrderedScrollRead(order, limit, filter.and(own), payload, vectors);
-      case ShardRead.Sample(var seed, var filter, var limit) ->
-          new ShardRead.Sample(seed, filter.and(own), limit);
-      case ShardRead.Count(var filter, var exact) -> new ShardRead.Count(filter.and(own), exact);
-      case ShardRead.MatchingIds(var filter) -> new ShardRead.MatchingIds(filter.and(own));
-      case ShardRead.Facet(var key, var filter, var limit) ->
-          new ShardRead.Facet(key, filter.and(own), limit);
-      case ShardRead.Search(var search, var payload, var vectors) ->
-          new ShardRead.Search(search.among(own), payload, vectors);
-      case ShardRead.ByExamples(var search) -> new ShardRead.ByExamples(search.among(own));
-      case ShardRead.SearchText(var search) -> new ShardRead.SearchText(search.among(own));
+          new ShardReadRequest.OrderedScrollRead(order, limit, filter.and(own), payload, vectors);
+      case ShardReadRequest.Sample(var seed, var filter, var limit) ->
+          new ShardReadRequest.Sample(seed, filter.and(own), limit);
+      case ShardReadRequest.Count(var filter, var exact) ->
+          new ShardReadRequest.Count(filter.and(own), exact);
+      case ShardReadRequest.MatchingIds(var filter) ->
+          new ShardReadRequest.MatchingIds(filter.and(own));
+      case ShardReadRequest.Facet(var key, var filter, var limit) ->
+          new ShardReadRequest.Facet(key, filter.and(own), limit);
+      case ShardReadRequest.Search(var search, var payload, var vectors) ->
+          new ShardReadRequest.Search(search.among(own), payload, vectors);
+      case ShardReadRequest.ByExamples(var search) ->
+          new ShardReadRequest.ByExamples(search.among(own));
+      case ShardReadRequest.SearchText(var search) ->
+          new ShardReadRequest.SearchText(search.among(own));
       // Reads by id are already routed to the owning shard.
-      case ShardRead.Retrieve _,
-          ShardRead.EvaluateFormula _,
-          ShardRead.LoadContent _,
-          ShardRead.ReadPointStates _,
-          ShardRead.ComputeDigest _ ->
+      case ShardReadRequest.Retrieve _,
+          ShardReadRequest.EvaluateFormula _,
+          ShardReadRequest.LoadContent _,
+          ShardReadRequest.ReadPointStates _,
+          ShardReadRequest.ComputeDigest _ ->
           read;
     };
   }

@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.collection.routing;
 
 import io.sampo.shard.actor.ReplicaHandle;
-import io.sampo.shard.core.ReplicaSetRules;
+import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
@@ -16,9 +16,9 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
-import io.sampo.storage.shard.LocalShardView;
-import io.sampo.storage.shard.ReadWatermark;
-import io.sampo.storage.shard.ShardView;
+import io.sampo.storage.shard.LocalShardReader;
+import io.sampo.storage.shard.ShardReader;
+import io.sampo.storage.shard.WriteVisibilityWatermark;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -33,7 +33,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes reads and writes for one shard to its local or remote replicas. */
 public final class ShardRouter {
-  /** Limits forwarding, which could loop while peers disagree about the replica states. */
+  /**
+   * The maximum number of times that a write is forwarded between peers. It prevents loops while
+   * peers disagree about replica states.
+   */
   private static final int MAX_HOPS = 3;
 
   /**
@@ -69,7 +72,7 @@ public final class ShardRouter {
   }
 
   /** Returns a view for reading the shard from any one replica. Fails if none serves reads. */
-  public ShardView view() {
+  public ShardReader view() {
     return view(ReadOptions.DEFAULT);
   }
 
@@ -77,7 +80,7 @@ public final class ShardRouter {
    * Returns a reader of the shard with the requested read consistency. Fails if too few replicas
    * are available.
    */
-  public ShardView view(ReadOptions options) {
+  public ShardReader view(ReadOptions options) {
     if (dependencies.peers().isRemoved()) {
       throw new RejectedException(REMOVED);
     }
@@ -91,16 +94,17 @@ public final class ShardRouter {
       return local.get();
     }
     var need = ReadQuorum.of(consistency, set.states().size());
-    var views = new ArrayList<ShardView>();
+    var views = new ArrayList<ShardReader>();
     for (var peer :
-        ReplicaSetRules.readers(
+        ReplicaRoutingAndConsistencyRules.readers(
             set, order(set, affinity), dependencies.peers()::isAlive, affinity == null)) {
       if (peer.equals(set.self())) {
         local
-            .<ShardView>map(view -> view)
+            .<ShardReader>map(view -> view)
             .or(
                 () ->
-                    own.filter(replica -> replica.damage().isEmpty()).map(StartingReplicaView::new))
+                    own.filter(replica -> replica.damage().isEmpty())
+                        .map(InitializingReplicaReader::new))
             .ifPresent(views::add);
       } else {
         views.add(selector.view(peer));
@@ -126,7 +130,7 @@ public final class ShardRouter {
               "The replica set for shard %s on peer %s does not have enough active replicas"
                   .formatted(id.shard(), set.self())));
     }
-    return new ReplicaSetReadView(
+    return new QuorumShardReader(
         views, new ReadQuorum(Math.min(need.responses(), views.size()), need.majority()), spread);
   }
 
@@ -134,7 +138,7 @@ public final class ShardRouter {
    * Returns a view for a client's read, which retries briefly during failover. If the options allow
    * partial results, an unavailable shard appears empty.
    */
-  public ShardView retryingView(ReadOptions options) {
+  public ShardReader retryingView(ReadOptions options) {
     if (options.local() != null) {
       return localView();
     }
@@ -143,12 +147,12 @@ public final class ShardRouter {
       return requiredView(options);
     }
     return readers().isEmpty()
-        ? OptionalShardView.skip(id.shard(), missing)
-        : OptionalShardView.open(
+        ? BestEffortShardReader.skip(id.shard(), missing)
+        : BestEffortShardReader.open(
             id.shard(), () -> requiredView(options), missing, dependencies.scheduler());
   }
 
-  private ShardView requiredView(ReadOptions options) {
+  private ShardReader requiredView(ReadOptions options) {
     var serving =
         dependencies.sets().of(id).states().values().stream().anyMatch(ReplicaState::servesReads);
     if (!serving) {
@@ -156,7 +160,7 @@ public final class ShardRouter {
     }
     try {
       var now = view(options);
-      return now instanceof LocalShardView ? now : retrying(() -> now, options);
+      return now instanceof LocalShardReader ? now : retrying(() -> now, options);
     } catch (RejectedException e) {
       if (e.rejection() instanceof Rejection.ShardUnavailable) {
         return retrying(() -> view(options), options);
@@ -166,7 +170,7 @@ public final class ShardRouter {
   }
 
   /** Returns the local replica's data, even if its state forbids ordinary reads. */
-  private ShardView localView() {
+  private ShardReader localView() {
     if (dependencies.peers().isRemoved()) {
       throw new RejectedException(REMOVED);
     }
@@ -188,8 +192,8 @@ public final class ShardRouter {
                         "the local replica of shard " + id.shard() + " is not open yet")));
   }
 
-  private ShardView retrying(Supplier<ShardView> first, ReadOptions options) {
-    return new FailoverShardView(first, () -> view(options), dependencies.scheduler());
+  private ShardReader retrying(Supplier<ShardReader> first, ReadOptions options) {
+    return new FailoverShardReader(first, () -> view(options), dependencies.scheduler());
   }
 
   /**
@@ -229,7 +233,7 @@ public final class ShardRouter {
         : ReplicaSelector.Tier.OTHER_ZONE;
   }
 
-  List<PeerReadLatency> latencies() {
+  List<PeerReadLatencyReport> latencies() {
     return selector.latencies();
   }
 
@@ -248,10 +252,10 @@ public final class ShardRouter {
   }
 
   /**
-   * Fetches the read watermark of a peer's replica: the operation up to which its writes are
-   * visible to reads.
+   * Fetches the sequence number up to which writes are visible to reads on the replica of {@code
+   * peer}.
    */
-  public CompletionStage<ReadWatermark> visibility(PeerId peer) {
+  public CompletionStage<WriteVisibilityWatermark> visibility(PeerId peer) {
     if (!peer.equals(dependencies.sets().self())) {
       return dependencies.others().visibility(peer, id);
     }
@@ -260,18 +264,24 @@ public final class ShardRouter {
             .here()
             .apply(id)
             .map(own -> own.data().visibility())
-            .orElse(ReadWatermark.ALL));
+            .orElse(WriteVisibilityWatermark.ALL));
   }
 
   /** Routes a write to a leader replica, which replicates it to the others. */
-  public CompletableFuture<UpdateResult> write(ShardWrite write, WriteOptions options) {
+  public CompletableFuture<UpdateResult> write(ShardWriteRequest write, WriteOptions options) {
     return write(write, options, MAX_HOPS, Optional.empty());
   }
 
-  /** Routes a write that has {@code hops} forwards left and must start by {@code handover}. */
+  /**
+   * Routes a write to a leader replica. The write may be forwarded at most {@code hops} more times,
+   * and must start before the deadline {@code handover}.
+   */
   public CompletableFuture<UpdateResult> write(
-      ShardWrite write, WriteOptions options, int hops, Optional<ForwardingDeadline> handover) {
-    return new WritePath(id, dependencies, write, options, hops, handover)
+      ShardWriteRequest write,
+      WriteOptions options,
+      int hops,
+      Optional<ForwardedWriteDeadline> handover) {
+    return new LeaderWriteRouter(id, dependencies, write, options, hops, handover)
         .attempt()
         .toCompletableFuture();
   }

@@ -3,7 +3,7 @@ package io.sampo.cluster.data.collection.routing;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.UpdateResult.Status;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +39,7 @@ public final class UpdateResultMerger {
         operation = Math.max(operation, result.operationId() == null ? 0 : result.operationId());
         status = status.compareTo(result.status()) < 0 ? result.status() : status;
       } catch (CompletionException e) {
-        failures.add(Failures.cause(e));
+        failures.add(FutureExceptionUnwrapper.cause(e));
       }
     }
     if (failures.isEmpty()) {

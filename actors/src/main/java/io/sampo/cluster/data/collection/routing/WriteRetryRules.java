@@ -4,8 +4,8 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.WriteOptions.Ordering;
 
-/// Decides what {@link WritePath} does when a candidate leader has not applied a write. The first
-/// matching row applies; an empty cell matches everything.
+/// Decides what {@link LeaderWriteRouter} does when a candidate leader has not applied a write. The
+/// first matching row applies; an empty cell matches everything.
 ///
 /// | failure | more candidates | condition | action |
 /// |---|---|---|---|
@@ -24,9 +24,9 @@ final class WriteRetryRules {
 
   /** The reason why a candidate leader has not applied the write. */
   enum Failure {
-    /** The error would recur at any leader. */
+    /** The error does not depend on the leader, so retrying on another replica would not help. */
     PERMANENT,
-    /** The local replica does not lead writes, for example because it is starting. */
+    /** The local replica cannot act as the leader yet, for example because it is starting. */
     LOCAL_NOT_READY,
     /** The local replica cannot be opened. */
     LOCAL_DAMAGED,
@@ -60,9 +60,9 @@ final class WriteRetryRules {
 
   /** The state of a candidate leader's replica in the catalog. */
   enum LeaderState {
-    /** The replica may lead writes. */
+    /** The replica may act as the leader for writes. */
     ACTIVE,
-    /** The replica exists but must not lead writes. */
+    /** The replica exists but must not act as the leader for writes. */
     INACTIVE,
     /** The replica has been moved or dropped. */
     REMOVED
@@ -70,22 +70,30 @@ final class WriteRetryRules {
 
   /** What to do with a write after a candidate leader failed to apply it. */
   enum Action {
-    /** Tries the next candidate leader, and the failed one once more after all others. */
+    /**
+     * Moves the failed candidate to the end of the list for one more attempt, and tries the next
+     * candidate leader.
+     */
     DEFER,
-    /** Tries the next candidate leader, and never the failed one again. */
+    /** Removes the failed candidate from the list, and tries the next candidate leader. */
     SKIP,
-    /** Tries the local replica again after a pause, but not the peers that have failed. */
+    /**
+     * Pauses, then retries the write on the local replica only. Peers that have already failed are
+     * not retried.
+     */
     AWAIT_LOCAL,
     /** Pauses, then routes the write again with a fresh list of candidate leaders. */
     RESTART,
     /**
-     * Forwards a strongly ordered write with medium ordering. All such writes still pass through
-     * this peer, so the replica that leads them receives them in one order.
+     * Downgrades a write from strong to medium ordering, and forwards it to another replica. The
+     * order is preserved, because all strongly ordered writes still pass through this peer.
      */
     FORWARD_AS_MEDIUM,
-    /** Fails the write and has the leader marked Dead, so that the next write gets another one. */
+    /**
+     * Fails the write and requests that the leader replica be marked Dead, so that later writes use
+     * a different leader.
+     */
     DEACTIVATE_LEADER,
-    /** Fails the write. */
     FAIL
   }
 

@@ -1,11 +1,11 @@
 package io.sampo.cluster.data.collection.write;
 
-import io.sampo.cluster.data.collection.routing.ForwardingDeadline;
+import io.sampo.cluster.data.collection.routing.ForwardedWriteDeadline;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
-import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
@@ -26,14 +26,17 @@ public final class InternalWriteService {
     this.replicas = replicas;
   }
 
-  /** Routes a write that has {@code hops} forwards left and must start by {@code handover}. */
+  /**
+   * Routes a write to a leader replica. The write may be forwarded at most {@code hops} more times,
+   * and must start before the deadline {@code handover}.
+   */
   public CompletionStage<UpdateResult> write(
       ReplicaId id,
-      ShardWrite write,
+      ShardWriteRequest write,
       WriteOptions options,
       int hops,
-      Optional<ForwardingDeadline> handover) {
-    if (!(write instanceof ShardWrite.Points)) {
+      Optional<ForwardedWriteDeadline> handover) {
+    if (!(write instanceof ShardWriteRequest.Points)) {
       return routes.router(id).write(write, options, hops, handover);
     }
     return replicas
@@ -42,11 +45,14 @@ public final class InternalWriteService {
         .thenCompose(_ -> routes.router(id).write(write, options, hops, handover));
   }
 
-  /** Merges points migrated by the resharding with that id into all replicas of a shard. */
+  /**
+   * Merges migrated points into all replicas of a shard. {@code resharding} is the id of the
+   * resharding operation that moves them.
+   */
   public CompletionStage<Void> merge(ReplicaId id, long resharding, List<ReplicatedPoint> points) {
     return routes
         .router(id)
-        .write(new ShardWrite.Moved(resharding, points), WriteOptions.WAIT)
+        .write(new ShardWriteRequest.Moved(resharding, points), WriteOptions.WAIT)
         .thenApply(_ -> null);
   }
 
@@ -58,7 +64,7 @@ public final class InternalWriteService {
             () ->
                 new RejectedException(
                     new Rejection.Precondition("no local replica of shard " + id.shard())))
-        .submit(new UnloggedUpdate.Local(operation), false)
+        .submit(new ReplicaWriteRequest.Local(operation), false)
         .here()
         .logged();
   }

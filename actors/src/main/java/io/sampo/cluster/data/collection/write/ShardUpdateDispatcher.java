@@ -4,7 +4,7 @@ import io.sampo.cluster.data.collection.routing.CollectionRoutes;
 import io.sampo.cluster.data.collection.routing.PointsMovedException;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.collection.routing.ShardKeyHashRing;
-import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.cluster.data.collection.routing.UpdateResultMerger;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.RejectedException;
@@ -13,7 +13,7 @@ import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,10 +74,10 @@ public record ShardUpdateDispatcher(RoutingTable routes, Scheduler scheduler) {
       RetryContext way) {
     return target
         .router(shard)
-        .write(ShardWrite.Points.of(part, target.entry().ring()), way.options())
+        .write(ShardWriteRequest.Points.of(part, target.entry().ring()), way.options())
         .exceptionallyCompose(
             failure ->
-                Failures.cause(failure) instanceof PointsMovedException
+                FutureExceptionUnwrapper.cause(failure) instanceof PointsMovedException
                     ? later(target, ring, shard, part, way)
                     : CompletableFuture.failedFuture(failure));
   }

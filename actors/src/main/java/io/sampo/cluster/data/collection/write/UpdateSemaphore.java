@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * with {@code ShardUnavailable}. Thread-safe.
  */
 public final class UpdateSemaphore {
-  /** Queue limit; enough for this many clients with one update in flight each. */
+  /** The maximum number of updates that may wait for a permit. */
   static final int MAX_WAITING = 10_000;
 
   private final Executor executor;

@@ -99,7 +99,10 @@ final class UpdateSplitter {
     return everywhere(ring, filter, (_, own) -> part.apply(own));
   }
 
-  /** Sends a filter to every shard, restricted to the points that the shard owns. */
+  /**
+   * Builds one update per shard for an update by filter. Each shard's filter is restricted to the
+   * points that the shard owns.
+   */
   private static Map<ShardId, UpdateRequest> everywhere(
       ShardKeyHashRing ring, Filter filter, BiFunction<ShardId, Filter, UpdateRequest> part) {
     var all = new LinkedHashMap<ShardId, UpdateRequest>();

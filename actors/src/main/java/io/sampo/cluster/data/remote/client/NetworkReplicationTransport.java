@@ -4,10 +4,10 @@ import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.data.remote.codec.ReplicationBatchResults;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec.Batch;
+import io.sampo.cluster.wire.InterimAndFinalResponse;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRequestException;
 import io.sampo.cluster.wire.PeerRpcService;
-import io.sampo.cluster.wire.TwoPhaseResponse;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -32,24 +32,25 @@ record NetworkReplicationTransport(
     return peer -> {
       var asked = body.thenApply(bytes -> ask(peer, bytes, batch.await(), limit));
       return new ReplicationBatchResults(
-          asked.thenCompose(TwoPhaseResponse::first).thenApply(ReplicationCodec::results),
-          asked.thenCompose(TwoPhaseResponse::last).thenApply(ReplicationCodec::results));
+          asked.thenCompose(InterimAndFinalResponse::first).thenApply(ReplicationCodec::results),
+          asked.thenCompose(InterimAndFinalResponse::last).thenApply(ReplicationCodec::results));
     };
   }
 
-  private TwoPhaseResponse ask(PeerId peer, byte[] body, boolean await, Duration limit) {
+  private InterimAndFinalResponse ask(PeerId peer, byte[] body, boolean await, Duration limit) {
     return metadata
         .state()
         .peers()
         .of(peer)
         .map(
-            at -> network.askInSteps(network.at(at.uri()), PeerRpcService.COPY, body, await, limit))
+            at ->
+                network.askTwoPhase(network.at(at.uri()), PeerRpcService.COPY, body, await, limit))
         .orElseGet(
             () -> {
               CompletionStage<byte[]> lost =
                   CompletableFuture.failedFuture(
                       new PeerRequestException("no address found for peer " + peer));
-              return new TwoPhaseResponse(lost, lost);
+              return new InterimAndFinalResponse(lost, lost);
             });
   }
 }

@@ -3,17 +3,17 @@ package io.sampo.cluster.data.remote.client;
 import io.sampo.cluster.data.remote.codec.FileChunkRequest;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.storage.engine.ShardDownload.Chunk;
+import io.sampo.storage.engine.ShardSnapshotReceiver.Chunk;
 import io.sampo.storage.model.PeerId;
-import io.sampo.transfer.files.FileClient;
-import io.sampo.transfer.files.FileProgress;
+import io.sampo.transfer.files.FileTransferProgress;
+import io.sampo.transfer.files.ReplicaFileClient;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Downloads the files of replicas on other peers. */
-public final class PeerFileClient implements FileClient {
+public final class PeerFileClient implements ReplicaFileClient {
   private final PeerShardRequestClient peers;
 
   public PeerFileClient(PeerShardRequestClient peers) {
@@ -33,7 +33,7 @@ public final class PeerFileClient implements FileClient {
   }
 
   @Override
-  public CompletionStage<Optional<FileProgress>> progress(
+  public CompletionStage<Optional<FileTransferProgress>> progress(
       PeerId peer, ReplicaId replica, Duration limit) {
     return peers.ask(peer, replica, new TransferRequest.GetProgress(), "Info", limit);
   }

@@ -7,16 +7,16 @@ import io.sampo.cluster.data.remote.codec.ReplicationCodec.Result;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
-import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
+import io.sampo.cluster.operations.telemetry.RemoteCallMetricsRecorder;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.shard.actor.VersionVectorCodec;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
-import io.sampo.shard.port.RemoteWriteProgress;
+import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.StaleLeaderException;
-import io.sampo.shard.port.WriteProgress;
+import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
@@ -37,7 +37,7 @@ public final class PeerReplicationClient implements ReplicaClient {
   private final ShardTransport requests;
   private final LongSupplier catalogIndex;
   private final PeerId self;
-  private final RemoteCallRecorder calls;
+  private final RemoteCallMetricsRecorder calls;
 
   /**
    * Creates a client that uses the peer network.
@@ -50,7 +50,7 @@ public final class PeerReplicationClient implements ReplicaClient {
       ClusterStateHolder metadata,
       PeerId self,
       Executor executor,
-      RemoteCallRecorder calls) {
+      RemoteCallMetricsRecorder calls) {
     this(
         new NetworkReplicationTransport(network, metadata, executor),
         new PeerShardRequestClient(network, metadata, calls),
@@ -69,7 +69,7 @@ public final class PeerReplicationClient implements ReplicaClient {
       ShardTransport requests,
       LongSupplier catalogIndex,
       PeerId self,
-      RemoteCallRecorder calls) {
+      RemoteCallMetricsRecorder calls) {
     this.copies = copies;
     this.requests = requests;
     this.catalogIndex = catalogIndex;
@@ -78,19 +78,19 @@ public final class PeerReplicationClient implements ReplicaClient {
   }
 
   @Override
-  public List<List<RemoteWriteProgress>> send(
+  public List<List<RemoteWriteCompletionFutures>> send(
       List<PeerId> peers,
       ReplicaId replica,
       List<OperationLogged> operations,
       boolean await,
       Duration limit) {
     if (peers.isEmpty()) {
-      return operations.stream().map(_ -> List.<RemoteWriteProgress>of()).toList();
+      return operations.stream().map(_ -> List.<RemoteWriteCompletionFutures>of()).toList();
     }
     var batch =
         new ReplicationCodec.Batch(replica, self, catalogIndex.getAsLong(), await, operations);
     var way = copies.send(batch, limit);
-    List<List<RemoteWriteProgress>> sent = new ArrayList<>();
+    List<List<RemoteWriteCompletionFutures>> sent = new ArrayList<>();
     operations.forEach(_ -> sent.add(new ArrayList<>()));
     for (var peer : peers) {
       var running = calls.update(peer, replica);
@@ -104,8 +104,8 @@ public final class PeerReplicationClient implements ReplicaClient {
       for (int i = 0; i < operations.size(); i++) {
         sent.get(i)
             .add(
-                new RemoteWriteProgress(
-                    peer, new WriteProgress(result(logged, i), result(applied, i))));
+                new RemoteWriteCompletionFutures(
+                    peer, new WriteCompletionFutures(result(logged, i), result(applied, i))));
       }
     }
     return sent.stream().map(List::copyOf).toList();

@@ -3,15 +3,15 @@ package io.sampo.cluster.data.remote.client;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
-import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
-import io.sampo.cluster.operations.resharding.ReshardingPort;
-import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.cluster.operations.resharding.ReshardingClusterClient;
+import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -33,7 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Carries out the steps of a resharding through peer requests and catalog commands. */
-public final class PeerReshardingClient implements ReshardingPort {
+public final class PeerReshardingClient implements ReshardingClusterClient {
   /** The timeout of one peer request. Longer work is split into several requests. */
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
 
@@ -45,22 +45,22 @@ public final class PeerReshardingClient implements ReshardingPort {
   private final RemoteShardClient replicas;
   private final Catalog catalog;
   private final Scheduler scheduler;
-  private final Supplier<MetadataGateway> gateway;
+  private final Supplier<MetadataCommandClient> gateway;
   private final ClusterMembershipView others;
 
   public PeerReshardingClient(
       PeerShardRequestClient peers,
       Catalog catalog,
-      Supplier<MetadataGateway> gateway,
+      Supplier<MetadataCommandClient> gateway,
       ClusterMembershipView others) {
-    this(peers, peers, catalog, gateway, others, SystemScheduler.INSTANCE);
+    this(peers, peers, catalog, gateway, others, SystemClockScheduler.INSTANCE);
   }
 
   PeerReshardingClient(
       ShardTransport peers,
       RemoteShardClient replicas,
       Catalog catalog,
-      Supplier<MetadataGateway> gateway,
+      Supplier<MetadataCommandClient> gateway,
       ClusterMembershipView others,
       Scheduler scheduler) {
     this.peers = peers;
@@ -111,7 +111,7 @@ public final class PeerReshardingClient implements ReshardingPort {
                         .write(
                             leader.get(),
                             replica,
-                            new ShardWrite.Schema(
+                            new ShardWriteRequest.Schema(
                                 new UpdateOperation.CreateFieldIndex(JsonPath.of(field), schema)),
                             WriteOptions.WAIT,
                             1,
@@ -147,8 +147,8 @@ public final class PeerReshardingClient implements ReshardingPort {
   }
 
   /**
-   * Polls until the replica has indexed the points that it had at the start. Later points are
-   * ignored, because continuous writes could keep it busy forever.
+   * Polls until the replica has indexed the points that it held when polling began. Newer points
+   * are ignored; otherwise continuous writes could prevent the wait from ending.
    */
   private void awaitGraphs(
       PeerId peer, ReplicaId replica, long points, CompletableFuture<Void> done) {

@@ -1,10 +1,10 @@
 package io.sampo.cluster.data.remote.client;
 
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.data.collection.routing.ForwardingDeadline;
+import io.sampo.cluster.data.collection.routing.ForwardedWriteDeadline;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
-import io.sampo.cluster.data.collection.routing.ReplicaSummary;
-import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
+import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.cluster.data.remote.codec.FilterCodec;
 import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
@@ -14,7 +14,7 @@ import io.sampo.cluster.data.remote.codec.ShardCodec;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
-import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
+import io.sampo.cluster.operations.telemetry.RemoteCallMetricsRecorder;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerProtocolVersions;
@@ -27,9 +27,9 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
-import io.sampo.storage.shard.Failures;
-import io.sampo.storage.shard.ReadWatermark;
-import io.sampo.storage.shard.ShardView;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
+import io.sampo.storage.shard.ShardReader;
+import io.sampo.storage.shard.WriteVisibilityWatermark;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -44,27 +44,30 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
   private static final Duration MERGE_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration STATS_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Added to each timeout, so that the peer's timeout error arrives before the local one. */
+  /**
+   * Extra time added to the local timeout of a remote request, so that the remote peer's own
+   * timeout error can arrive first.
+   */
   private static final Duration NETWORK_MARGIN = Duration.ofMillis(500);
 
   private final PeerNetwork network;
   private final ClusterStateHolder metadata;
-  private final RemoteCallRecorder calls;
+  private final RemoteCallMetricsRecorder calls;
 
   public PeerShardRequestClient(
-      PeerNetwork network, ClusterStateHolder metadata, RemoteCallRecorder calls) {
+      PeerNetwork network, ClusterStateHolder metadata, RemoteCallMetricsRecorder calls) {
     this.network = network;
     this.metadata = metadata;
     this.calls = calls;
   }
 
   @Override
-  public CompletionStage<ReplicaSummary> stats(PeerId peer, ReplicaId replica) {
+  public CompletionStage<ReplicaStatusAndCounts> stats(PeerId peer, ReplicaId replica) {
     return ask(peer, replica, new ReadRequest.GetStats(), "Info", STATS_TIMEOUT);
   }
 
   @Override
-  public CompletionStage<ReadWatermark> visibility(PeerId peer, ReplicaId replica) {
+  public CompletionStage<WriteVisibilityWatermark> visibility(PeerId peer, ReplicaId replica) {
     return protocolOf(peer) < PeerProtocolVersions.CURRENT
         ? RemoteShardClient.super.visibility(peer, replica)
         : ask(peer, replica, new ReadRequest.GetVisibility(), "Update", STATS_TIMEOUT);
@@ -81,8 +84,8 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
   }
 
   @Override
-  public ShardView view(PeerId peer, ReplicaId replica) {
-    return new RemoteShardView(
+  public ShardReader view(PeerId peer, ReplicaId replica) {
+    return new RemoteShardReader(
         (request, operation, limit, limits) -> {
           var running = calls.search(peer, replica);
           return send(peer, replica, request, operation, limit, limits)
@@ -94,10 +97,10 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
   public CompletionStage<UpdateResult> write(
       PeerId peer,
       ReplicaId replica,
-      ShardWrite write,
+      ShardWriteRequest write,
       WriteOptions options,
       int hops,
-      Optional<ForwardingDeadline> handover,
+      Optional<ForwardedWriteDeadline> handover,
       Duration limit) {
     var timeout = options.timeout();
     var request =
@@ -117,7 +120,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
   @Override
   public CompletionStage<ShardResponse> send(
       PeerId peer, ReplicaId replica, ShardRequest<?> request, String operation, Duration limit) {
-    return send(peer, replica, request, operation, limit, ReadLimits.NONE);
+    return send(peer, replica, request, operation, limit, RemoteReadLimits.NONE);
   }
 
   private CompletionStage<ShardResponse> send(
@@ -126,7 +129,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
       ShardRequest<?> request,
       String operation,
       Duration limit,
-      ReadLimits limits) {
+      RemoteReadLimits limits) {
     var envelope =
         new RequestEnvelope(
             replica.collection(),
@@ -149,10 +152,10 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
   }
 
   private CompletionStage<ShardResponse> send(
-      PeerId peer, byte[] body, Duration limit, ReadLimits limits) {
+      PeerId peer, byte[] body, Duration limit, RemoteReadLimits limits) {
     var memory = limits.memory();
     memory.grow(body.length);
-    // This may be an event loop, which must not wait for memory.
+    // Reserve memory asynchronously, because this code may run on a network event loop.
     return exchange(peer, body, limit)
         .thenCompose(
             response ->
@@ -201,7 +204,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
         .handle(
             (response, failure) -> {
               if (failure != null) {
-                var why = Failures.cause(failure);
+                var why = FutureExceptionUnwrapper.cause(failure);
                 throw new RejectedException(
                     new Rejection.Internal(
                         why instanceof TimeoutException

@@ -2,7 +2,7 @@ package io.sampo.cluster.data.remote.client;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
@@ -13,7 +13,7 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.model.StepResult;
 import io.sampo.transfer.model.Transfer;
 import io.sampo.transfer.model.TransferMethod;
-import io.sampo.transfer.port.TransferPort;
+import io.sampo.transfer.port.ShardTransferClusterClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Carries out the steps of a shard transfer through peer requests and catalog commands. */
-public final class PeerTransferClient implements TransferPort {
+public final class PeerTransferClient implements ShardTransferClusterClient {
   /** Timeout of one peer request. Longer work is split into several requests. */
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
 
@@ -30,13 +30,13 @@ public final class PeerTransferClient implements TransferPort {
 
   private final ShardTransport peers;
   private final Catalog catalog;
-  private final Supplier<MetadataGateway> gateway;
+  private final Supplier<MetadataCommandClient> gateway;
   private final ClusterMembershipView others;
 
   public PeerTransferClient(
       ShardTransport peers,
       Catalog catalog,
-      Supplier<MetadataGateway> gateway,
+      Supplier<MetadataCommandClient> gateway,
       ClusterMembershipView others) {
     this.peers = peers;
     this.catalog = catalog;
@@ -163,7 +163,10 @@ public final class PeerTransferClient implements TransferPort {
                     : joinPoints(transfer, peer));
   }
 
-  /** Merges all points of the target into the replica on {@code peer}. */
+  /**
+   * Merges all points of the transfer's target replica into the replica on {@code peer}, which
+   * preserves writes that only the target has.
+   */
   private CompletionStage<Void> joinPoints(Transfer transfer, PeerId peer) {
     var request = new ReplicationRequest.PointJoin(transfer.to().value(), transfer.number());
     return peers.askUntilDone(peer, transfer.replica(), request, "Transfer", STEP_TIMEOUT);

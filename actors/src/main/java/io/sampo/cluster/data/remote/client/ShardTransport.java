@@ -27,7 +27,10 @@ interface ShardTransport {
         .thenApply(request.responseType()::decode);
   }
 
-  /** Resends a request until the peer reports its work done; the timeout is per request. */
+  /**
+   * Repeats a request until the peer reports that the work is complete. The timeout applies to each
+   * request separately.
+   */
   default CompletionStage<Void> askUntilDone(
       PeerId peer,
       ReplicaId replica,

@@ -17,8 +17,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Compact CBOR encodings of the most frequent values. A vector is a little-endian byte string, a
- * point id is a number or 16 bytes, and a payload is its stored bytes.
+ * A Jackson module with compact CBOR encodings for the most common values in peer messages. Vectors
+ * are written as little-endian byte strings, point ids as a number or 16 bytes, and payloads in
+ * their storage format.
  */
 final class CompactCborModule extends SimpleModule {
   private static final long serialVersionUID = 1;

@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.remote.codec;
 
-import io.sampo.storage.engine.ShardDownload.Chunk;
+import io.sampo.storage.engine.ShardSnapshotReceiver.Chunk;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.remote.codec;
 
-import io.sampo.cluster.data.collection.routing.ReplicaSummary;
+import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.FacetHit;
@@ -14,29 +14,29 @@ import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorSelector;
-import io.sampo.storage.shard.ReadWatermark;
-import io.sampo.storage.shard.SearchByExampleVectors;
-import io.sampo.storage.shard.ShardRead;
-import io.sampo.storage.shard.TextSearch;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ShardRecommendRequest;
+import io.sampo.storage.shard.ShardTextSearchRequest;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
+import io.sampo.storage.shard.WriteVisibilityWatermark;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A request that reads a replica. Most mirror the {@link ShardRead} of the same name. */
+/** A request that reads a replica. Most mirror the {@link ShardReadRequest} of the same name. */
 public sealed interface ReadRequest<R> extends ShardRequest<R> {
   /** A read that returns scored points. */
   sealed interface ForHits extends ReadRequest<List<ScoredPoint>> {
     @Override
-    default ResponseType<List<ScoredPoint>> responseType() {
-      return ResponseType.HITS;
+    default ShardResponseMapper<List<ScoredPoint>> responseType() {
+      return ShardResponseMapper.HITS;
     }
   }
 
   /** A read that returns points without scores. */
   sealed interface ForRecords extends ReadRequest<List<PointRecord>> {
     @Override
-    default ResponseType<List<PointRecord>> responseType() {
-      return ResponseType.RECORDS;
+    default ShardResponseMapper<List<PointRecord>> responseType() {
+      return ShardResponseMapper.RECORDS;
     }
   }
 
@@ -56,10 +56,10 @@ public sealed interface ReadRequest<R> extends ShardRequest<R> {
       implements ForRecords {}
 
   /** A vector search that returns only ids and scores. */
-  record Search(VectorSearch search) implements ForHits {}
+  record Search(ShardVectorSearchRequest search) implements ForHits {}
 
   /** A vector search that also returns payloads or vectors. */
-  record Find(VectorSearch search, PayloadSelector payload, VectorSelector vectors)
+  record Find(ShardVectorSearchRequest search, PayloadSelector payload, VectorSelector vectors)
       implements ForHits {}
 
   /** Loads the payloads and vectors of hits from an earlier search. */
@@ -68,76 +68,76 @@ public sealed interface ReadRequest<R> extends ShardRequest<R> {
 
   record Sample(long seed, Filter filter, int limit) implements ForHits {}
 
-  record ByExamples(SearchByExampleVectors search) implements ForHits {}
+  record ByExamples(ShardRecommendRequest search) implements ForHits {}
 
-  record Ranked(TextSearch search) implements ForHits {}
+  record Ranked(ShardTextSearchRequest search) implements ForHits {}
 
   record Evaluate(
       Expression formula,
       Payload defaults,
-      List<ShardRead.Candidate> candidates,
+      List<ShardReadRequest.Candidate> candidates,
       @Nullable Float scoreThreshold,
       int limit)
       implements ForHits {}
 
   record Facet(JsonPath key, Filter filter, int limit) implements ReadRequest<List<FacetHit>> {
     @Override
-    public ResponseType<List<FacetHit>> responseType() {
-      return ResponseType.FACETS;
+    public ShardResponseMapper<List<FacetHit>> responseType() {
+      return ShardResponseMapper.FACETS;
     }
   }
 
   record Count(Filter filter, boolean exact) implements ReadRequest<Long> {
     @Override
-    public ResponseType<Long> responseType() {
-      return ResponseType.COUNT;
+    public ShardResponseMapper<Long> responseType() {
+      return ShardResponseMapper.COUNT;
     }
   }
 
   record Matching(Filter filter) implements ReadRequest<List<PointId>> {
     @Override
-    public ResponseType<List<PointId>> responseType() {
-      return ResponseType.IDS;
+    public ShardResponseMapper<List<PointId>> responseType() {
+      return ShardResponseMapper.IDS;
     }
   }
 
   /** Requests a page of points with their version stamps, including tombstones. */
   record States(@Nullable PointId after, int limit) implements ReadRequest<List<ReplicatedPoint>> {
     @Override
-    public ResponseType<List<ReplicatedPoint>> responseType() {
-      return ResponseType.STATES;
+    public ShardResponseMapper<List<ReplicatedPoint>> responseType() {
+      return ShardResponseMapper.STATES;
     }
   }
 
   /** Requests the digest of all points, to compare replicas. */
   record GetDigest() implements ReadRequest<Digest> {
     @Override
-    public ResponseType<Digest> responseType() {
-      return ResponseType.DIGEST;
+    public ShardResponseMapper<Digest> responseType() {
+      return ShardResponseMapper.DIGEST;
     }
   }
 
   /** Requests the replica's status and counts, for collection info. */
-  record GetStats() implements ReadRequest<ReplicaSummary> {
+  record GetStats() implements ReadRequest<ReplicaStatusAndCounts> {
     @Override
-    public ResponseType<ReplicaSummary> responseType() {
-      return ResponseType.STATS;
+    public ShardResponseMapper<ReplicaStatusAndCounts> responseType() {
+      return ShardResponseMapper.STATS;
     }
   }
 
   /** Requests the operation number up to which all of the replica's writes are visible to reads. */
-  record GetVisibility() implements ReadRequest<ReadWatermark> {
+  record GetVisibility() implements ReadRequest<WriteVisibilityWatermark> {
     @Override
-    public ResponseType<ReadWatermark> responseType() {
-      return ResponseType.VISIBILITY;
+    public ShardResponseMapper<WriteVisibilityWatermark> responseType() {
+      return ShardResponseMapper.VISIBILITY;
     }
   }
 
   /** Runs a read and also reports its hardware usage. */
   record Metered(ReadRequest<?> read) implements ReadRequest<ShardResponse.Metered> {
     @Override
-    public ResponseType<ShardResponse.Metered> responseType() {
-      return ResponseType.of(ShardResponse.Metered.class);
+    public ShardResponseMapper<ShardResponse.Metered> responseType() {
+      return ShardResponseMapper.of(ShardResponse.Metered.class);
     }
   }
 }

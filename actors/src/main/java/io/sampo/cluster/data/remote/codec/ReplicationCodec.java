@@ -6,7 +6,7 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.operation.OperationCodec;
-import io.sampo.storage.operation.OperationSize;
+import io.sampo.storage.operation.OperationSizeEstimator;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -14,12 +14,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** The little-endian wire format of replicated operations (as in the WAL) and their results. */
+/**
+ * Encodes replicated operations and their results for the network, in little-endian order.
+ * Operations use the same encoding as in the WAL.
+ */
 public final class ReplicationCodec {
   private static final byte VERSION = 1;
   private static final int HEAD_BYTES = 1 + 16 + 4 + 8 + 8 + 1 + 4;
 
-  /** Sentinel operation number in a result: the sender is not allowed to lead writes. */
+  /**
+   * A sentinel that replaces the sequence number in a replication result. It means that the write
+   * was rejected because its sender may no longer act as leader.
+   */
   private static final long OUTDATED = -1;
 
   private ReplicationCodec() {}
@@ -50,7 +56,9 @@ public final class ReplicationCodec {
   /** Estimates the encoded size of a batch with these operations. */
   public static long estimateBytes(List<OperationLogged> operations) {
     return HEAD_BYTES
-        + operations.stream().mapToLong(taken -> OperationSize.estimateBytes(taken.update())).sum();
+        + operations.stream()
+            .mapToLong(taken -> OperationSizeEstimator.estimateBytes(taken.update()))
+            .sum();
   }
 
   private static void write(Batch batch, ByteBuffer out) {

@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.remote.codec;
 
-import io.sampo.cluster.data.collection.routing.ForwardingDeadline;
-import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.cluster.data.collection.routing.ForwardedWriteDeadline;
+import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
@@ -11,39 +11,39 @@ import org.jspecify.annotations.Nullable;
 /** A request that writes to a shard or brings its replicas in sync. */
 public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
   /**
-   * A forwarded write, which the receiving peer is to lead.
+   * A forwarded write. The receiving peer acts as its leader, which applies and replicates it.
    *
    * @param timeoutMillis the client's timeout; {@code null} if it set none
    * @param hops how many more times the write may be forwarded
    * @param handover the deadline for starting it; {@code null} if no other peer will be tried
    */
   record Write(
-      ShardWrite write,
+      ShardWriteRequest write,
       boolean await,
       WriteOptions.Ordering ordering,
       @Nullable Long timeoutMillis,
       int hops,
-      @Nullable ForwardingDeadline handover)
+      @Nullable ForwardedWriteDeadline handover)
       implements ReplicationRequest<UpdateResult> {
     @Override
-    public ResponseType<UpdateResult> responseType() {
-      return ResponseType.UPDATE;
+    public ShardResponseMapper<UpdateResult> responseType() {
+      return ShardResponseMapper.UPDATE;
     }
   }
 
   /** Waits until the peer has applied catalog entry {@code index} and opened the replica. */
   record AwaitCatalog(long index) implements ReplicationRequest<Void> {
     @Override
-    public ResponseType<Void> responseType() {
-      return ResponseType.ACK;
+    public ShardResponseMapper<Void> responseType() {
+      return ShardResponseMapper.ACK;
     }
   }
 
   /** Requests the replica's version vector. */
   record GetVersions() implements ReplicationRequest<ReplicaClient.ReplicaVersion> {
     @Override
-    public ResponseType<ReplicaClient.ReplicaVersion> responseType() {
-      return ResponseType.VERSIONS;
+    public ShardResponseMapper<ReplicaClient.ReplicaVersion> responseType() {
+      return ShardResponseMapper.VERSIONS;
     }
   }
 
@@ -57,8 +57,8 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
   record ReadWal(long asker, byte[] known, long mostBytes)
       implements ReplicationRequest<ShardResponse.WalDelta> {
     @Override
-    public ResponseType<ShardResponse.WalDelta> responseType() {
-      return ResponseType.of(ShardResponse.WalDelta.class);
+    public ShardResponseMapper<ShardResponse.WalDelta> responseType() {
+      return ShardResponseMapper.of(ShardResponse.WalDelta.class);
     }
   }
 
@@ -68,8 +68,8 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
    */
   record Pull(long source) implements ReplicationRequest<StepResult> {
     @Override
-    public ResponseType<StepResult> responseType() {
-      return ResponseType.PULL;
+    public ShardResponseMapper<StepResult> responseType() {
+      return ShardResponseMapper.PULL;
     }
   }
 
@@ -79,8 +79,8 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
    */
   record PointCopy(long source, long transfer) implements ReplicationRequest<StepResult> {
     @Override
-    public ResponseType<StepResult> responseType() {
-      return ResponseType.STEP;
+    public ShardResponseMapper<StepResult> responseType() {
+      return ShardResponseMapper.STEP;
     }
   }
 
@@ -90,8 +90,8 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
    */
   record PointJoin(long source, long transfer) implements ReplicationRequest<StepResult> {
     @Override
-    public ResponseType<StepResult> responseType() {
-      return ResponseType.STEP;
+    public ShardResponseMapper<StepResult> responseType() {
+      return ShardResponseMapper.STEP;
     }
   }
 }

@@ -12,7 +12,7 @@ import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -91,7 +91,7 @@ public final class SearchCodec {
 
   private static byte[] request(
       RequestEnvelope request,
-      VectorSearch search,
+      ShardVectorSearchRequest search,
       PayloadSelector payload,
       VectorSelector vectors,
       boolean finds) {
@@ -151,7 +151,7 @@ public final class SearchCodec {
     var filter = in.get() == ALL ? Filter.ALL : part(in, Filter.class);
     var params = params(in);
     @Nullable Float threshold = in.get() == NONE ? null : Float.intBitsToFloat(in.getInt());
-    var search = new VectorSearch(using, query, filter, params, threshold, in.getInt());
+    var search = new ShardVectorSearchRequest(using, query, filter, params, threshold, in.getInt());
     ShardRequest<?> ask = new ReadRequest.Search(search);
     if (in.get() == ALL) {
       var payload =

@@ -15,7 +15,7 @@ import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
-import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ScoredPoint;
@@ -58,7 +58,7 @@ public final class ShardCodec {
     }
     // Omit a null hash ring version, so that the message is the same as in older releases.
     mapper
-        .configOverride(ShardWrite.Points.class)
+        .configOverride(ShardWriteRequest.Points.class)
         .setInclude(JsonInclude.Value.construct(Include.NON_NULL, Include.USE_DEFAULTS));
     mapper.setAnnotationIntrospector(
         AnnotationIntrospector.pair(

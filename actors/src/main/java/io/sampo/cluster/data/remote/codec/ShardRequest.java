@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
  */
 public sealed interface ShardRequest<R> permits ReadRequest, ReplicationRequest, TransferRequest {
   /** Returns the mapping between the result and the response on the wire. */
-  ResponseType<R> responseType();
+  ShardResponseMapper<R> responseType();
 
   /** Encodes the result of this request once it is available. */
   default CompletionStage<ShardResponse> respond(CompletionStage<R> result) {

@@ -1,24 +1,24 @@
 package io.sampo.cluster.data.remote.codec;
 
-import io.sampo.cluster.data.collection.routing.ReplicaSummary;
+import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.FacetHit;
+import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.UpdateResult;
-import io.sampo.storage.model.UsageAccount;
-import io.sampo.storage.shard.ReadWatermark;
+import io.sampo.storage.shard.WriteVisibilityWatermark;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A response to a shard request, as sent on the wire. Callers get the typed result that {@link
- * ResponseType} decodes from it. Record component names are part of the wire format.
+ * ShardResponseMapper} decodes from it. Record component names are part of the wire format.
  */
 public sealed interface ShardResponse {
   record Rejected(Rejection why) implements ShardResponse {}
@@ -26,9 +26,9 @@ public sealed interface ShardResponse {
   /** Nothing was written, because a resharding has moved the points to another shard. */
   record Moved() implements ShardResponse {}
 
-  record Stats(ReplicaSummary figures) implements ShardResponse {}
+  record Stats(ReplicaStatusAndCounts figures) implements ShardResponse {}
 
-  record Visible(ReadWatermark visibility) implements ShardResponse {}
+  record Visible(WriteVisibilityWatermark visibility) implements ShardResponse {}
 
   record Amount(long value) implements ShardResponse {}
 
@@ -45,7 +45,7 @@ public sealed interface ShardResponse {
   record Facets(List<FacetHit> values) implements ShardResponse {}
 
   /** The response to a read, with the read's hardware usage. */
-  record Metered(ShardResponse answer, Map<UsageAccount.Counter, Long> usage)
+  record Metered(ShardResponse answer, Map<HardwareUsageCounter.Counter, Long> usage)
       implements ShardResponse {}
 
   record Updated(UpdateResult result) implements ShardResponse {}
@@ -61,7 +61,10 @@ public sealed interface ShardResponse {
   record WalDelta(byte @Nullable [] parcel, boolean more, @Nullable ReplicaState yours)
       implements ShardResponse {}
 
-  /** An acknowledgement. For work that takes several requests, {@code all} means it is finished. */
+  /**
+   * An acknowledgement. If the work is split over several requests, {@code all} is true once the
+   * whole work is complete.
+   */
   record Flag(boolean all) implements ShardResponse {}
 
   /** The progress of a file download; all zero if none is running. */

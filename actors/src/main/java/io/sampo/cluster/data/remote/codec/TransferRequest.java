@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.remote.codec;
 
 import io.sampo.storage.model.ReplicatedPoint;
-import io.sampo.transfer.files.FileProgress;
+import io.sampo.transfer.files.FileTransferProgress;
 import io.sampo.transfer.model.StepResult;
 import java.util.List;
 import java.util.Optional;
@@ -11,8 +11,8 @@ public sealed interface TransferRequest<R> extends ShardRequest<R> {
   /** A request that runs one bounded step of long work. The caller repeats it until done. */
   sealed interface Step extends TransferRequest<StepResult> {
     @Override
-    default ResponseType<StepResult> responseType() {
-      return ResponseType.STEP;
+    default ShardResponseMapper<StepResult> responseType() {
+      return ShardResponseMapper.STEP;
     }
   }
 
@@ -35,32 +35,32 @@ public sealed interface TransferRequest<R> extends ShardRequest<R> {
   /** Merges points from another shard into the replica, by their version stamps. */
   record Merge(List<ReplicatedPoint> points) implements TransferRequest<Void> {
     @Override
-    public ResponseType<Void> responseType() {
-      return ResponseType.ACK;
+    public ShardResponseMapper<Void> responseType() {
+      return ShardResponseMapper.ACK;
     }
   }
 
   /** Pins the replica's current files for a transfer or a backup, and returns their manifest. */
   record Freeze(long transfer) implements TransferRequest<byte[]> {
     @Override
-    public ResponseType<byte[]> responseType() {
-      return ResponseType.MANIFEST;
+    public ShardResponseMapper<byte[]> responseType() {
+      return ShardResponseMapper.MANIFEST;
     }
   }
 
   /** Releases the point-in-time copy of a replica's files that {@link Freeze} created. */
   record Release(long transfer) implements TransferRequest<Void> {
     @Override
-    public ResponseType<Void> responseType() {
-      return ResponseType.ACK;
+    public ShardResponseMapper<Void> responseType() {
+      return ShardResponseMapper.ACK;
     }
   }
 
   /** Requests the progress of the replica's file download, if one is running. */
-  record GetProgress() implements TransferRequest<Optional<FileProgress>> {
+  record GetProgress() implements TransferRequest<Optional<FileTransferProgress>> {
     @Override
-    public ResponseType<Optional<FileProgress>> responseType() {
-      return ResponseType.PROGRESS;
+    public ShardResponseMapper<Optional<FileTransferProgress>> responseType() {
+      return ShardResponseMapper.PROGRESS;
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.remote.codec;
 
-import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.FacetValue;
@@ -12,7 +12,7 @@ import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.NewVector;
-import io.sampo.storage.shard.QueryExamples;
+import io.sampo.storage.shard.RecommendQueryVectors;
 import java.util.Map;
 
 /**
@@ -88,11 +88,11 @@ public final class WireTypeNames {
           Map.entry(VectorValue.Dense.class, "Dense"),
           Map.entry(VectorValue.Sparse.class, "Sparse"),
           Map.entry(VectorValue.Multi.class, "Multi"),
-          Map.entry(QueryExamples.BestScore.class, "BestScore"),
-          Map.entry(QueryExamples.SumScores.class, "SumScores"),
-          Map.entry(QueryExamples.Discover.class, "Discover"),
-          Map.entry(QueryExamples.Context.class, "Context"),
-          Map.entry(QueryExamples.Feedback.class, "Feedback"),
+          Map.entry(RecommendQueryVectors.BestScore.class, "BestScore"),
+          Map.entry(RecommendQueryVectors.SumScores.class, "SumScores"),
+          Map.entry(RecommendQueryVectors.Discover.class, "Discover"),
+          Map.entry(RecommendQueryVectors.Context.class, "Context"),
+          Map.entry(RecommendQueryVectors.Feedback.class, "Feedback"),
           Map.entry(Expression.Constant.class, "Constant"),
           Map.entry(Expression.Variable.class, "Variable"),
           Map.entry(Expression.Test.class, "Test"),
@@ -110,9 +110,9 @@ public final class WireTypeNames {
           Map.entry(FacetValue.Text.class, "Text"),
           Map.entry(FacetValue.Int.class, "Int"),
           Map.entry(FacetValue.Bool.class, "Bool"),
-          Map.entry(ShardWrite.Points.class, "Points"),
-          Map.entry(ShardWrite.Schema.class, "Schema"),
-          Map.entry(ShardWrite.Moved.class, "Moved"),
+          Map.entry(ShardWriteRequest.Points.class, "Points"),
+          Map.entry(ShardWriteRequest.Schema.class, "Schema"),
+          Map.entry(ShardWriteRequest.Moved.class, "Moved"),
           Map.entry(UpdateRequest.Upsert.class, "Upsert"),
           Map.entry(UpdateRequest.Delete.class, "Delete"),
           Map.entry(UpdateRequest.UpdateVectors.class, "UpdateVectors"),

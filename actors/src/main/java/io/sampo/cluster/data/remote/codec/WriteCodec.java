@@ -2,8 +2,8 @@ package io.sampo.cluster.data.remote.codec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sampo.cluster.data.collection.routing.ForwardingDeadline;
-import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.cluster.data.collection.routing.ForwardedWriteDeadline;
+import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
@@ -13,7 +13,7 @@ import io.sampo.storage.model.UpdateResult.Status;
 import io.sampo.storage.model.WriteOptions.Ordering;
 import io.sampo.storage.operation.OperationCodec;
 import io.sampo.storage.operation.OperationFormatException;
-import io.sampo.storage.operation.OperationSize;
+import io.sampo.storage.operation.OperationSizeEstimator;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -30,7 +30,10 @@ public final class WriteCodec {
   private static final byte REQUEST = 3;
   private static final byte UPDATED = 4;
 
-  /** The first byte of an upsert message that includes the version of its routing hash ring. */
+  /**
+   * The type tag (first byte) of an upsert message that also carries the version of the hash ring
+   * used to route it.
+   */
   private static final byte RING_REQUEST = 5;
 
   /** The first byte of a message with points migrated by resharding. The resharding id follows. */
@@ -41,7 +44,9 @@ public final class WriteCodec {
 
   private static final int HEAD_BYTES = 128;
 
-  /** The orderings by wire code. The positions here and in the next list are part of the format. */
+  /**
+   * The write orderings, indexed by their wire code. Do not reorder this list or the following one.
+   */
   private static final List<Ordering> ORDERINGS =
       List.of(Ordering.WEAK, Ordering.MEDIUM, Ordering.STRONG);
 
@@ -70,13 +75,14 @@ public final class WriteCodec {
     return switch (value) {
       case RequestEnvelope request
           when request.ask() instanceof ReplicationRequest.Write ask
-              && ask.write() instanceof ShardWrite.Points(UpdateRequest.Upsert upsert, var ring)
+              && ask.write()
+                  instanceof ShardWriteRequest.Points(UpdateRequest.Upsert upsert, var ring)
               && upsert.mode() == UpdateRequest.UpdateMode.UPSERT
               && upsert.filter() == null ->
           request(request, ask, new UpdateOperation.Upsert(upsert.points()), ring);
       case RequestEnvelope call
           when call.ask() instanceof ReplicationRequest.Write ask
-              && ask.write() instanceof ShardWrite.Moved(var resharding, var points) ->
+              && ask.write() instanceof ShardWriteRequest.Moved(var resharding, var points) ->
           request(call, ask, new UpdateOperation.MergePoints(points), resharding);
       case ShardResponse.Updated(var result) -> updated(result);
       default -> null;
@@ -108,7 +114,7 @@ public final class WriteCodec {
       @Nullable Long ring) {
     var name = request.operation().getBytes(UTF_8);
     return OperationCodec.bytes(
-        HEAD_BYTES + name.length + OperationSize.estimateBytes(operation),
+        HEAD_BYTES + name.length + OperationSizeEstimator.estimateBytes(operation),
         out -> {
           if (ring == null) {
             out.put(REQUEST);
@@ -152,13 +158,13 @@ public final class WriteCodec {
         new ReplicationRequest.Write(write, await, ordering, timeoutMillis, hops, handover));
   }
 
-  private static ShardWrite shardWrite(UpdateOperation operation, @Nullable Long ring) {
+  private static ShardWriteRequest shardWrite(UpdateOperation operation, @Nullable Long ring) {
     if (operation instanceof UpdateOperation.Upsert(var points)) {
-      return new ShardWrite.Points(
+      return new ShardWriteRequest.Points(
           new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null), ring);
     }
     if (operation instanceof UpdateOperation.MergePoints(var points) && ring != null) {
-      return new ShardWrite.Moved(ring, points);
+      return new ShardWriteRequest.Moved(ring, points);
     }
     throw new IllegalArgumentException("unexpected operation in a write message");
   }
@@ -185,14 +191,16 @@ public final class WriteCodec {
     return some ? number : null;
   }
 
-  private static void handover(ByteBuffer out, @Nullable ForwardingDeadline handover) {
+  private static void handover(ByteBuffer out, @Nullable ForwardedWriteDeadline handover) {
     out.put(handover == null ? NONE : SOME);
     if (handover != null) {
       out.putLong(handover.giver().value()).putLong(handover.endMillis());
     }
   }
 
-  private static @Nullable ForwardingDeadline handover(ByteBuffer in) {
-    return in.get() == NONE ? null : new ForwardingDeadline(new PeerId(in.getLong()), in.getLong());
+  private static @Nullable ForwardedWriteDeadline handover(ByteBuffer in) {
+    return in.get() == NONE
+        ? null
+        : new ForwardedWriteDeadline(new PeerId(in.getLong()), in.getLong());
   }
 }

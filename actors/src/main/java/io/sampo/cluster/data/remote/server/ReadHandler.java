@@ -1,15 +1,15 @@
 package io.sampo.cluster.data.remote.server;
 
 import io.sampo.cluster.data.collection.routing.ReplicaNotServingException;
-import io.sampo.cluster.data.collection.routing.ReplicaSummary;
+import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.RequestEnvelope;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.InMemoryUsageAccount;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.InMemoryHardwareUsageCounter;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,65 +36,75 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
       ReplicaHandle replica, ReadRequest<?> request, Deadline deadline) {
     return switch (request) {
       case ReadRequest.Search r ->
-          r.respond(read(replica, ShardRead.Search.bare(r.search()), deadline));
+          r.respond(read(replica, ShardReadRequest.Search.bare(r.search()), deadline));
       case ReadRequest.Find r ->
           r.respond(
-              read(replica, new ShardRead.Search(r.search(), r.payload(), r.vectors()), deadline));
+              read(
+                  replica,
+                  new ShardReadRequest.Search(r.search(), r.payload(), r.vectors()),
+                  deadline));
       case ReadRequest.Complete r ->
           r.respond(
               read(
                   replica,
-                  new ShardRead.LoadContent(r.hits(), r.payload(), r.vectors()),
+                  new ShardReadRequest.LoadContent(r.hits(), r.payload(), r.vectors()),
                   deadline));
       case ReadRequest.Retrieve r ->
           r.respond(
-              read(replica, new ShardRead.Retrieve(r.ids(), r.payload(), r.vectors()), deadline));
+              read(
+                  replica,
+                  new ShardReadRequest.Retrieve(r.ids(), r.payload(), r.vectors()),
+                  deadline));
       case ReadRequest.Scroll r ->
           r.respond(
               read(
                   replica,
-                  new ShardRead.Scroll(r.from(), r.limit(), r.filter(), r.payload(), r.vectors()),
+                  new ShardReadRequest.Scroll(
+                      r.from(), r.limit(), r.filter(), r.payload(), r.vectors()),
                   deadline));
       case ReadRequest.Ordered r ->
           r.respond(
               read(
                   replica,
-                  new ShardRead.OrderedScrollRead(
+                  new ShardReadRequest.OrderedScrollRead(
                       r.order(), r.limit(), r.filter(), r.payload(), r.vectors()),
                   deadline));
       case ReadRequest.Sample r ->
-          r.respond(read(replica, new ShardRead.Sample(r.seed(), r.filter(), r.limit()), deadline));
+          r.respond(
+              read(
+                  replica, new ShardReadRequest.Sample(r.seed(), r.filter(), r.limit()), deadline));
       case ReadRequest.ByExamples r ->
-          r.respond(read(replica, new ShardRead.ByExamples(r.search()), deadline));
+          r.respond(read(replica, new ShardReadRequest.ByExamples(r.search()), deadline));
       case ReadRequest.Ranked r ->
-          r.respond(read(replica, new ShardRead.SearchText(r.search()), deadline));
+          r.respond(read(replica, new ShardReadRequest.SearchText(r.search()), deadline));
       case ReadRequest.Evaluate r ->
           r.respond(
               read(
                   replica,
-                  new ShardRead.EvaluateFormula(
+                  new ShardReadRequest.EvaluateFormula(
                       r.formula(), r.defaults(), r.candidates(), r.scoreThreshold(), r.limit()),
                   deadline));
       case ReadRequest.Facet r ->
-          r.respond(read(replica, new ShardRead.Facet(r.key(), r.filter(), r.limit()), deadline));
+          r.respond(
+              read(replica, new ShardReadRequest.Facet(r.key(), r.filter(), r.limit()), deadline));
       case ReadRequest.Count r ->
-          r.respond(read(replica, new ShardRead.Count(r.filter(), r.exact()), deadline));
+          r.respond(read(replica, new ShardReadRequest.Count(r.filter(), r.exact()), deadline));
       case ReadRequest.Matching r ->
-          r.respond(read(replica, new ShardRead.MatchingIds(r.filter()), deadline));
+          r.respond(read(replica, new ShardReadRequest.MatchingIds(r.filter()), deadline));
       case ReadRequest.States r -> {
-        // A transfer must not be rejected for lack of request memory.
+        // Bypass the request memory budget, so that memory pressure cannot fail a shard transfer.
         var unreserved = deadline.reserving(Reservation.UNLIMITED);
         yield r.respondNow(
             replica
                 .data()
-                .readSync(new ShardRead.ReadPointStates(r.after(), r.limit()), unreserved));
+                .readSync(new ShardReadRequest.ReadPointStates(r.after(), r.limit()), unreserved));
       }
       case ReadRequest.GetDigest r ->
-          r.respondNow(replica.data().readSync(new ShardRead.ComputeDigest(), deadline));
-      case ReadRequest.GetStats r -> r.respondNow(ReplicaSummary.of(replica));
+          r.respondNow(replica.data().readSync(new ShardReadRequest.ComputeDigest(), deadline));
+      case ReadRequest.GetStats r -> r.respondNow(ReplicaStatusAndCounts.of(replica));
       case ReadRequest.GetVisibility r -> r.respondNow(replica.data().visibility());
       case ReadRequest.Metered r -> {
-        var usage = new InMemoryUsageAccount();
+        var usage = new InMemoryHardwareUsageCounter();
         yield r.respond(
             handle(replica, r.read(), deadline.chargedTo(usage))
                 .thenApply(response -> new ShardResponse.Metered(response, usage.sums())));
@@ -103,7 +113,8 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
   }
 
   /** Runs a client's read, which only an in-sync replica may serve. */
-  private <A> CompletionStage<A> read(ReplicaHandle replica, ShardRead<A> read, Deadline deadline) {
+  private <A> CompletionStage<A> read(
+      ReplicaHandle replica, ShardReadRequest<A> read, Deadline deadline) {
     var arrival = replica.arrival().toCompletableFuture();
     if (arrival.isDone()) {
       return readNow(replica, read, deadline);
@@ -117,13 +128,13 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
   }
 
   private static <A> CompletionStage<A> readNow(
-      ReplicaHandle replica, ShardRead<A> read, Deadline deadline) {
+      ReplicaHandle replica, ShardReadRequest<A> read, Deadline deadline) {
     var view =
         replica
             .view()
             .or(() -> replica.damage().map(_ -> replica.data()))
             .orElseThrow(() -> ReplicaNotServingException.of(replica));
-    return read instanceof ShardRead.SingleThreaded<A> direct
+    return read instanceof ShardReadRequest.SingleThreaded<A> direct
         ? CompletableFuture.completedFuture(view.readSync(direct, deadline))
         : view.read(read, deadline);
   }

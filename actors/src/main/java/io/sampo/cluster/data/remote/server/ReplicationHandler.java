@@ -4,8 +4,8 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
-import io.sampo.cluster.data.remote.codec.ResponseType;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
+import io.sampo.cluster.data.remote.codec.ShardResponseMapper;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.VersionVectorCodec;
 import io.sampo.shard.model.ReplicaId;
@@ -50,14 +50,14 @@ record ReplicationHandler(
                   .opened(id)
                   .thenCompose(
                       _ -> replication.pointCopy().from(new PeerId(r.source()), id, r.transfer()))
-                  .thenApply(ResponseType::step));
+                  .thenApply(ShardResponseMapper::step));
       case ReplicationRequest.PointJoin r ->
           r.respond(
               replicas
                   .opened(id)
                   .thenCompose(
                       _ -> replication.pointCopy().join(new PeerId(r.source()), id, r.transfer()))
-                  .thenApply(ResponseType::step));
+                  .thenApply(ShardResponseMapper::step));
     };
   }
 
@@ -89,8 +89,8 @@ record ReplicationHandler(
   }
 
   /**
-   * Reads the WAL operations that the sender lacks. The sender then considers itself caught up, so
-   * every later write must be replicated to it.
+   * Reads the WAL operations that the requesting replica lacks. That replica considers itself
+   * caught up after the response, so this peer must replicate every later write to it.
    */
   private CompletionStage<ShardResponse.WalDelta> readWal(
       ReplicaId id, ReplicationRequest.ReadWal request) {

@@ -4,20 +4,20 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.data.remote.codec.ReplicationBatchResults;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec.Result;
+import io.sampo.cluster.wire.InterimAndFinalResponse;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
-import io.sampo.cluster.wire.TwoPhaseResponse;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.actor.SystemScheduler;
-import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.port.StaleLeaderException;
-import io.sampo.shard.port.WriteProgress;
+import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.shard.replication.ReplicaSetTracker;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,8 +30,8 @@ import java.util.function.Function;
 /** Receives replicated operations from other peers and submits them to this peer's replicas. */
 public final class ReplicationServer {
   /**
-   * How long to wait for a replica to open. Short, because a client is waiting; a slower replica is
-   * recovered later.
+   * How long a replicated write waits for the local replica to open. The wait is short because a
+   * client is waiting. A replica that opens too late misses the write and is recovered later.
    */
   private static final Duration OPEN_TIMEOUT = Duration.ofMillis(800);
 
@@ -53,8 +53,9 @@ public final class ReplicationServer {
       ReplicaSetTracker sets,
       Catalog catalog,
       Executor executor) {
-    var server = new ReplicationServer(replicas, sets, catalog, SystemScheduler.INSTANCE, executor);
-    network.onSteps(PeerRpcService.COPY, server::take);
+    var server =
+        new ReplicationServer(replicas, sets, catalog, SystemClockScheduler.INSTANCE, executor);
+    network.onTwoPhaseRequest(PeerRpcService.COPY, server::take);
   }
 
   ReplicationServer(
@@ -70,13 +71,13 @@ public final class ReplicationServer {
     this.executor = executor;
   }
 
-  private TwoPhaseResponse take(byte[] body) {
+  private InterimAndFinalResponse take(byte[] body) {
     boolean here = body.length <= MAX_INLINE_BYTES;
     var results =
         take(
             CompletableFuture.supplyAsync(
                 () -> ReplicationCodec.batch(body), here ? Runnable::run : executor));
-    return new TwoPhaseResponse(
+    return new InterimAndFinalResponse(
         results.logged().thenApply(ReplicationCodec::results),
         results.applied().thenApply(ReplicationCodec::results));
   }
@@ -85,11 +86,11 @@ public final class ReplicationServer {
   ReplicationBatchResults take(CompletionStage<ReplicationCodec.Batch> batch) {
     var taken = batch.thenCompose(come -> submit(come, OPEN_TIMEOUT.dividedBy(POLL)));
     return new ReplicationBatchResults(
-        taken.thenCompose(all -> results(all, WriteProgress::logged)),
-        taken.thenCompose(all -> results(all, WriteProgress::applied)));
+        taken.thenCompose(all -> results(all, WriteCompletionFutures::logged)),
+        taken.thenCompose(all -> results(all, WriteCompletionFutures::applied)));
   }
 
-  private CompletionStage<List<WriteProgress>> submit(
+  private CompletionStage<List<WriteCompletionFutures>> submit(
       ReplicationCodec.Batch batch, long pollsLeft) {
     var replica =
         replicas
@@ -107,36 +108,46 @@ public final class ReplicationServer {
                   new Rejection.Precondition(
                       "no local replica of shard " + batch.replica().shard())));
       return CompletableFuture.completedFuture(
-          batch.operations().stream().map(_ -> new WriteProgress(rejected, rejected)).toList());
+          batch.operations().stream()
+              .map(_ -> new WriteCompletionFutures(rejected, rejected))
+              .toList());
     }
     var paused = new CompletableFuture<Void>();
     scheduler.later(POLL, executor, () -> paused.complete(null));
     return paused.thenCompose(_ -> submit(batch, pollsLeft - 1));
   }
 
-  /** Submits a batch in any replica state, provided that its sender is allowed to lead writes. */
-  private List<WriteProgress> submit(ReplicaHandle replica, ReplicationCodec.Batch batch) {
+  /**
+   * Submits a replicated batch to the local replica, regardless of that replica's state. Rejects
+   * the batch if its sender may not act as leader.
+   */
+  private List<WriteCompletionFutures> submit(ReplicaHandle replica, ReplicationCodec.Batch batch) {
     var leader = sets.of(batch.replica()).states().get(batch.leader());
-    if (catalog.state().index() >= batch.index() && (leader == null || !leader.isUpdateTruth())) {
+    if (catalog.state().index() >= batch.index() && (leader == null || !leader.mayLeadWrites())) {
       CompletionStage<Long> rejected =
           CompletableFuture.failedFuture(
               new StaleLeaderException(
                   new Rejection.ShardUnavailable(
                       "the replica of shard %s on peer %s is not allowed to lead writes"
                           .formatted(batch.replica().shard(), batch.leader()))));
-      return batch.operations().stream().map(_ -> new WriteProgress(rejected, rejected)).toList();
+      return batch.operations().stream()
+          .map(_ -> new WriteCompletionFutures(rejected, rejected))
+          .toList();
     }
     return batch.operations().stream()
         .map(
             taken ->
                 replica
-                    .submit(new UnloggedUpdate.Copied(taken.stamp(), taken.update()), batch.await())
+                    .submit(
+                        new ReplicaWriteRequest.Copied(taken.stamp(), taken.update()),
+                        batch.await())
                     .here())
         .toList();
   }
 
   private static CompletionStage<List<Result>> results(
-      List<WriteProgress> all, Function<WriteProgress, CompletionStage<Long>> step) {
+      List<WriteCompletionFutures> all,
+      Function<WriteCompletionFutures, CompletionStage<Long>> step) {
     var results = new ArrayList<CompletableFuture<Result>>();
     for (var progress : all) {
       results.add(step.apply(progress).handle(ReplicationServer::result).toCompletableFuture());
@@ -149,7 +160,7 @@ public final class ReplicationServer {
     if (failure == null) {
       return new Result(operation, Optional.empty());
     }
-    var cause = Failures.cause(failure);
+    var cause = FutureExceptionUnwrapper.cause(failure);
     if (cause instanceof StaleLeaderException outdated) {
       return Result.outdated(outdated.rejection());
     }

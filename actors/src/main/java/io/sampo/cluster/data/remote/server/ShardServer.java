@@ -12,20 +12,20 @@ import io.sampo.cluster.data.remote.codec.ShardCodec;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.data.remote.codec.WriteCodec;
-import io.sampo.cluster.data.transfer.FileFormatGuard;
-import io.sampo.cluster.data.transfer.ReplicaCheckpointStore;
+import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
+import io.sampo.cluster.data.transfer.TransferFormatCompatibilityCheck;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.replication.ReplicationComponents;
-import io.sampo.storage.memory.ChildReservation;
+import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
-import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import io.sampo.transfer.files.ReplicaFileCopier;
 import io.sampo.transfer.points.FilteredPointSender;
 import java.util.concurrent.CompletableFuture;
@@ -58,8 +58,8 @@ public final class ShardServer {
    *     behind them
    */
   public record TransferServices(
-      FileFormatGuard formats,
-      ReplicaCheckpointStore frozen,
+      TransferFormatCompatibilityCheck formats,
+      ReplicaFileSnapshotStore frozen,
       ReplicaFileCopier fileCopy,
       FilteredPointSender points,
       ReshardingPointMigrator mover,
@@ -80,7 +80,7 @@ public final class ShardServer {
       Executor reads,
       Executor management,
       MemoryBudget budget) {
-    var served = new LocalReplicaLookup(replicas, SystemScheduler.INSTANCE, management);
+    var served = new LocalReplicaLookup(replicas, SystemClockScheduler.INSTANCE, management);
     var server =
         new ShardServer(
             served,
@@ -116,7 +116,7 @@ public final class ShardServer {
         (SearchCodec.isRequest(body) && body.length <= MAX_INLINE_SEARCH_BYTES)
             || (WriteCodec.isRequest(body) && body.length <= MAX_INLINE_WRITE_BYTES);
     var reservation = budget.open(MemoryBudget.Use.REQUEST);
-    var memory = ChildReservation.buffered(reservation);
+    var memory = ChildMemoryReservation.buffered(reservation);
     var response =
         inline
             ? received.thenCompose(_ -> dispatch(body, memory))
@@ -143,14 +143,15 @@ public final class ShardServer {
     if (WriteCodec.isMoved(body)) {
       return migrations;
     }
-    return ManagementRequestMatcher.matches(body) ? management : reads;
+    return ManagementRequestClassifier.matches(body) ? management : reads;
   }
 
   private CompletionStage<ShardResponse> dispatch(byte[] body, Reservation memory) {
     var envelope = ShardCodec.read(body, RequestEnvelope.class);
     return switch (envelope.ask()) {
       case ReadRequest<?> request -> {
-        // Smaller requests may be on a network thread, which must not wait for memory.
+        // Skip the memory reservation for small requests. They may run on a network thread, which
+        // must not block.
         if (body.length > MAX_INLINE_SEARCH_BYTES) {
           memory.grow(MessageHeapEstimator.ofRequest(body.length));
         }
@@ -163,7 +164,7 @@ public final class ShardServer {
   }
 
   private static ShardResponse rejected(Throwable failure) {
-    var cause = Failures.cause(failure);
+    var cause = FutureExceptionUnwrapper.cause(failure);
     if (cause instanceof RejectedException rejected) {
       return new ShardResponse.Rejected(rejected.rejection());
     }

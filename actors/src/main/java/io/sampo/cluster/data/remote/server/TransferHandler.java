@@ -1,11 +1,11 @@
 package io.sampo.cluster.data.remote.server;
 
 import io.sampo.cluster.data.remote.codec.FilterCodec;
-import io.sampo.cluster.data.remote.codec.ResponseType;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
+import io.sampo.cluster.data.remote.codec.ShardResponseMapper;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.model.UnloggedUpdate;
+import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardId;
@@ -23,7 +23,7 @@ record TransferHandler(LocalReplicaLookup replicas, ShardServer.TransferServices
               replicas
                   .opened(id)
                   .thenCompose(_ -> moves.fileCopy().from(new PeerId(r.source()), id, r.transfer()))
-                  .thenApply(ResponseType::step));
+                  .thenApply(ShardResponseMapper::step));
       case TransferRequest.GetProgress r -> r.respondNow(moves.fileCopy().progress(id));
       case TransferRequest.Freeze r ->
           r.respond(
@@ -32,12 +32,13 @@ record TransferHandler(LocalReplicaLookup replicas, ShardServer.TransferServices
                   .check(id, r.transfer())
                   .thenCompose(_ -> moves.frozen().freeze(id, r.transfer())));
       case TransferRequest.Release r -> r.respond(moves.frozen().release(r.transfer()));
-      case TransferRequest.SendChosen r -> r.respond(send(id, r).thenApply(ResponseType::step));
+      case TransferRequest.SendChosen r ->
+          r.respond(send(id, r).thenApply(ShardResponseMapper::step));
       case TransferRequest.Merge r -> r.respond(merge(id, r.points()));
       case TransferRequest.GivePoints r ->
-          r.respond(moves.mover().migrate(id, r.resharding()).thenApply(ResponseType::step));
+          r.respond(moves.mover().migrate(id, r.resharding()).thenApply(ShardResponseMapper::step));
       case TransferRequest.Clean r ->
-          r.respond(moves.mover().clean(id).thenApply(ResponseType::step));
+          r.respond(moves.mover().clean(id).thenApply(ShardResponseMapper::step));
     };
   }
 
@@ -48,7 +49,7 @@ record TransferHandler(LocalReplicaLookup replicas, ShardServer.TransferServices
   }
 
   private CompletionStage<Void> merge(ReplicaId id, List<ReplicatedPoint> points) {
-    var merge = new UnloggedUpdate.Resolved(new UpdateOperation.MergePoints(points));
+    var merge = new ReplicaWriteRequest.Resolved(new UpdateOperation.MergePoints(points));
     return replicas.get(id).submit(merge, true).here().applied().thenApply(_ -> null);
   }
 }

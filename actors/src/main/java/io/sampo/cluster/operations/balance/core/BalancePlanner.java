@@ -4,7 +4,7 @@ import io.sampo.cluster.operations.balance.core.BalanceStep.Drop;
 import io.sampo.cluster.operations.balance.core.BalanceStep.Move;
 import io.sampo.cluster.operations.balance.core.BalanceStep.Remove;
 import io.sampo.cluster.operations.balance.core.BalanceStep.Replicate;
-import io.sampo.cluster.operations.balance.core.SimulatedLayout.Shard;
+import io.sampo.cluster.operations.balance.core.SimulatedReplicaPlacement.Shard;
 import io.sampo.storage.model.PeerId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,15 +30,17 @@ import org.jspecify.annotations.Nullable;
  * lowers a sum of squares without worsening that spread.
  */
 public final class BalancePlanner {
-  /** The minimum {@link SimulatedLayout#gain} (imbalance reduction) that justifies a move. */
+  /**
+   * The minimum {@link SimulatedReplicaPlacement#gain} (imbalance reduction) that justifies a move.
+   */
   private static final double MIN_GAIN = 1;
 
-  private final SimulatedLayout simulated;
+  private final SimulatedReplicaPlacement simulated;
   private final int maxSteps;
   private final List<BalanceStep> steps = new ArrayList<>();
 
   private BalancePlanner(ClusterLayout layout, int maxSteps) {
-    this.simulated = new SimulatedLayout(layout);
+    this.simulated = new SimulatedReplicaPlacement(layout);
     this.maxSteps = maxSteps;
   }
 
@@ -72,7 +74,7 @@ public final class BalancePlanner {
     for (var shard : simulated.shards()) {
       repeat(() -> isSettled(shard) ? overZones(shard) : Optional.empty());
     }
-    repeat(this::overPeers);
+    repeat(this::bestLoadBalancingMove);
   }
 
   private void repeat(Supplier<Optional<BalanceStep>> next) {
@@ -159,7 +161,10 @@ public final class BalancePlanner {
     return Optional.of(new Drop(shard.id(), peer, why));
   }
 
-  /** Selects a replica to drop: a stale one, else one in a crowded zone, else on a loaded peer. */
+  /**
+   * Selects a surplus replica to drop. Prefers a stale replica, then one in the zone with the most
+   * replicas of the shard, then one on the most loaded peer.
+   */
   private Optional<BalanceStep> surplus(
       Shard shard,
       List<Map.Entry<PeerId, ReplicaHealth>> staying,
@@ -190,8 +195,8 @@ public final class BalancePlanner {
   }
 
   /**
-   * Returns false if a replica's peer is unreachable but the replica is not yet considered
-   * permanently lost. Such a peer may still return with its data.
+   * Returns true unless some replica is on a peer that is temporarily unreachable. Such a peer is
+   * not yet considered lost, and may return with its data.
    */
   private boolean hasNoTemporaryOutage() {
     return simulated.shards().stream()
@@ -202,7 +207,10 @@ public final class BalancePlanner {
                     || simulated.site(replica.getKey()).reachable());
   }
 
-  /** Returns true if the shard has no transfer and all its replicas are healthy and staying. */
+  /**
+   * Returns true if the shard has no running transfer, all its replicas are healthy, and none is on
+   * a peer that is being drained.
+   */
   private boolean isSettled(Shard shard) {
     return shard.isQuiet()
         && shard.replicas.entrySet().stream()
@@ -233,8 +241,9 @@ public final class BalancePlanner {
   }
 
   /** Returns the replica move that best evens out the load of the peers, if any is worthwhile. */
-  private Optional<BalanceStep> overPeers() {
-    var takers = simulated.sites().stream().filter(PlacementPeer::acceptsReplicas).toList();
+  private Optional<BalanceStep> bestLoadBalancingMove() {
+    var takers =
+        simulated.sites().stream().filter(ReplicaPlacementCandidate::acceptsReplicas).toList();
     @Nullable BalanceStep best = null;
     double bestGain = MIN_GAIN;
     for (var shard : simulated.shards()) {
@@ -257,13 +266,15 @@ public final class BalancePlanner {
     return Optional.ofNullable(best);
   }
 
-  private boolean mayMove(Shard shard, PlacementPeer from, PlacementPeer to) {
+  private boolean mayMove(
+      Shard shard, ReplicaPlacementCandidate from, ReplicaPlacementCandidate to) {
     return !shard.replicas.containsKey(to.peer())
         && (from.zone().equals(to.zone())
             || simulated.inZone(shard, to.zone()) < simulated.inZone(shard, from.zone()));
   }
 
-  private String unevenness(Shard shard, PlacementPeer from, PlacementPeer to) {
+  private String unevenness(
+      Shard shard, ReplicaPlacementCandidate from, ReplicaPlacementCandidate to) {
     if (simulated.trafficGain(shard, from.peer(), to.peer()) > MIN_GAIN) {
       return "peer %s is searched more than peer %s".formatted(from.peer(), to.peer());
     }

@@ -5,7 +5,7 @@ import io.sampo.storage.model.PeerId;
 
 /** One action of a balance plan, with its reason. */
 public sealed interface BalanceStep {
-  /** Returns the reason for operators, as a sentence without a final period. */
+  /** Returns a human-readable explanation of this step, without a final period. */
   String why();
 
   /** Adds a replica of a shard. */

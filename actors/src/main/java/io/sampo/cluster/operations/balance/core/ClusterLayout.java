@@ -3,7 +3,7 @@ package io.sampo.cluster.operations.balance.core;
 import java.util.List;
 
 /** The planner's input: all peers and the placement of all shards. */
-public record ClusterLayout(List<PlacementPeer> sites, List<ShardPlacement> shards) {
+public record ClusterLayout(List<ReplicaPlacementCandidate> sites, List<ShardPlacement> shards) {
   public ClusterLayout {
     sites = List.copyOf(sites);
     shards = List.copyOf(shards);

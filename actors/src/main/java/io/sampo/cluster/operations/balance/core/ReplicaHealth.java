@@ -6,7 +6,7 @@ public enum ReplicaHealth {
   COMPLETE,
   /** The replica receives all writes but serves no reads. */
   LISTENING,
-  /** The replica is being created or filled. */
+  /** The replica is being created or is receiving a shard transfer. */
   ARRIVING,
   /** The replica is stale and awaits recovery, or its peer is temporarily unreachable. */
   BEHIND,

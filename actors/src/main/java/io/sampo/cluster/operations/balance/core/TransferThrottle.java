@@ -15,7 +15,10 @@ import java.util.Set;
  *     time, and receives only one unless a shard is under-replicated.
  */
 public record TransferThrottle(List<Link> transfers, int maxTransfers) {
-  /** Limits drops per round. Each is a metadata change, and the next round follows soon. */
+  /**
+   * The maximum number of replicas dropped per balancing round, because each drop is a metadata
+   * change. The remaining drops follow in the next rounds.
+   */
   private static final int MAX_DROPS = 20;
 
   /** The source and target peer of a transfer. */
@@ -39,7 +42,10 @@ public record TransferThrottle(List<Link> transfers, int maxTransfers) {
     private final List<Link> links = new ArrayList<>(transfers);
     private final Set<ReplicaId> shards = new HashSet<>();
 
-    /** Peers with pending moves or drops, which cannot be removed yet. */
+    /**
+     * The peers that still have replicas to move or drop. These peers cannot be removed from the
+     * cluster yet.
+     */
     private final Set<PeerId> sourcePeers = new HashSet<>();
 
     private int drops;

@@ -3,7 +3,7 @@ package io.sampo.cluster.data.collection.change;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogFixtures;
-import io.sampo.cluster.data.collection.routing.ReplicaSummary;
+import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.CollectionInfo.Status;
@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how shard stats from several peers are aggregated into collection info. */
 class CollectionInfoCollectorTest {
-  private static ReplicaSummary shard(Status status, @Nullable String error) {
-    return new ReplicaSummary(status, error, 10, 4, 2, 1, Map.of(), 3, 0, 0);
+  private static ReplicaStatusAndCounts shard(Status status, @Nullable String error) {
+    return new ReplicaStatusAndCounts(status, error, 10, 4, 2, 1, Map.of(), 3, 0, 0);
   }
 
-  private static CollectionInfo sum(ReplicaSummary... shards) {
+  private static CollectionInfo sum(ReplicaStatusAndCounts... shards) {
     var entry =
         CatalogFixtures.entry(
             CatalogFixtures.with(List.of(Map.of(1L, ReplicaState.ACTIVE)), List.of()));

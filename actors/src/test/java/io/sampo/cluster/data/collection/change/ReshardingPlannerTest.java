@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
-import io.sampo.cluster.data.collection.api.ReshardingChange;
+import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.ShardingMethod;
@@ -27,7 +27,7 @@ class ReshardingPlannerTest {
             ShardKeyFixtures.A, ReplicaState.ACTIVE, List.of(List.of(1, 2), List.of(1, 2, 3)));
     var entry = ShardKeyFixtures.after(ShardingMethod.CUSTOM, List.of(key));
     var peers = List.of(new PeerId(1), new PeerId(2), new PeerId(3));
-    var start = new ReshardingChange.Start(true, null, null, null, ShardKeyFixtures.A);
+    var start = new ReshardingControlRequest.Start(true, null, null, null, ShardKeyFixtures.A);
 
     var command =
         ReshardingPlanner.command(entry, start, peers, peers, Set.of(), _ -> "", new UUID(1, 1));
@@ -35,7 +35,8 @@ class ReshardingPlannerTest {
     assertThat(command.peers()).containsExactly(new PeerId(3), new PeerId(1));
   }
 
-  private static CatalogCommand.StartResharding fromTwoShards(ReshardingChange.Start start) {
+  private static CatalogCommand.StartResharding fromTwoShards(
+      ReshardingControlRequest.Start start) {
     var peers = List.of(new PeerId(1), new PeerId(2), new PeerId(3));
     return ReshardingPlanner.command(
         CatalogFixtures.entry(CatalogFixtures.withShards(2)),
@@ -49,7 +50,7 @@ class ReshardingPlannerTest {
 
   @Test
   void newShardsFillTheEmptiestPeersFirst() {
-    assertThat(fromTwoShards(ReshardingChange.Start.to(7, null)).placement())
+    assertThat(fromTwoShards(ReshardingControlRequest.Start.to(7, null)).placement())
         .extracting(peers -> peers.getFirst().value())
         .containsExactly(2L, 3L, 2L, 3L, 1L);
   }
@@ -63,7 +64,7 @@ class ReshardingPlannerTest {
   })
   void rejectsATargetThatItCannotReach(@Nullable Boolean up, int target, String error) {
     assertThatThrownBy(
-            () -> fromTwoShards(new ReshardingChange.Start(up, target, null, null, null)))
+            () -> fromTwoShards(new ReshardingControlRequest.Start(up, target, null, null, null)))
         .hasMessageContaining(error);
   }
 
@@ -77,7 +78,7 @@ class ReshardingPlannerTest {
     var command =
         ReshardingPlanner.command(
             entry,
-            ReshardingChange.Start.to(4, ShardKeyFixtures.A),
+            ReshardingControlRequest.Start.to(4, ShardKeyFixtures.A),
             peers,
             peers,
             Set.of(),

@@ -5,13 +5,13 @@ import static io.sampo.cluster.control.catalog.ThreeReplicas.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.catalog.CatalogReplicaStates;
+import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.cluster.data.collection.routing.ReshardingWriteFence;
 import io.sampo.cluster.data.collection.routing.ShardReadTarget;
 import io.sampo.cluster.data.collection.routing.ShardRouter;
-import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaDeactivator;
 import io.sampo.shard.replication.ReplicaSetTracker;
@@ -19,8 +19,8 @@ import io.sampo.shard.replication.WriteCoordinator;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.ShardRead;
-import io.sampo.storage.shard.ShardView;
+import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ShardReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,12 +31,12 @@ import org.junit.jupiter.api.Test;
 
 class ScatterGatherTest {
   private static final Deadline DEADLINE = Deadline.in("test", Duration.ofDays(1));
-  private static final ShardRead.Count ALL = new ShardRead.Count(Filter.ALL, true);
+  private static final ShardReadRequest.Count ALL = new ShardReadRequest.Count(Filter.ALL, true);
 
   private final List<View> asked = new ArrayList<>();
 
   /** A shard view whose reads are completed by the test. */
-  private final class View implements ShardView {
+  private final class View implements ShardReader {
     final CompletableFuture<Object> found = new CompletableFuture<>();
     private final boolean remote;
 
@@ -45,7 +45,7 @@ class ScatterGatherTest {
     }
 
     @Override
-    public <A> CompletionStage<A> read(ShardRead<A> request, Deadline deadline) {
+    public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
       assertThat(deadline).isSameAs(DEADLINE);
       asked.add(this);
       return found.thenApply(request::respond);
@@ -60,16 +60,16 @@ class ScatterGatherTest {
   /** Returns a placeholder router that the test never routes through. */
   private static ShardRouter router() {
     var catalog = new Catalog(CatalogState.EMPTY);
-    var sets = new ReplicaSetTracker(new CatalogReplicaStates(catalog), SELF);
+    var sets = new ReplicaSetTracker(new CatalogReplicaMetadataView(catalog), SELF);
     var peers = ClusterMembershipView.alone(SELF);
     var deactivation =
         new ReplicaDeactivator(
             sets,
-            new CatalogReplicaStates(catalog),
+            new CatalogReplicaMetadataView(catalog),
             (_, _, _, _, _) -> new CompletableFuture<>(),
             peers,
             System::nanoTime,
-            SystemScheduler.INSTANCE);
+            SystemClockScheduler.INSTANCE);
     return new ShardRouter(
         SHARD,
         new ShardRouter.Dependencies(
@@ -78,10 +78,10 @@ class ScatterGatherTest {
             sets,
             peers,
             _ -> false,
-            new WriteCoordinator(sets, deactivation, SystemScheduler.INSTANCE),
+            new WriteCoordinator(sets, deactivation, SystemClockScheduler.INSTANCE),
             deactivation,
             new ReshardingWriteFence(catalog),
-            SystemScheduler.INSTANCE));
+            SystemClockScheduler.INSTANCE));
   }
 
   private static ScatterGather over(View... views) {

@@ -3,7 +3,7 @@ package io.sampo.cluster.data.collection.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.shard.replication.ReadFanOut;
+import io.sampo.shard.replication.ReadFanOutSettings;
 import io.sampo.storage.model.ReadOptions.Consistency;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -39,7 +39,7 @@ class HedgedReadTest {
 
   @Test
   void asksMoreFromTheBeginningWhereACollectionWantsThat() {
-    var spread = new ReadFanOut(2, Duration.ofHours(1));
+    var spread = new ReadFanOutSettings(2, Duration.ofHours(1));
     assertThat(join(1, List.of(CompletableFuture::new, good(2), good(3), good(4)), spread))
         .containsExactly(2);
     assertThat(asked).containsExactly(2, 3);
@@ -102,11 +102,11 @@ class HedgedReadTest {
 
   private static List<Integer> join(
       int needed, List<Supplier<CompletionStage<Integer>>> candidates) {
-    return join(needed, candidates, ReadFanOut.DEFAULT);
+    return join(needed, candidates, ReadFanOutSettings.DEFAULT);
   }
 
   private static List<Integer> join(
-      int needed, List<Supplier<CompletionStage<Integer>>> candidates, ReadFanOut spread) {
+      int needed, List<Supplier<CompletionStage<Integer>>> candidates, ReadFanOutSettings spread) {
     return HedgedRead.ask(candidates, needed, spread)
         .toCompletableFuture()
         .orTimeout(30, TimeUnit.SECONDS)

@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.consensus.EventScheduler;
 import io.sampo.cluster.data.collection.routing.ReplicaSelector.Tier;
-import io.sampo.shard.replication.ReadFanOut;
-import io.sampo.storage.memory.ChildReservation;
+import io.sampo.shard.replication.ReadFanOutSettings;
+import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.ShardRead;
-import io.sampo.storage.shard.ShardView;
+import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ShardReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,7 +37,8 @@ class ReplicaSelectorTest {
   private static final PeerId C = new PeerId(3);
 
   /** Hedging runs in real time, and would hide a bad choice. */
-  private static final ReadFanOut NO_HEDGING = new ReadFanOut(0, Duration.ofDays(1));
+  private static final ReadFanOutSettings NO_HEDGING =
+      new ReadFanOutSettings(0, Duration.ofDays(1));
 
   private final EventScheduler time = new EventScheduler();
   private final Random random = new Random(1);
@@ -52,10 +53,10 @@ class ReplicaSelectorTest {
   private int waited;
 
   /** Returns a replica that, like a real one, needs the request's memory for its response. */
-  private ShardView replica(PeerId peer) {
-    return new ShardView() {
+  private ShardReader replica(PeerId peer) {
+    return new ShardReader() {
       @Override
-      public <R> CompletionStage<R> read(ShardRead<R> request, Deadline deadline) {
+      public <R> CompletionStage<R> read(ShardReadRequest<R> request, Deadline deadline) {
         asked.add(peer);
         var error = errors.get(peer);
         if (error != null) {
@@ -83,11 +84,11 @@ class ReplicaSelectorTest {
     for (int i = 0; i < reads; i++) {
       long start = time.nowNanos();
       costNanos = random.nextDouble() < expensiveShare ? 20 * MILLIS : MILLIS;
-      var memory = ChildReservation.within(Reservation.UNLIMITED);
-      new ReplicaSetReadView(
+      var memory = ChildMemoryReservation.within(Reservation.UNLIMITED);
+      new QuorumShardReader(
               order().stream().map(selector::view).toList(), ReadQuorum.ONE, NO_HEDGING)
           .read(
-              new ShardRead.Count(Filter.ALL, true),
+              new ShardReadRequest.Count(Filter.ALL, true),
               Deadline.in("Count", Duration.ofDays(1)).reserving(memory))
           .thenAccept(
               peer -> {
@@ -193,9 +194,9 @@ class ReplicaSelectorTest {
   void latenciesAreReportedForAMinute() {
     delays.put(A, DELAY);
     read();
-    assertThat(PeerReadLatency.combine(selector.latencies().stream()).values())
+    assertThat(PeerReadLatencyReport.combine(selector.latencies().stream()).values())
         .hasSize(3)
-        .filteredOn(PeerReadLatency::slow)
+        .filteredOn(PeerReadLatencyReport::slow)
         .singleElement()
         .satisfies(slow -> assertThat(slow.nanos()).isBetween(DELAY, DELAY + 2 * MILLIS));
 

@@ -19,7 +19,7 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointSelector;
-import io.sampo.storage.model.PointStamps;
+import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.Stamp;
@@ -56,7 +56,8 @@ class ReshardingWriteFenceTest {
   }
 
   private boolean admits(PointSelector points, long ring) {
-    return gate.admits(SHARD, ShardWrite.Points.of(new UpdateRequest.Delete(points, null), ring));
+    return gate.admits(
+        SHARD, ShardWriteRequest.Points.of(new UpdateRequest.Delete(points, null), ring));
   }
 
   private PointSelector point(boolean moves) {
@@ -107,14 +108,14 @@ class ReshardingWriteFenceTest {
   @Test
   void copiesComeOnlyWhileTheirReshardingNeedsThem() {
     var stamp = new Stamp(new PeerId(1), 1, 1, 1);
-    var copy = List.of(ReplicatedPoint.of(PointId.num(1), PointStamps.put(stamp)));
-    var gone = List.of(ReplicatedPoint.of(PointId.num(1), PointStamps.deleted(stamp)));
+    var copy = List.of(ReplicatedPoint.of(PointId.num(1), PointWriteTimestamps.put(stamp)));
+    var gone = List.of(ReplicatedPoint.of(PointId.num(1), PointWriteTimestamps.deleted(stamp)));
     start(false);
     long number = running().number();
-    assertThat(gate.admits(SHARD, new ShardWrite.Moved(number, copy))).isTrue();
-    assertThat(gate.admits(SHARD, new ShardWrite.Moved(number - 1, copy))).isFalse();
+    assertThat(gate.admits(SHARD, new ShardWriteRequest.Moved(number, copy))).isTrue();
+    assertThat(gate.admits(SHARD, new ShardWriteRequest.Moved(number - 1, copy))).isFalse();
     agree(new AbortResharding(COLLECTION_ID, 0, "test"));
-    assertThat(gate.admits(SHARD, new ShardWrite.Moved(number, copy))).isFalse();
-    assertThat(gate.admits(SHARD, new ShardWrite.Moved(number, gone))).isTrue();
+    assertThat(gate.admits(SHARD, new ShardWriteRequest.Moved(number, copy))).isFalse();
+    assertThat(gate.admits(SHARD, new ShardWriteRequest.Moved(number, gone))).isTrue();
   }
 }

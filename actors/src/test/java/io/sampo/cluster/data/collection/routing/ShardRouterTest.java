@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.catalog.CatalogReplicaStates;
-import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
+import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaDeactivator;
@@ -28,9 +28,9 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.LocalShardView;
-import io.sampo.storage.shard.ShardRead;
-import io.sampo.storage.shard.ShardView;
+import io.sampo.storage.shard.LocalShardReader;
+import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ShardReader;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,8 +48,8 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class ShardRouterTest {
-  private static final ShardWrite NOTHING =
-      new ShardWrite.Schema(new UpdateOperation.DeleteVectorName("none"));
+  private static final ShardWriteRequest NOTHING =
+      new ShardWriteRequest.Schema(new UpdateOperation.DeleteVectorName("none"));
 
   /** A timeout shorter than the default write timeout. */
   private static final Duration SOON = Duration.ofSeconds(4);
@@ -62,21 +62,21 @@ class ShardRouterTest {
   private static final ReadOptions OF_ALL =
       new ReadOptions(new Consistency.Level(Consistency.Name.ALL), null);
 
-  private static final ShardView UNREACHABLE =
+  private static final ShardReader UNREACHABLE =
       rejecting(new Rejection.Internal("the peer cannot answer"));
-  private static final ShardView GONE =
+  private static final ShardReader GONE =
       rejecting(new Rejection.Precondition("no local replica of shard 0"));
-  private static final ShardView NOT_READY =
+  private static final ShardReader NOT_READY =
       rejecting(new Rejection.ShardUnavailable("the replica is Partial"));
-  private static final ShardView FIVE =
+  private static final ShardReader FIVE =
       new StubShardView(_ -> CompletableFuture.completedFuture(5L));
 
-  private final LocalShardView here = StubLocalReplica.unread("here");
-  private volatile ShardView there = StubLocalReplica.unread("there");
+  private final LocalShardReader here = StubLocalReplica.unread("here");
+  private volatile ShardReader there = StubLocalReplica.unread("there");
   private final StubLocalReplica own = new StubLocalReplica(here);
   private final Catalog catalog = new Catalog(state(1, ACTIVE, ACTIVE, ACTIVE));
   private final ReplicaSetTracker sets =
-      new ReplicaSetTracker(new CatalogReplicaStates(catalog), SELF);
+      new ReplicaSetTracker(new CatalogReplicaMetadataView(catalog), SELF);
   private final List<PeerId> handedTo = new ArrayList<>();
   private final List<PeerId> viewed = new CopyOnWriteArrayList<>();
   private final Set<Object> cold = new HashSet<>();
@@ -100,12 +100,12 @@ class ShardRouterTest {
     var deactivation =
         new ReplicaDeactivator(
             sets,
-            new CatalogReplicaStates(catalog),
+            new CatalogReplicaMetadataView(catalog),
             (_, _, _, _, _) ->
                 CompletableFuture.failedFuture(new IllegalStateException("no claims here")),
             peers,
             System::nanoTime,
-            SystemScheduler.INSTANCE);
+            SystemClockScheduler.INSTANCE);
     return new ShardRouter(
         SHARD,
         new ShardRouter.Dependencies(
@@ -114,21 +114,21 @@ class ShardRouterTest {
             sets,
             peers,
             ownZone::contains,
-            new WriteCoordinator(sets, deactivation, SystemScheduler.INSTANCE),
+            new WriteCoordinator(sets, deactivation, SystemClockScheduler.INSTANCE),
             deactivation,
             new ReshardingWriteFence(catalog),
-            SystemScheduler.INSTANCE));
+            SystemClockScheduler.INSTANCE));
   }
 
   /** A stub of the replicas on other peers. */
   private final class StubRemoteReplicas implements RemoteShardClient {
     @Override
-    public CompletionStage<ReplicaSummary> stats(PeerId peer, ReplicaId replica) {
+    public CompletionStage<ReplicaStatusAndCounts> stats(PeerId peer, ReplicaId replica) {
       throw new UnsupportedOperationException();
     }
 
     @Override
-    public ShardView view(PeerId peer, ReplicaId replica) {
+    public ShardReader view(PeerId peer, ReplicaId replica) {
       viewed.add(peer);
       return there;
     }
@@ -137,10 +137,10 @@ class ShardRouterTest {
     public CompletionStage<UpdateResult> write(
         PeerId peer,
         ReplicaId replica,
-        ShardWrite write,
+        ShardWriteRequest write,
         WriteOptions options,
         int hops,
-        Optional<ForwardingDeadline> handover,
+        Optional<ForwardedWriteDeadline> handover,
         Duration limit) {
       handedTo.add(peer);
       return CompletableFuture.completedFuture(new UpdateResult(7L, UpdateResult.Status.COMPLETED));
@@ -148,21 +148,21 @@ class ShardRouterTest {
   }
 
   /** A stub remote shard view that responds to every read with the result of {@code end}. */
-  private record StubShardView(Function<ShardRead<?>, CompletionStage<?>> end)
-      implements ShardView {
+  private record StubShardView(Function<ShardReadRequest<?>, CompletionStage<?>> end)
+      implements ShardReader {
     @Override
     @SuppressWarnings("unchecked") // each test stubs a result of the type that it reads
-    public <A> CompletionStage<A> read(ShardRead<A> request, Deadline deadline) {
+    public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
       return (CompletionStage<A>) end.apply(request);
     }
   }
 
-  private static ShardView rejecting(Rejection why) {
+  private static ShardReader rejecting(Rejection why) {
     return new StubShardView(_ -> CompletableFuture.failedFuture(new RejectedException(why)));
   }
 
   /** Returns a view that sends each read to the next of {@code views}, repeating the last one. */
-  private static ShardView inTurn(ShardView... views) {
+  private static ShardReader inTurn(ShardReader... views) {
     var asked = new AtomicInteger();
     return new StubShardView(
         request ->
@@ -232,7 +232,7 @@ class ShardRouterTest {
     var read =
         router
             .view()
-            .read(new ShardRead.Count(Filter.ALL, true), Deadline.in("Count", PATIENCE))
+            .read(new ShardReadRequest.Count(Filter.ALL, true), Deadline.in("Count", PATIENCE))
             .toCompletableFuture();
     assertThat(read).isNotDone();
     own.arrival.complete(null);
@@ -247,7 +247,7 @@ class ShardRouterTest {
     catalog.publish(state(2, ACTIVE, DEAD, DEAD));
     own.emptyViews = 1;
 
-    assertThat(router.view()).isInstanceOf(ReplicaSetReadView.class);
+    assertThat(router.view()).isInstanceOf(QuorumShardReader.class);
   }
 
   @Test
@@ -301,7 +301,7 @@ class ShardRouterTest {
     there = UNREACHABLE;
     var expired = Deadline.in("Count", Duration.ofSeconds(-1));
 
-    assertThat(router.view().read(new ShardRead.Count(Filter.ALL, true), expired))
+    assertThat(router.view().read(new ShardReadRequest.Count(Filter.ALL, true), expired))
         .failsWithin(PATIENCE)
         .withThrowableThat()
         .withMessageContaining("Timeout");
@@ -350,7 +350,7 @@ class ShardRouterTest {
   private CompletableFuture<Long> patientCount(ReadOptions options) {
     return router
         .retryingView(options)
-        .read(new ShardRead.Count(Filter.ALL, true), Deadline.in("Count", PATIENCE))
+        .read(new ShardReadRequest.Count(Filter.ALL, true), Deadline.in("Count", PATIENCE))
         .toCompletableFuture();
   }
 

@@ -1,10 +1,10 @@
 package io.sampo.cluster.data.collection.routing;
 
 import io.sampo.shard.actor.ReplicaHandle;
-import io.sampo.shard.actor.SubmittedUpdate;
+import io.sampo.shard.actor.ReplicatedWriteFutures;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.port.WriteProgress;
-import io.sampo.storage.shard.LocalShardView;
+import io.sampo.shard.port.WriteCompletionFutures;
+import io.sampo.storage.shard.LocalShardReader;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +34,7 @@ final class StubLocalReplica {
    *
    * @param data the view that it returns to readers
    */
-  StubLocalReplica(LocalShardView data) {
+  StubLocalReplica(LocalShardReader data) {
     handle =
         (ReplicaHandle)
             Proxy.newProxyInstance(
@@ -55,11 +55,11 @@ final class StubLocalReplica {
                     });
   }
 
-  private SubmittedUpdate submit() {
+  private ReplicatedWriteFutures submit() {
     operations++;
     var done = CompletableFuture.completedFuture(operations);
-    return new SubmittedUpdate(
-        new WriteProgress(done, done), CompletableFuture.completedFuture(List.of()));
+    return new ReplicatedWriteFutures(
+        new WriteCompletionFutures(done, done), CompletableFuture.completedFuture(List.of()));
   }
 
   Optional<ReplicaHandle> handle() {
@@ -67,11 +67,11 @@ final class StubLocalReplica {
   }
 
   /** Returns a stub view on which every read fails. */
-  static LocalShardView unread(String name) {
-    return (LocalShardView)
+  static LocalShardReader unread(String name) {
+    return (LocalShardReader)
         Proxy.newProxyInstance(
-            LocalShardView.class.getClassLoader(),
-            new Class<?>[] {LocalShardView.class},
+            LocalShardReader.class.getClassLoader(),
+            new Class<?>[] {LocalShardReader.class},
             (_, method, _) -> {
               if (method.getName().equals("toString")) {
                 return name;

@@ -1,20 +1,20 @@
 package io.sampo.cluster.data.remote.client;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.coordinator.MetadataGateway;
-import io.sampo.cluster.data.collection.routing.ForwardingDeadline;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.data.collection.routing.ForwardedWriteDeadline;
 import io.sampo.cluster.data.collection.routing.PointsMovedException;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
-import io.sampo.cluster.data.collection.routing.ReplicaSummary;
-import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
+import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.cluster.data.remote.codec.ReplicationBatchResults;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec.Batch;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec.Result;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.server.SimulatedShardServer;
-import io.sampo.cluster.operations.resharding.ReshardingPort;
-import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
+import io.sampo.cluster.operations.resharding.ReshardingClusterClient;
+import io.sampo.cluster.operations.telemetry.RemoteCallMetricsRecorder;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -25,9 +25,9 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
-import io.sampo.storage.shard.Failures;
-import io.sampo.storage.shard.ShardView;
-import io.sampo.transfer.port.TransferPort;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
+import io.sampo.storage.shard.ShardReader;
+import io.sampo.transfer.port.ShardTransferClusterClient;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -68,18 +68,21 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
         this,
         () -> catalog.state().index(),
         self,
-        new RemoteCallRecorder(InstantSource.system(), () -> 0));
+        new RemoteCallMetricsRecorder(InstantSource.system(), () -> 0));
   }
 
   /** Returns the real transfer port, using this transport. */
-  public TransferPort transfers(
-      Catalog catalog, Supplier<MetadataGateway> gateway, ClusterMembershipView others) {
+  public ShardTransferClusterClient transfers(
+      Catalog catalog, Supplier<MetadataCommandClient> gateway, ClusterMembershipView others) {
     return new PeerTransferClient(this, catalog, gateway, others);
   }
 
   /** Returns the real resharding port, using this transport. */
-  public ReshardingPort reshardings(
-      Catalog catalog, MetadataGateway gateway, ClusterMembershipView others, Scheduler scheduler) {
+  public ReshardingClusterClient reshardings(
+      Catalog catalog,
+      MetadataCommandClient gateway,
+      ClusterMembershipView others,
+      Scheduler scheduler) {
     return new PeerReshardingClient(this, replicas(), catalog, () -> gateway, others, scheduler);
   }
 
@@ -87,12 +90,12 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
   public RemoteShardClient replicas() {
     return new RemoteShardClient() {
       @Override
-      public CompletionStage<ReplicaSummary> stats(PeerId peer, ReplicaId replica) {
+      public CompletionStage<ReplicaStatusAndCounts> stats(PeerId peer, ReplicaId replica) {
         throw new UnsupportedOperationException();
       }
 
       @Override
-      public ShardView view(PeerId peer, ReplicaId replica) {
+      public ShardReader view(PeerId peer, ReplicaId replica) {
         throw new UnsupportedOperationException();
       }
 
@@ -100,10 +103,10 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
       public CompletionStage<UpdateResult> write(
           PeerId peer,
           ReplicaId replica,
-          ShardWrite write,
+          ShardWriteRequest write,
           WriteOptions options,
           int hops,
-          Optional<ForwardingDeadline> handover,
+          Optional<ForwardedWriteDeadline> handover,
           Duration limit) {
         return network
             .<UpdateResult>ask(
@@ -111,7 +114,8 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
             .getFirst()
             .exceptionally(
                 failure -> {
-                  throw new CompletionException(rejected(peer, Failures.cause(failure)));
+                  throw new CompletionException(
+                      rejected(peer, FutureExceptionUnwrapper.cause(failure)));
                 });
       }
     };
@@ -132,7 +136,8 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
         .getFirst()
         .exceptionally(
             failure -> {
-              throw new CompletionException(rejected(peer, Failures.cause(failure)));
+              throw new CompletionException(
+                  rejected(peer, FutureExceptionUnwrapper.cause(failure)));
             });
   }
 

@@ -16,7 +16,7 @@ import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -43,16 +43,17 @@ class SearchCodecTest {
           new Condition.HasId(Set.of(NUMBER, NAME)));
 
   static Stream<ShardRequest<?>> searches() {
-    var usual = new VectorSearch("", DENSE, Filter.ALL, SearchParams.DEFAULT, null, 10);
+    var usual = new ShardVectorSearchRequest("", DENSE, Filter.ALL, SearchParams.DEFAULT, null, 10);
     return Stream.of(
         new ReadRequest.Search(usual),
         new ReadRequest.Search(
-            new VectorSearch(
+            new ShardVectorSearchRequest(
                 "ü", SPARSE, FILTER, params(null, true, false), -0.5f, Integer.MAX_VALUE)),
         new ReadRequest.Search(
-            new VectorSearch("v", LONG, Filter.ALL, params(64L, false, true), Float.MIN_VALUE, 0)),
+            new ShardVectorSearchRequest(
+                "v", LONG, Filter.ALL, params(64L, false, true), Float.MIN_VALUE, 0)),
         new ReadRequest.Search(
-            new VectorSearch(
+            new ShardVectorSearchRequest(
                 "v",
                 new VectorValue.Multi(new float[] {1, 2, 3, 4}, 2),
                 Filter.ALL,

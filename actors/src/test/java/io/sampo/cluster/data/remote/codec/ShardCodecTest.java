@@ -3,10 +3,10 @@ package io.sampo.cluster.data.remote.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.data.collection.routing.ForwardingDeadline;
-import io.sampo.cluster.data.collection.routing.ReplicaSummary;
-import io.sampo.cluster.data.collection.routing.ShardWrite;
-import io.sampo.cluster.data.remote.server.ManagementRequestMatcher;
+import io.sampo.cluster.data.collection.routing.ForwardedWriteDeadline;
+import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
+import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
+import io.sampo.cluster.data.remote.server.ManagementRequestClassifier;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.digest.DigestBuilder;
 import io.sampo.storage.model.CollectionInfo;
@@ -23,7 +23,7 @@ import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PointSelector;
-import io.sampo.storage.model.PointStamps;
+import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ScoredPoint;
@@ -38,7 +38,7 @@ import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.schema.FieldSchema;
-import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -102,16 +102,16 @@ class ShardCodecTest {
         new ReadRequest.States(NAME, 100),
         new ReadRequest.GetDigest(),
         new ReplicationRequest.Write(
-            new ShardWrite.Schema(
+            new ShardWriteRequest.Schema(
                 new UpdateOperation.CreateFieldIndex(
                     JsonPath.of("a"), FieldSchema.of(FieldSchema.FieldType.KEYWORD))),
             true,
             WriteOptions.Ordering.STRONG,
             1500L,
             2,
-            new ForwardingDeadline(new PeerId(5), 1_700_000_000_000L)),
+            new ForwardedWriteDeadline(new PeerId(5), 1_700_000_000_000L)),
         new ReplicationRequest.Write(
-            new ShardWrite.Points(
+            new ShardWriteRequest.Points(
                 new UpdateRequest.Delete(new PointSelector.Matching(FILTER), null)),
             false,
             WriteOptions.Ordering.WEAK,
@@ -132,21 +132,22 @@ class ShardCodecTest {
   void whatReadsOrWritesPointsIsNoRequestOfManagement(ShardRequest<?> ask) {
     var request = new RequestEnvelope(new UUID(1, 2), 3, "@", 4_000, ask);
 
-    assertThat(ManagementRequestMatcher.matches(ShardCodec.write(request, RequestEnvelope.class)))
+    assertThat(
+            ManagementRequestClassifier.matches(ShardCodec.write(request, RequestEnvelope.class)))
         .isEqualTo(
             ask instanceof ReadRequest.GetStats || ask instanceof ReplicationRequest.ReadWal);
   }
 
   @Test
   void anUndecodableMessageIsNotAManagementRequest() {
-    assertThat(ManagementRequestMatcher.matches(new byte[0])).isFalse();
-    assertThat(ManagementRequestMatcher.matches(new byte[] {(byte) 0xbf, 0x61})).isFalse();
+    assertThat(ManagementRequestClassifier.matches(new byte[0])).isFalse();
+    assertThat(ManagementRequestClassifier.matches(new byte[] {(byte) 0xbf, 0x61})).isFalse();
   }
 
   static Stream<ShardRequest<?>> questionsWithArrays() {
     return Stream.of(
         new ReadRequest.Search(
-            new VectorSearch(
+            new ShardVectorSearchRequest(
                 "v",
                 new VectorValue.Dense(new float[] {1, 2}),
                 FILTER,
@@ -156,7 +157,7 @@ class ShardCodecTest {
         new ReadRequest.Complete(hits(), PayloadSelector.ALL, VectorSelector.ALL),
         new ReplicationRequest.ReadWal(7, new byte[] {1, 2}, 100),
         new ReplicationRequest.Write(
-            new ShardWrite.Points(
+            new ShardWriteRequest.Points(
                 new UpdateRequest.Upsert(
                     List.of(new Point(NAME, VECTORS, PAYLOAD)),
                     UpdateRequest.UpdateMode.INSERT_ONLY,
@@ -169,13 +170,20 @@ class ShardCodecTest {
             null),
         upsert(true, WriteOptions.Ordering.MEDIUM, null, null),
         upsert(
-            false, WriteOptions.Ordering.WEAK, 1500L, new ForwardingDeadline(new PeerId(5), -1)));
+            false,
+            WriteOptions.Ordering.WEAK,
+            1500L,
+            new ForwardedWriteDeadline(new PeerId(5), -1)));
   }
 
   @Test
   void aWriteThatEndsTooSoonIsRejected() {
     var ask =
-        upsert(false, WriteOptions.Ordering.WEAK, 1500L, new ForwardingDeadline(new PeerId(5), -1));
+        upsert(
+            false,
+            WriteOptions.Ordering.WEAK,
+            1500L,
+            new ForwardedWriteDeadline(new PeerId(5), -1));
     var bytes =
         ShardCodec.write(
             new RequestEnvelope(new UUID(1, 2), 3, "Update", 4_000, ask), RequestEnvelope.class);
@@ -190,10 +198,10 @@ class ShardCodecTest {
       boolean await,
       WriteOptions.Ordering ordering,
       @Nullable Long timeoutMillis,
-      @Nullable ForwardingDeadline handover) {
+      @Nullable ForwardedWriteDeadline handover) {
     var points = List.of(new Point(NAME, VECTORS, PAYLOAD), new Point(NUMBER, Map.of(), PAYLOAD));
     return new ReplicationRequest.Write(
-        new ShardWrite.Points(
+        new ShardWriteRequest.Points(
             new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null)),
         await,
         ordering,
@@ -213,7 +221,7 @@ class ShardCodecTest {
     return Stream.of(
         new ShardResponse.Rejected(new Rejection.Timeout("Query", Duration.ofSeconds(3))),
         new ShardResponse.Stats(
-            new ReplicaSummary(
+            new ReplicaStatusAndCounts(
                 CollectionInfo.Status.YELLOW, null, 1, 2, 3, 4, Map.of("a.b", 5L), 6, 0, 0)),
         new ShardResponse.Amount(Long.MAX_VALUE),
         new ShardResponse.Records(
@@ -226,10 +234,10 @@ class ShardCodecTest {
         new ShardResponse.Digested(digest()),
         new ShardResponse.States(
             List.of(
-                ReplicatedPoint.of(NUMBER, PointStamps.deleted(STAMP)),
+                ReplicatedPoint.of(NUMBER, PointWriteTimestamps.deleted(STAMP)),
                 new ReplicatedPoint(
                     NAME,
-                    new PointStamps(
+                    new PointWriteTimestamps(
                         Stamp.BEGINNING, true, STAMP, Map.of("a", STAMP), Map.of("", STAMP)),
                     PAYLOAD,
                     VECTORS))),
@@ -261,10 +269,10 @@ class ShardCodecTest {
 
   @Test
   void aPayloadKeyOfAnyLengthTravelsWithItsStamp() {
-    var stamps = PointStamps.keys(List.of("k".repeat(100_000)), STAMP);
+    var stamps = PointWriteTimestamps.keys(List.of("k".repeat(100_000)), STAMP);
 
-    var bytes = ShardCodec.writeCbor(stamps, PointStamps.class);
+    var bytes = ShardCodec.writeCbor(stamps, PointWriteTimestamps.class);
 
-    assertThat(ShardCodec.readCbor(bytes, PointStamps.class)).isEqualTo(stamps);
+    assertThat(ShardCodec.readCbor(bytes, PointWriteTimestamps.class)).isEqualTo(stamps);
   }
 }

@@ -1,17 +1,17 @@
 package io.sampo.cluster.data.remote.server;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.data.collection.routing.ForwardingDeadline;
-import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.cluster.data.collection.routing.ForwardedWriteDeadline;
+import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.ReplicationBatchResults;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.RequestEnvelope;
-import io.sampo.cluster.data.remote.codec.ResponseType;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
+import io.sampo.cluster.data.remote.codec.ShardResponseMapper;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.shard.actor.ReplicaRegistry;
@@ -24,7 +24,7 @@ import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
 import java.util.Optional;
@@ -92,8 +92,9 @@ public final class SimulatedShardServer {
                   .thenCompose(_ -> files.take(new PeerId(r.source()), id))
                   .thenApply(_ -> StepResult.DONE));
       case TransferRequest.GivePoints r ->
-          r.respond(mover.migrate(id, r.resharding()).thenApply(ResponseType::step));
-      case TransferRequest.Clean r -> r.respond(mover.clean(id).thenApply(ResponseType::step));
+          r.respond(mover.migrate(id, r.resharding()).thenApply(ShardResponseMapper::step));
+      case TransferRequest.Clean r ->
+          r.respond(mover.clean(id).thenApply(ShardResponseMapper::step));
       case TransferRequest<?> r -> throw new UnsupportedOperationException("not simulated: " + r);
     };
   }
@@ -106,17 +107,18 @@ public final class SimulatedShardServer {
                 .orElseThrow()
                 .data()
                 .readSync(
-                    new ShardRead.ComputeDigest(), Deadline.in("Digest", Duration.ofSeconds(60))),
+                    new ShardReadRequest.ComputeDigest(),
+                    Deadline.in("Digest", Duration.ofSeconds(60))),
         process);
   }
 
   /** Handles a write forwarded by another peer. */
   public CompletionStage<UpdateResult> write(
       ReplicaId id,
-      ShardWrite write,
+      ShardWriteRequest write,
       WriteOptions options,
       int hops,
-      Optional<ForwardingDeadline> handover) {
+      Optional<ForwardedWriteDeadline> handover) {
     return CompletableFuture.completedFuture(write)
         .thenComposeAsync(it -> updates.write(id, it, options, hops, handover), process);
   }

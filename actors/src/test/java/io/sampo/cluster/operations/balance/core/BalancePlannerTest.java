@@ -113,7 +113,7 @@ class BalancePlannerTest {
   void replicasOfAShardAreInAsManyZonesAsThereAre() {
     for (int seed = 0; seed < SEEDS; seed++) {
       var end = end(GeneratedLayout.healthy(new Random(seed), 3));
-      long zones = end.sites().stream().map(PlacementPeer::zone).distinct().count();
+      long zones = end.sites().stream().map(ReplicaPlacementCandidate::zone).distinct().count();
       for (var shard : end.shards()) {
         long of =
             shard.replicas().keySet().stream()
@@ -160,7 +160,7 @@ class BalancePlannerTest {
   @Test
   void aPeerThatLeavesGivesItsReplicasAwayAndThenGoes() {
     var sites = new ArrayList<>(sites(3));
-    sites.set(0, new PlacementPeer(ONE, "", true, false, false, true));
+    sites.set(0, new ReplicaPlacementCandidate(ONE, "", true, false, false, true));
     assertThat(plan(layout(sites, 2, ReplicaHealth.COMPLETE, ReplicaHealth.COMPLETE), false))
         .satisfiesExactly(
             move ->
@@ -183,8 +183,8 @@ class BalancePlannerTest {
   @Test
   void aPeerThatLeavesKeepsItsReplicasUntilAnotherThatHasJustComeMayTakeThem() {
     var sites = new ArrayList<>(sites(3));
-    sites.set(0, new PlacementPeer(ONE, "", true, false, false, true));
-    sites.set(2, new PlacementPeer(THREE, "", true, false, true, false));
+    sites.set(0, new ReplicaPlacementCandidate(ONE, "", true, false, false, true));
+    sites.set(2, new ReplicaPlacementCandidate(THREE, "", true, false, true, false));
     assertThat(plan(layout(sites, 2, ReplicaHealth.COMPLETE, ReplicaHealth.COMPLETE), false))
         .isEmpty();
   }
@@ -219,7 +219,7 @@ class BalancePlannerTest {
     assertThat(plan(new ClusterLayout(sites(3), shards), false)).isEmpty();
 
     var away = new ArrayList<>(sites(3));
-    away.set(2, new PlacementPeer(THREE, "", false, false, false, false));
+    away.set(2, new ReplicaPlacementCandidate(THREE, "", false, false, false, false));
     var behind = new TreeMap<>(replicas(ONE));
     behind.put(THREE, ReplicaHealth.BEHIND);
     shards.set(0, new ShardPlacement(SHARD, 2, true, behind, 0, 0, false));
@@ -269,9 +269,10 @@ class BalancePlannerTest {
     return BalancePlanner.plan(layout, spreads, MAX_STEPS);
   }
 
-  private static List<PlacementPeer> sites(int peers) {
+  private static List<ReplicaPlacementCandidate> sites(int peers) {
     return IntStream.rangeClosed(1, peers)
-        .mapToObj(peer -> new PlacementPeer(new PeerId(peer), "", true, true, false, false))
+        .mapToObj(
+            peer -> new ReplicaPlacementCandidate(new PeerId(peer), "", true, true, false, false))
         .toList();
   }
 
@@ -283,7 +284,7 @@ class BalancePlannerTest {
 
   /** Builds a layout of one shard with replicas on the first peers. */
   private static ClusterLayout layout(
-      List<PlacementPeer> sites, int wanted, ReplicaHealth... held) {
+      List<ReplicaPlacementCandidate> sites, int wanted, ReplicaHealth... held) {
     var replicas = new TreeMap<PeerId, ReplicaHealth>(ReplicaSet.BY_ID);
     for (int i = 0; i < held.length; i++) {
       replicas.put(sites.get(i).peer(), held[i]);

@@ -22,24 +22,27 @@ final class GeneratedLayout {
    * @param zones the number of zones; 1 puts all peers in the same zone
    */
   static ClusterLayout troubled(Random random, int zones) {
-    var sites = new ArrayList<PlacementPeer>();
+    var sites = new ArrayList<ReplicaPlacementCandidate>();
     int peers = 2 + random.nextInt(7);
     for (int peer = 1; peer <= peers; peer++) {
       boolean heard = random.nextInt(5) > 0;
       boolean leaves = random.nextInt(6) == 0;
       boolean takes = heard && !leaves && random.nextInt(8) > 0;
       sites.add(
-          new PlacementPeer(new PeerId(peer), zone(random, zones), heard, takes, false, leaves));
+          new ReplicaPlacementCandidate(
+              new PeerId(peer), zone(random, zones), heard, takes, false, leaves));
     }
     return new ClusterLayout(sites, shards(random, sites, true));
   }
 
   /** Generates a layout with all peers online and all replicas in sync, placed at random. */
   static ClusterLayout healthy(Random random, int zones) {
-    var sites = new ArrayList<PlacementPeer>();
+    var sites = new ArrayList<ReplicaPlacementCandidate>();
     int peers = 2 + random.nextInt(7);
     for (int peer = 1; peer <= peers; peer++) {
-      sites.add(new PlacementPeer(new PeerId(peer), zone(random, zones), true, true, false, false));
+      sites.add(
+          new ReplicaPlacementCandidate(
+              new PeerId(peer), zone(random, zones), true, true, false, false));
     }
     return new ClusterLayout(sites, shards(random, sites, false));
   }
@@ -49,7 +52,7 @@ final class GeneratedLayout {
   }
 
   private static List<ShardPlacement> shards(
-      Random random, List<PlacementPeer> sites, boolean troubled) {
+      Random random, List<ReplicaPlacementCandidate> sites, boolean troubled) {
     var shards = new ArrayList<ShardPlacement>();
     for (int collection = 0; collection < 1 + random.nextInt(3); collection++) {
       int wanted = 1 + random.nextInt(3);
@@ -75,7 +78,7 @@ final class GeneratedLayout {
     return shards;
   }
 
-  private static ReplicaHealth held(Random random, PlacementPeer site) {
+  private static ReplicaHealth held(Random random, ReplicaPlacementCandidate site) {
     if (!site.reachable()) {
       return random.nextBoolean() ? ReplicaHealth.LOST : ReplicaHealth.BEHIND;
     }
@@ -132,7 +135,7 @@ final class GeneratedLayout {
     return layout.shards().stream().filter(it -> it.shard().equals(id)).findFirst().orElseThrow();
   }
 
-  static PlacementPeer site(ClusterLayout layout, PeerId peer) {
+  static ReplicaPlacementCandidate site(ClusterLayout layout, PeerId peer) {
     return layout.sites().stream().filter(it -> it.peer().equals(peer)).findFirst().orElseThrow();
   }
 

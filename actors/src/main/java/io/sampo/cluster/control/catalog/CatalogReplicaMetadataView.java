@@ -1,0 +1,117 @@
+package io.sampo.cluster.control.catalog;
+
+import io.sampo.cluster.control.placement.HashRing;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.replication.CommittedShardMetadata;
+import io.sampo.shard.replication.ReplicaMetadataView;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ShardId;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Gives the shard actors read access to the committed replica states in the catalog. */
+public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMetadataView {
+  @Override
+  public long index() {
+    return catalog.state().index();
+  }
+
+  @Override
+  public Optional<CommittedShardMetadata> shard(ReplicaId id) {
+    return catalog
+        .state()
+        .collection(id.collection())
+        .map(
+            entry ->
+                new CommittedShardMetadata(
+                    replicas(entry.shards().getOrDefault(id.shard().value(), Map.of())),
+                    entry.config().params(),
+                    entry.indexes(),
+                    entry.movesPoints(),
+                    entry.transfers().stream()
+                        .filter(transfer -> transfer.target() == id.shard().value())
+                        .map(TransferEntry::number)
+                        .collect(Collectors.toUnmodifiableSet()),
+                    entry.fullTransferTargets(id.shard())));
+  }
+
+  @Override
+  public Predicate<PointId> foreign(ReplicaId id) {
+    var ring = reshardedRing(id).orElse(null);
+    return point -> ring != null && !ring.owner(point).equals(id.shard());
+  }
+
+  @Override
+  public Optional<Filter> foreignFilter(ReplicaId id) {
+    return reshardedRing(id).map(ring -> Filter.mustNot(ring.owns(id.shard())));
+  }
+
+  private Optional<HashRing> reshardedRing(ReplicaId id) {
+    return catalog
+        .state()
+        .collection(id.collection())
+        .filter(entry -> entry.ring() != 0 && entry.shardIds().contains(id.shard()))
+        .map(entry -> ring(entry, id.shard()));
+  }
+
+  /**
+   * Returns the hash ring that decides which points the shard may store. During resharding, this is
+   * the old or the new ring, whichever assigns the shard more points.
+   */
+  private static HashRing ring(CollectionEntry entry, ShardId shard) {
+    var change = entry.resharding();
+    return new HashRing(
+        ReshardingRules.shards(entry, entry.keyOf(shard).orElse(null)).stream()
+            .filter(
+                other ->
+                    change == null
+                        || change.changes(shard.value())
+                        || !change.changes(other.value()))
+            .toList());
+  }
+
+  @Override
+  public Set<PeerId> recovering(UUID collection) {
+    return catalog.state().collection(collection).stream()
+        .flatMap(CatalogReplicaMetadataView::recovering)
+        .map(PeerId::new)
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  private static Stream<Long> recovering(CollectionEntry entry) {
+    return Stream.concat(
+        entry.shards().values().stream()
+            .flatMap(replicas -> replicas.entrySet().stream())
+            .filter(replica -> replica.getValue() == ReplicaState.DEAD)
+            .map(Map.Entry::getKey),
+        entry.transfers().stream().filter(TransferEntry::sync).map(TransferEntry::to));
+  }
+
+  private static Map<PeerId, ReplicaState> replicas(Map<Long, ReplicaState> byPeer) {
+    var replicas = new HashMap<PeerId, ReplicaState>();
+    byPeer.forEach((peer, state) -> replicas.put(new PeerId(peer), state));
+    return replicas;
+  }
+
+  @Override
+  public void listen(Runnable changed) {
+    catalog.listen(_ -> changed.run());
+  }
+
+  @Override
+  public CompletionStage<Void> await(BooleanSupplier condition, Duration limit) {
+    return catalog.await(_ -> condition.getAsBoolean(), limit);
+  }
+}

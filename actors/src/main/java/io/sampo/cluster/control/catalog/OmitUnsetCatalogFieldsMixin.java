@@ -1,0 +1,79 @@
+package io.sampo.cluster.control.catalog;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.Memory;
+import io.sampo.storage.schema.RescoringStrategy;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A Jackson mix-in for fields added after a record's first release. They are omitted when unset, so
+ * that the JSON stays identical to that of older releases.
+ */
+interface OmitUnsetCatalogFieldsMixin {
+  /** The shard that a {@code replicate_points} transfer copies points to. */
+  @JsonInclude(Include.NON_NULL)
+  @Nullable Integer toShard();
+
+  /** The point filter of a {@code replicate_points} transfer. */
+  @JsonInclude(Include.NON_NULL)
+  @Nullable String filter();
+
+  /** The {@code scoring} option of a full-text payload index. */
+  @JsonInclude(Include.NON_NULL)
+  @Nullable Boolean scoring();
+
+  /** The id tracker's memory setting in a collection's parameters. */
+  @JsonInclude(Include.NON_NULL)
+  @Nullable Memory idTracker();
+
+  /** The creation time in a collection's parameters. */
+  @JsonInclude(Include.NON_NULL)
+  @Nullable Long createdMicros();
+
+  /** A collection's running resharding. */
+  @JsonInclude(Include.NON_NULL)
+  @Nullable ReshardingEntry resharding();
+
+  /** The shards that a resharding adds or removes besides the first. */
+  @JsonInclude(Include.NON_NULL)
+  @Nullable List<Integer> furtherShards();
+
+  /** The shard counts of a command that starts a resharding. */
+  @JsonInclude(Include.NON_NULL)
+  CatalogCommand.StartResharding.@Nullable Resize resize();
+
+  /** The id of the resharding that produced the hash ring used for a collection's writes. */
+  @JsonInclude(Include.NON_DEFAULT)
+  long ring();
+
+  /** The id of the last resharding that a collection started. */
+  @JsonInclude(Include.NON_DEFAULT)
+  long lastResharding();
+
+  /** The {@code nested} option of a payload index. */
+  @JsonInclude(Include.NON_NULL)
+  @Nullable String nested();
+
+  /** The transfer policy of a replica recovery command. */
+  @JsonInclude(Include.NON_NULL)
+  @Nullable ShardTransferSettings policy();
+
+  /** The algorithm that builds an HNSW graph. */
+  @JsonInclude(Include.NON_NULL)
+  HnswConfig.@Nullable Algorithm indexingAlgorithm();
+
+  /** The effort level for building an HNSW graph. */
+  @JsonInclude(Include.NON_NULL)
+  HnswConfig.@Nullable Effort indexingEffort();
+
+  /** A collection's rescoring strategy. */
+  @JsonInclude(Include.NON_NULL)
+  @Nullable RescoringStrategy rescoring();
+
+  /** Whether strict mode requires requests to filter by tenant. */
+  @JsonInclude(Include.NON_NULL)
+  @Nullable Boolean requireTenantFilter();
+}

@@ -1,0 +1,141 @@
+package io.sampo.cluster.control.coordinator;
+
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.coordinator.CollectionSupervisor.Command;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+
+/**
+ * Sends wake-up messages to the {@link CollectionSupervisor} of each collection with pending work,
+ * both periodically and when the collection changes. A message also restarts a supervisor whose
+ * peer has died.
+ *
+ * <p>If a supervisor does not acknowledge, the coordinator runs a local substitute as a child
+ * actor. This can happen if the catalog on the supervisor's peer lags, or if Cluster Sharding
+ * routes to a region that is gone. Pekko may not notice the loss of a region, because untrusted
+ * mode drops death watch messages. Used on the coordinator's thread only.
+ */
+final class CollectionSupervisorKeepAlive {
+  /**
+   * The number of keep-alive messages sent to a supervisor within its idle timeout. Several are
+   * sent, so that a few lost messages do not stop the supervisor.
+   */
+  private static final int WAKES_PER_TIMEOUT = 5;
+
+  /**
+   * How long to wait before replacing an unresponsive supervisor with a local one, while resharding
+   * is blocking writes.
+   */
+  private static final Duration BLOCKED_WRITES_DELAY = Duration.ofSeconds(2);
+
+  private final ActorContext<?> context;
+  private final CollectionSupervisorShardRegion region;
+  private final LongSupplier nanoTime;
+  private final Duration wakeInterval;
+
+  /**
+   * How long to wait before replacing an unresponsive supervisor with a local one. This is twice
+   * the supervisor's idle timeout.
+   */
+  private final Duration fallbackDelay;
+
+  private Map<UUID, Contact> contacts = Map.of();
+
+  /**
+   * Tracks the wake-up messages sent to one supervisor. It holds the send times of the most recent
+   * message and of the oldest unacknowledged one.
+   */
+  private static final class Contact {
+    CollectionEntry entry;
+    long wokenNanos;
+    long silentSinceNanos;
+    volatile boolean acknowledged = true;
+
+    Contact(CollectionEntry entry) {
+      this.entry = entry;
+    }
+  }
+
+  CollectionSupervisorKeepAlive(ActorContext<?> context, CollectionSupervisorShardRegion region) {
+    this.context = context;
+    this.region = region;
+    this.nanoTime = region.dependencies().recoveries().nanoTime();
+    this.wakeInterval = region.dependencies().idleTimeout().dividedBy(WAKES_PER_TIMEOUT);
+    this.fallbackDelay = region.dependencies().idleTimeout().multipliedBy(2);
+  }
+
+  /**
+   * Sends a wake-up message to each supervisor that has work, if its collection has changed or the
+   * wake-up interval has elapsed. Call this after each catalog change and periodically.
+   */
+  void follow(CatalogState state) {
+    long now = nanoTime.getAsLong();
+    var busy = new HashMap<UUID, Contact>();
+    var due = region.dependencies().scheduled().get().dueCollections(state);
+    for (var entry : state.collections().values()) {
+      if (CollectionSupervisor.hasWork(entry) || due.contains(entry.uuid())) {
+        var known = contacts.get(entry.uuid());
+        var contact = known == null ? new Contact(entry) : known;
+        busy.put(entry.uuid(), contact);
+        if (known == null
+            || !entry.equals(known.entry)
+            || now - known.wokenNanos >= wakeInterval(entry).toNanos()) {
+          contact.entry = entry;
+          contact.wokenNanos = now;
+          wake(contact, state.index());
+        }
+      }
+    }
+    contacts = busy;
+  }
+
+  private Duration fallbackDelay(CollectionEntry entry) {
+    var resharding = entry.resharding();
+    return resharding != null && resharding.stage().blocksWrites()
+        ? BLOCKED_WRITES_DELAY
+        : fallbackDelay;
+  }
+
+  private Duration wakeInterval(CollectionEntry entry) {
+    return Collections.min(List.of(wakeInterval, fallbackDelay(entry).dividedBy(2)));
+  }
+
+  private void wake(Contact contact, long index) {
+    var collection = contact.entry.uuid();
+    if (contact.acknowledged) {
+      contact.acknowledged = false;
+      contact.silentSinceNanos = contact.wokenNanos;
+    }
+    region.wake(collection, index).thenRun(() -> contact.acknowledged = true);
+    var name = "supervisor-" + collection;
+    var fallback = context.getChild(name).map(ActorRef::<Command>unsafeUpcast);
+    if (contact.wokenNanos - contact.silentSinceNanos < fallbackDelay(contact.entry).toNanos()) {
+      fallback.ifPresent(context::stop);
+    } else {
+      fallback
+          .orElseGet(() -> spawnFallback(contact.entry, name))
+          .tell(new Command.Wake(index, context.getSystem().ignoreRef()));
+    }
+  }
+
+  private ActorRef<Command> spawnFallback(CollectionEntry entry, String name) {
+    context
+        .getLog()
+        .warn(
+            "The supervisor of collection {} has not responded for {} s; running its workflows here",
+            entry.name(),
+            fallbackDelay(entry).toSeconds());
+    return context.spawn(
+        CollectionSupervisor.create(
+            entry.uuid(), region.dependencies(), self -> self.tell(CollectionSupervisor.Stop.STOP)),
+        name);
+  }
+}

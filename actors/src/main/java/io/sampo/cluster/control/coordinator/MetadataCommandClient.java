@@ -1,0 +1,192 @@
+package io.sampo.cluster.control.coordinator;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.port.Scheduler;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entry point for metadata changes on this peer. It waits for a leader, retries the command
+ * under one id until the deadline, and completes once the local catalog has the change.
+ * Thread-safe.
+ */
+public final class MetadataCommandClient {
+  /** How long a metadata change may take to commit if the caller sets no timeout. */
+  public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+
+  /**
+   * The timeout of one request to the coordinator. It is short enough to allow several attempts
+   * within the shortest client timeout.
+   */
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(400);
+
+  /** The pause between attempts, which prevents a busy loop while the coordinator is down. */
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  private static final Duration LEADER_POLL = Duration.ofMillis(25);
+
+  private final RaftGroup group;
+  private final CoordinatorClient coordinator;
+  private final ProtocolVersionCheck readers;
+  private final Catalog catalog;
+  private final PeerId self;
+  private final InstantSource clock;
+  private final LongSupplier nanoTime;
+  private final Supplier<UUID> ids;
+  private final Scheduler scheduler;
+
+  public MetadataCommandClient(
+      RaftGroup group,
+      CoordinatorClient coordinator,
+      ProtocolVersionCheck readers,
+      Catalog catalog,
+      PeerId self,
+      InstantSource clock,
+      LongSupplier nanoTime,
+      Supplier<UUID> ids,
+      Scheduler scheduler) {
+    this.group = group;
+    this.coordinator = coordinator;
+    this.readers = readers;
+    this.catalog = catalog;
+    this.self = self;
+    this.clock = clock;
+    this.nanoTime = nanoTime;
+    this.ids = ids;
+    this.scheduler = scheduler;
+  }
+
+  /**
+   * Executes a catalog command, or fails with a {@code RejectedException}. A timeout error says
+   * whether the outcome is unknown, in which case the command may still commit within one Raft
+   * round.
+   *
+   * @param timeout null means {@link #DEFAULT_TIMEOUT}
+   */
+  public CompletionStage<Boolean> execute(CatalogCommand command, @Nullable Duration timeout) {
+    var tooLarge = MetadataChangeLimits.rejection(command, readers);
+    if (tooLarge.isPresent()) {
+      return CompletableFuture.failedStage(new RejectedException(tooLarge.get()));
+    }
+    var allowed = Objects.requireNonNullElse(timeout, DEFAULT_TIMEOUT);
+    var call = new Call(ids.get(), command, allowed);
+    call.attempt();
+    return call.result;
+  }
+
+  /**
+   * Commits the replica on {@code peer} as Dead, if it is still in state {@code from}. Rejected if
+   * {@code claimant}, the reporting peer, has an out-of-sync replica of the shard.
+   */
+  public CompletionStage<Boolean> declareDead(
+      ReplicaId replica, PeerId peer, ReplicaState from, PeerId claimant, Duration limit) {
+    return execute(
+        new CatalogCommand.DeclareDead(replica.collection(), replica.shard(), peer, from, claimant),
+        limit);
+  }
+
+  /** Describes a peer that runs an earlier release or has not been reached yet, if there is one. */
+  public Optional<String> olderPeer() {
+    return readers.unsupportedBy(PeerProtocolVersions.CURRENT);
+  }
+
+  /** One command in flight, with its retries. */
+  private final class Call {
+    private final UUID id;
+    private final CatalogCommand command;
+    private final Duration allowed;
+    private final long deadlineNanos;
+    private final Instant deadline;
+    private final CompletableFuture<Boolean> result = new CompletableFuture<>();
+    private boolean sent;
+
+    Call(UUID id, CatalogCommand command, Duration allowed) {
+      this.id = id;
+      this.command = command;
+      this.allowed = allowed;
+      this.deadlineNanos = nanoTime.getAsLong() + allowed.toNanos();
+      this.deadline = clock.instant().plus(allowed);
+    }
+
+    void attempt() {
+      var left = Duration.ofNanos(deadlineNanos - nanoTime.getAsLong());
+      if (!left.isPositive()) {
+        result.completeExceptionally(new RejectedException(timedOut()));
+        return;
+      }
+      if (group.view().leader().isEmpty()) {
+        later(LEADER_POLL);
+        return;
+      }
+      sent = true;
+      var limit = left.compareTo(ATTEMPT_TIMEOUT) < 0 ? left : ATTEMPT_TIMEOUT;
+      coordinator
+          .ask(new CoordinatorRequest(id, command, self, deadline), limit)
+          .whenComplete(
+              (response, failure) -> {
+                if (failure == null) {
+                  responded(response);
+                } else {
+                  later(PAUSE);
+                }
+              });
+    }
+
+    private void later(Duration pause) {
+      scheduler.later(pause, this::attempt);
+    }
+
+    private void responded(Coordinator.Response response) {
+      var left = Duration.ofNanos(Math.max(1, deadlineNanos - nanoTime.getAsLong()));
+      catalog
+          .await(response.index(), left)
+          .whenComplete(
+              (_, failure) -> {
+                var rejection = response.outcome().refusal();
+                if (rejection != null) {
+                  result.completeExceptionally(new RejectedException(rejection));
+                } else if (failure != null) {
+                  result.completeExceptionally(
+                      new RejectedException(
+                          commitFailed("It is done, and this peer has not seen it yet")));
+                } else {
+                  result.complete(response.outcome().result());
+                }
+              });
+    }
+
+    private Rejection timedOut() {
+      return sent
+          ? commitFailed("Whether it was done is unknown; it is not begun any more")
+          : new Rejection.Internal(
+              "Failed to propose operation: leader is not established within "
+                  + allowed.toSeconds()
+                  + "s");
+    }
+
+    private Rejection commitFailed(String why) {
+      return new Rejection.Internal(
+          "Waiting for consensus operation commit failed. Timeout set at: "
+              + allowed.toSeconds()
+              + " seconds. "
+              + why);
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.sampo.cluster.control.coordinator;
+
+import io.sampo.cluster.control.coordinator.Coordinator.Response;
+import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.PeerRpcService;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Sends requests to the coordinator by one of two routes: directly within the Pekko cluster that
+ * hosts the coordinator, or through another peer that is a member of that cluster. Relaying lets a
+ * restarted peer change metadata as soon as it serves requests. After a failure, the next attempt
+ * takes the other route. This is safe because requests are deduplicated by id. Thread-safe.
+ */
+public final class RelayingCoordinatorClient implements CoordinatorClient {
+  /** Timeout for a request that this peer forwards to the coordinator for another peer. */
+  private static final Duration RELAY_TIMEOUT = Duration.ofMillis(400);
+
+  private final PeerNetwork network;
+  private final CoordinatorClient inside;
+  private final BooleanSupplier isIn;
+  private final Supplier<Optional<PeerAddress>> through;
+  private volatile boolean prefersRelay;
+
+  private RelayingCoordinatorClient(
+      PeerNetwork network,
+      CoordinatorClient inside,
+      BooleanSupplier isIn,
+      Supplier<Optional<PeerAddress>> through) {
+    this.network = network;
+    this.inside = inside;
+    this.isIn = isIn;
+    this.through = through;
+  }
+
+  /**
+   * Creates the relay and starts relaying other peers' requests.
+   *
+   * @param inside the direct route within the Pekko cluster that hosts the coordinator
+   * @param isIn true while this peer is a member of that cluster
+   * @param through supplies the address of another member, if one is known
+   */
+  public static RelayingCoordinatorClient start(
+      PeerNetwork network,
+      CoordinatorClient inside,
+      BooleanSupplier isIn,
+      Supplier<Optional<PeerAddress>> through) {
+    network.onRequest(
+        PeerRpcService.COORDINATE,
+        body ->
+            inside
+                .ask(CoordinatorCodec.request(body), RELAY_TIMEOUT)
+                .thenApply(CoordinatorCodec::write));
+    return new RelayingCoordinatorClient(network, inside, isIn, through);
+  }
+
+  @Override
+  public CompletionStage<Response> ask(CoordinatorRequest request, Duration limit) {
+    boolean round = prefersRelay;
+    var peer = round || !isIn.getAsBoolean() ? through.get() : Optional.<PeerAddress>empty();
+    return (peer.isPresent() ? ask(peer.get(), request, limit) : inside.ask(request, limit))
+        .whenComplete(
+            (_, failure) -> {
+              if (failure != null) {
+                prefersRelay = !round;
+              }
+            });
+  }
+
+  private CompletionStage<Response> ask(
+      PeerAddress peer, CoordinatorRequest request, Duration limit) {
+    return network
+        .ask(peer, PeerRpcService.COORDINATE, CoordinatorCodec.write(request), limit)
+        .thenApply(CoordinatorCodec::respond);
+  }
+}

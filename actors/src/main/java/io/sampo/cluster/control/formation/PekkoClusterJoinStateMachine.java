@@ -1,0 +1,170 @@
+package io.sampo.cluster.control.formation;
+
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.control.consensus.RaftMemberStatus;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides when this peer forms, joins or leaves the control cluster, which is the Pekko cluster
+ * that hosts the coordinator. Each time the cluster is formed, the Raft log records a new
+ * generation number. Only the latest generation is valid. Peers join only through the Raft leader,
+ * and only the leader starts a new generation. This class has no side effects.
+ */
+final class PekkoClusterJoinStateMachine {
+  private PekkoClusterJoinStateMachine() {}
+
+  /** Timeout for joining the Pekko cluster, after which a new actor system tries again. */
+  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(8);
+
+  /** This peer's membership state in the Pekko cluster that hosts the coordinator. */
+  enum Stage {
+    /** Not in any Pekko cluster. */
+    OUTSIDE,
+    /** Waiting to be admitted to the Pekko cluster. */
+    JOINING,
+    /** A member of the Pekko cluster with status Up. */
+    UP,
+    /**
+     * This peer's actor system was downed or quarantined by the Pekko cluster, or is shutting down.
+     */
+    GONE
+  }
+
+  /**
+   * The inputs for deciding whether to form, join or leave the Pekko cluster.
+   *
+   * @param formation the cluster's latest generation in the Raft log; each forming increments it
+   * @param joined the generation that this actor system has joined; 0 if none
+   * @param joinedAt its seed member; empty if it formed the cluster
+   * @param inStage the time spent in the current stage
+   * @param heartbeats the latest heartbeats of the live members
+   */
+  record Observation(
+      RaftMemberStatus raft,
+      long formation,
+      Stage stage,
+      long joined,
+      Optional<MemberId> joinedAt,
+      Duration inStage,
+      Map<MemberId, Heartbeat> heartbeats) {
+    Observation {
+      heartbeats = Map.copyOf(heartbeats);
+    }
+
+    boolean isOutdated() {
+      return joined < formation;
+    }
+
+    boolean isIn(MemberId member) {
+      var heartbeat = heartbeats.get(member);
+      return heartbeat != null
+          && formation > 0
+          && heartbeat.control().filter(c -> c.up() && c.formation() == formation).isPresent();
+    }
+  }
+
+  /** What this peer does next to get into the Pekko cluster that hosts the coordinator. */
+  sealed interface Action {
+    /** Do nothing for now, for the given reason. */
+    record Wait(String why) implements Action {}
+
+    /**
+     * Form a new Pekko cluster alone, after committing its sequence {@code number} through Raft.
+     */
+    record Form(long number) implements Action {}
+
+    /**
+     * Join the Pekko cluster with {@code at} as seed node. {@code formation} identifies the
+     * cluster; it increases each time the cluster is formed from scratch.
+     */
+    record Join(long formation, MemberId at) implements Action {}
+
+    /** Transfer Raft leadership to a member that is already in the Pekko cluster. */
+    record HandOver(MemberId to) implements Action {}
+
+    /** Replace the actor system with a new one. */
+    record Recycle(String why) implements Action {}
+
+    /** Hand the hosted actors over, leave the Pekko cluster and start a new actor system. */
+    record Leave() implements Action {}
+  }
+
+  /** Returns true if this peer is Up in the most recently formed Pekko cluster. */
+  static boolean isIn(Observation seen) {
+    return seen.stage() == Stage.UP && !seen.isOutdated();
+  }
+
+  /** Returns another member of the current Pekko cluster, preferably the Raft leader, if any. */
+  static Optional<MemberId> relayPeer(Observation seen) {
+    var self = seen.raft().self();
+    return seen.raft()
+        .leader()
+        .filter(leader -> !leader.equals(self) && seen.isIn(leader))
+        .or(
+            () ->
+                seen.heartbeats().keySet().stream()
+                    .filter(member -> !member.equals(self) && seen.isIn(member))
+                    .min(Comparator.naturalOrder()));
+  }
+
+  /**
+   * Decides for a learner of a large cluster. It stays outside, so that Pekko's gossip and
+   * connections do not grow with the cluster, and reaches the coordinator through a member.
+   */
+  static Action stayOutside(Observation seen) {
+    return switch (seen.stage()) {
+      case OUTSIDE -> new Action.Wait("a learner");
+      case UP -> new Action.Leave();
+      case JOINING, GONE -> decide(seen);
+    };
+  }
+
+  static Action decide(Observation seen) {
+    return switch (seen.stage()) {
+      case GONE -> new Action.Recycle("removed from generation " + seen.joined());
+      case UP -> seen.isOutdated() ? outdated(seen) : new Action.Wait("a member");
+      case JOINING -> whileJoining(seen);
+      case OUTSIDE -> whileOutside(seen);
+    };
+  }
+
+  private static Action outdated(Observation seen) {
+    return new Action.Recycle("generation " + seen.formation() + " supersedes " + seen.joined());
+  }
+
+  private static Action whileJoining(Observation seen) {
+    if (seen.isOutdated()) {
+      return outdated(seen);
+    }
+    if (seen.joinedAt().isPresent() && !seen.heartbeats().containsKey(seen.joinedAt().get())) {
+      return new Action.Recycle("seed peer " + seen.joinedAt().get() + " is unreachable");
+    }
+    return seen.inStage().compareTo(JOIN_TIMEOUT) > 0
+        ? new Action.Recycle("timed out joining generation " + seen.joined())
+        : new Action.Wait("joining");
+  }
+
+  private static Action whileOutside(Observation seen) {
+    var raft = seen.raft();
+    if (!(raft.condition() instanceof RaftMemberStatus.Condition.Working)) {
+      return new Action.Wait("consensus does not run here");
+    }
+    if (raft.leads()) {
+      return raft.voters().stream()
+          .filter(member -> !member.equals(raft.self()) && seen.isIn(member))
+          .min(Comparator.naturalOrder())
+          .<Action>map(Action.HandOver::new)
+          .orElseGet(() -> new Action.Form(seen.formation() + 1));
+    }
+    if (raft.leader().isEmpty()) {
+      return new Action.Wait("no leader");
+    }
+    var leader = raft.leader().get();
+    return seen.isIn(leader)
+        ? new Action.Join(seen.formation(), leader)
+        : new Action.Wait("the leader is not in generation " + seen.formation());
+  }
+}

@@ -1,0 +1,106 @@
+package io.sampo.cluster.control.membership;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.TransferEntry;
+import io.sampo.cluster.control.membership.CollectionClusterInfo.LocalShard;
+import io.sampo.cluster.control.membership.CollectionClusterInfo.RemoteShard;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.digest.Digest;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardReadRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/**
+ * Reports a collection's replicas from the catalog, with statistics for the local ones.
+ *
+ * @param replicas the local replicas; one that is not open reports zero points
+ * @param management the executor that collects statistics
+ * @param reads the executor that reads points for digests
+ */
+public record CollectionClusterInfoProvider(
+    Catalog catalog, ReplicaRegistry replicas, PeerId self, Executor management, Executor reads) {
+  private static final Duration DIGEST_TIMEOUT = Duration.ofMinutes(5);
+
+  /** Returns the cluster info of a collection or alias, or fails with a not-found error. */
+  public CompletionStage<CollectionClusterInfo> of(String nameOrAlias) {
+    return CompletableFuture.supplyAsync(() -> of(entry(nameOrAlias)), management);
+  }
+
+  private CollectionClusterInfo of(CollectionEntry entry) {
+    List<LocalShard> local = new ArrayList<>();
+    List<RemoteShard> remote = new ArrayList<>();
+    for (var shard : entry.shardIds()) {
+      var key = entry.keyOf(shard).orElse(null);
+      var states =
+          new TreeMap<Long, ReplicaState>(
+              Objects.requireNonNull(entry.shards().get(shard.value())));
+      states.forEach(
+          (peer, state) -> {
+            if (peer == self.value()) {
+              local.add(new LocalShard(shard.value(), key, points(entry, shard), state));
+            } else {
+              remote.add(new RemoteShard(shard.value(), key, new PeerId(peer), state));
+            }
+          });
+    }
+    var transfers =
+        entry.transfers().stream().sorted(Comparator.comparingInt(TransferEntry::shard)).toList();
+    return new CollectionClusterInfo(
+        self, entry.shards().size(), local, remote, transfers, Map.of(), entry.resharding());
+  }
+
+  /** Returns a hash of the points of each local shard; fails if the collection does not exist. */
+  public CompletionStage<Map<Integer, Digest>> digests(String nameOrAlias) {
+    return CompletableFuture.supplyAsync(() -> digests(entry(nameOrAlias)), reads);
+  }
+
+  private Map<Integer, Digest> digests(CollectionEntry entry) {
+    var digests = new TreeMap<Integer, Digest>();
+    for (var shard : entry.shardIds()) {
+      replicas
+          .find(entry.replica(shard))
+          .filter(ReplicaHandle::isOpen)
+          .ifPresent(
+              replica ->
+                  digests.put(
+                      shard.value(),
+                      replica
+                          .data()
+                          .readSync(
+                              new ShardReadRequest.ComputeDigest(),
+                              Deadline.in("Digest", DIGEST_TIMEOUT))));
+    }
+    return digests;
+  }
+
+  private CollectionEntry entry(String nameOrAlias) {
+    return catalog
+        .state()
+        .resolve(nameOrAlias)
+        .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(nameOrAlias)));
+  }
+
+  private long points(CollectionEntry entry, ShardId shard) {
+    return replicas
+        .find(entry.replica(shard))
+        .filter(replica -> replica.damage().isEmpty())
+        .map(replica -> replica.info().points())
+        .orElse(0L);
+  }
+}

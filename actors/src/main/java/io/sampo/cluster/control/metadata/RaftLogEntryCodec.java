@@ -1,0 +1,95 @@
+package io.sampo.cluster.control.metadata;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.jsontype.NamedType;
+import io.sampo.cluster.control.catalog.CatalogChange;
+import io.sampo.cluster.control.catalog.CatalogCodec;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/**
+ * The JSON codec for Raft log operations and their results. Old operations must stay readable
+ * forever, because new peers replay the log. An unknown kind throws and stops consensus on this
+ * peer, which is safer than diverging from the others.
+ */
+public final class RaftLogEntryCodec {
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
+  private interface ByKind {}
+
+  private static final ObjectMapper JSON = mapper();
+
+  /** An upper bound on the overhead of a log entry around its catalog change. */
+  public static final int ENTRY_OVERHEAD_BYTES = 1024;
+
+  private RaftLogEntryCodec() {}
+
+  private static ObjectMapper mapper() {
+    var mapper = CatalogCodec.newMapper();
+    mapper
+        .addMixIn(RaftLogOperation.class, ByKind.class)
+        .addMixIn(RaftApplyResult.class, ByKind.class);
+    mapper.registerSubtypes(
+        new NamedType(RaftLogOperation.Acquire.class, "acquire"),
+        new NamedType(RaftLogOperation.Append.class, "append"),
+        new NamedType(RaftLogOperation.Announce.class, "announce"),
+        new NamedType(RaftLogOperation.Form.class, "form"),
+        new NamedType(RaftLogOperation.Lost.class, "lost"),
+        new NamedType(RaftApplyResult.Done.class, "done"),
+        new NamedType(RaftApplyResult.Acquired.class, "acquired"),
+        new NamedType(RaftApplyResult.Fenced.class, "fenced"),
+        new NamedType(RaftApplyResult.Conflict.class, "conflict"));
+    return mapper;
+  }
+
+  public static byte[] write(RaftLogOperation operation) {
+    return LogEntryCompression.pack(bytes(operation, RaftLogOperation.class));
+  }
+
+  /**
+   * Returns the number of bytes that this JSON occupies in a Raft log entry, where large JSON is
+   * compressed.
+   */
+  public static int packedBytes(byte[] json) {
+    return LogEntryCompression.pack(json).length;
+  }
+
+  /** Serializes a change as it appears in a log entry. */
+  public static byte[] json(CatalogChange change) {
+    return bytes(change, CatalogChange.class);
+  }
+
+  /** Deserializes a catalog change from the JSON of a log entry. */
+  public static CatalogChange readChange(byte[] json) {
+    return read(json, CatalogChange.class);
+  }
+
+  public static byte[] write(RaftApplyResult response) {
+    return bytes(response, RaftApplyResult.class);
+  }
+
+  public static RaftLogOperation readOperation(byte[] bytes) {
+    return read(LogEntryCompression.unpack(bytes), RaftLogOperation.class);
+  }
+
+  public static RaftApplyResult readResponse(byte[] bytes) {
+    return read(bytes, RaftApplyResult.class);
+  }
+
+  static byte[] bytes(Object value, Class<?> as) {
+    try {
+      return JSON.writerFor(as).writeValueAsBytes(value);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("it has no JSON form: " + value, e);
+    }
+  }
+
+  static <T> T read(byte[] bytes, Class<T> as) {
+    try {
+      return JSON.readValue(bytes, as);
+    } catch (IOException e) {
+      throw new UncheckedIOException("an entry of the log cannot be read: " + e.getMessage(), e);
+    }
+  }
+}

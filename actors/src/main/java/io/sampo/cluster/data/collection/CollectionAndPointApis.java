@@ -1,0 +1,176 @@
+package io.sampo.cluster.data.collection;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.ShardTransferSettings;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.data.collection.change.CatalogBackedCollectionsApi;
+import io.sampo.cluster.data.collection.change.CollectionDefaults;
+import io.sampo.cluster.data.collection.change.CollectionInfoCollector;
+import io.sampo.cluster.data.collection.change.ReshardingAdmission;
+import io.sampo.cluster.data.collection.change.ReshardingRequestHandler;
+import io.sampo.cluster.data.collection.routing.PeerReadLatencyReport;
+import io.sampo.cluster.data.collection.routing.RemoteShardClient;
+import io.sampo.cluster.data.collection.routing.ReshardingWriteFence;
+import io.sampo.cluster.data.collection.routing.RoutingTable;
+import io.sampo.cluster.data.collection.routing.ShardRouter;
+import io.sampo.cluster.data.collection.write.InternalWriteService;
+import io.sampo.cluster.data.collection.write.UpdateSemaphore;
+import io.sampo.cluster.data.collection.write.WriteVisibilityWaiter;
+import io.sampo.cluster.data.strict.RateLimits;
+import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
+import io.sampo.cluster.operations.upkeep.QuotaAndIssueServices;
+import io.sampo.cluster.operations.upkeep.ShardCreationMemoryCheck;
+import io.sampo.shard.actor.LocalReplicaManager;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.shard.replication.ReplicationComponents;
+import io.sampo.storage.model.PeerId;
+import io.sampo.transfer.points.ReplicaPointStreamer;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * This peer's implementations of the collections and points APIs, sharing one routing table.
+ *
+ * @param internalPoints for the node's own reads, which bypass strict mode and quotas
+ */
+public record CollectionAndPointApis(
+    CollectionsApi collections,
+    PointsApi points,
+    PointsApi internalPoints,
+    InternalWriteService updates,
+    RestoredPointWriter restoration,
+    Supplier<List<PeerReadLatencyReport>> readLatencies) {
+
+  /**
+   * The collaborators and settings of the client APIs.
+   *
+   * @param reads the executor for local shard reads
+   * @param management the executor that collects shard statistics
+   * @param begins the executor that starts updates after they waited for a permit
+   * @param maxConcurrentUpdates the limit on concurrent client updates; empty means unlimited
+   * @param isResharding true if resharding is enabled
+   */
+  public record Dependencies(
+      Catalog catalog,
+      ReplicaRegistry replicas,
+      MetadataCommandClient gateway,
+      ClusterMembershipView peers,
+      Predicate<PeerId> inOwnZone,
+      RemoteShardClient others,
+      ReplicationComponents replication,
+      ActorRef<LocalReplicaManager.Command> host,
+      CollectionDefaults defaults,
+      ShardTransferSettings transfers,
+      PeerId self,
+      Supplier<UUID> uuids,
+      Executor reads,
+      Executor management,
+      Executor begins,
+      Duration searchTimeout,
+      OptionalInt maxConcurrentUpdates,
+      boolean isResharding,
+      LongSupplier nanoTime,
+      QuotaAndIssueServices upkeep,
+      ShardCreationMemoryCheck capacity,
+      InstantSource clock) {}
+
+  public static CollectionAndPointApis of(Dependencies dependencies) {
+    var routes =
+        new RoutingTable(
+            dependencies.catalog(),
+            new ShardRouter.Dependencies(
+                dependencies.replicas()::find,
+                dependencies.others(),
+                dependencies.replication().sets(),
+                dependencies.peers(),
+                dependencies.inOwnZone(),
+                dependencies.replication().writeCoordinator(),
+                dependencies.replication().deactivation(),
+                new ReshardingWriteFence(dependencies.catalog()),
+                SystemClockScheduler.INSTANCE));
+    var infos =
+        new CollectionInfoCollector(
+            dependencies.self(),
+            dependencies.replicas(),
+            dependencies.others(),
+            dependencies.peers(),
+            dependencies.management());
+    var updates = new InternalWriteService(routes, dependencies.replicas());
+    var mover =
+        new ReshardingPointMigrator(
+            dependencies.catalog(),
+            new ReplicaPointStreamer(
+                dependencies.replicas(), dependencies.nanoTime(), dependencies.reads()),
+            updates::merge,
+            dependencies.nanoTime());
+    var collections =
+        new CatalogBackedCollectionsApi(
+            new CatalogBackedCollectionsApi.Dependencies(
+                dependencies.catalog(),
+                routes,
+                dependencies.gateway(),
+                dependencies.peers(),
+                infos,
+                dependencies.host(),
+                dependencies.defaults(),
+                dependencies.transfers(),
+                dependencies.self(),
+                dependencies.uuids(),
+                dependencies.others()::encodeFilter,
+                dependencies.upkeep().quotas(),
+                dependencies.capacity(),
+                new ReshardingRequestHandler(
+                    dependencies.catalog(),
+                    dependencies.gateway(),
+                    dependencies.peers(),
+                    dependencies.self(),
+                    mover,
+                    new ReshardingAdmission(
+                        dependencies.catalog(),
+                        dependencies.peers(),
+                        dependencies.capacity(),
+                        dependencies.uuids(),
+                        dependencies.isResharding())),
+                dependencies.clock()));
+    var points =
+        new RoutingPointsApi(
+            routes,
+            dependencies.replicas().backlog(),
+            dependencies.peers(),
+            () -> dependencies.uuids().get().getLeastSignificantBits(),
+            dependencies.reads(),
+            dependencies.searchTimeout());
+    var permits =
+        dependencies.maxConcurrentUpdates().stream()
+            .mapToObj(limit -> new UpdateSemaphore(limit, dependencies.begins()))
+            .findFirst();
+    return new CollectionAndPointApis(
+        collections,
+        new StrictModePointsApi(
+            points,
+            new StrictModePointsApi.Dependencies(
+                dependencies.catalog(),
+                new RateLimits(dependencies.nanoTime()),
+                new CollectionSizeCache(infos::sizes),
+                new WriteVisibilityWaiter(routes, SystemClockScheduler.INSTANCE),
+                dependencies.upkeep(),
+                permits,
+                dependencies.nanoTime())),
+        points,
+        updates,
+        new RestoredPointWriter(collections, routes),
+        routes::readLatencies);
+  }
+}

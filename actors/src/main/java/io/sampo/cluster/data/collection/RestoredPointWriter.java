@@ -1,0 +1,249 @@
+package io.sampo.cluster.data.collection;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.placement.HashRing;
+import io.sampo.cluster.data.collection.change.CatalogBackedCollectionsApi;
+import io.sampo.cluster.data.collection.routing.RoutingTable;
+import io.sampo.cluster.data.collection.routing.ShardRouter;
+import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.PointSelector;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.VectorSelector;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.LocalShardReader;
+import io.sampo.storage.shard.ResultHeapSizeEstimator;
+import io.sampo.storage.shard.ShardReadRequest;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restores shards from snapshot data through ordinary logged, replicated writes. Concurrent readers
+ * see either the old or the restored version of a point; the point is never temporarily missing.
+ * Idempotent, so it can be repeated after a crash.
+ */
+public final class RestoredPointWriter {
+  /** Maximum number of points per read or write batch during a restore. */
+  private static final int PAGE = 256;
+
+  /** The heap size in bytes at which a batch of buffered points is written. */
+  private static final long PAGE_BYTES = 2 << 20;
+
+  /**
+   * The maximum number of write batches in flight. With several, one batch is appended to the WAL
+   * while replicas apply earlier ones.
+   */
+  private static final int MAX_PAGES_IN_FLIGHT = 4;
+
+  private static final Duration PAGE_TIMEOUT = Duration.ofMinutes(1);
+
+  private final CatalogBackedCollectionsApi collections;
+  private final RoutingTable routes;
+
+  RestoredPointWriter(CatalogBackedCollectionsApi collections, RoutingTable routes) {
+    this.collections = collections;
+    this.routes = routes;
+  }
+
+  /** Creates a collection with a snapshot's configuration and waits for its replicas. */
+  public CompletionStage<Boolean> create(String collection, CollectionConfig config) {
+    return collections.create(collection, config, null);
+  }
+
+  /** Creates or replaces a payload index, bypassing strict mode, and waits for completion. */
+  public CompletionStage<UpdateResult> createFieldIndex(
+      String collection, JsonPath field, FieldSchema schema) {
+    return collections.putFieldIndex(collection, field, schema, WriteOptions.WAIT);
+  }
+
+  /** The points of a shard copy that {@code owned} accepts. */
+  public record Source(LocalShardReader view, Predicate<PointId> owned) {}
+
+  /** Replaces the shard's points with those of {@code from}. Blocks. */
+  public void fill(CollectionEntry entry, ShardId shard, Source from) {
+    fill(entry, List.of(shard), List.of(from), true);
+  }
+
+  /**
+   * Distributes the points of the sources over the shards by hash. Blocks.
+   *
+   * @param shards all shards of one shard key
+   * @param deleteMissing true to delete points that are not in the sources
+   */
+  public void fill(
+      CollectionEntry entry, List<ShardId> shards, List<Source> from, boolean deleteMissing) {
+    var sources =
+        from.stream().map(source -> new Source(source.view().stored(), source.owned())).toList();
+    var upserts = upserts(entry, shards, _ -> false);
+    sources.forEach(source -> read(source, upserts));
+    upserts.finish();
+    if (deleteMissing) {
+      for (var shard : shards) {
+        removeOthers(
+            entry,
+            shard,
+            ids -> existing(sources, ids).filter(id -> upserts.ring.owner(id).equals(shard)));
+      }
+    }
+  }
+
+  /**
+   * Deletes every point of the shard whose id does not match the predicate {@code kept}. Blocks.
+   */
+  public void retain(CollectionEntry entry, ShardId shard, Predicate<PointId> kept) {
+    removeOthers(entry, shard, ids -> ids.stream().filter(kept));
+  }
+
+  /**
+   * Starts a series of upserts.
+   *
+   * @param shards all shards of one shard key
+   * @param skipped true for the shards whose points are to be discarded
+   */
+  public Upserts upserts(CollectionEntry entry, List<ShardId> shards, Predicate<ShardId> skipped) {
+    return new Upserts(entry, new HashRing(shards), skipped);
+  }
+
+  /** Buffers restored points and upserts them to their shards in batches. Methods block. */
+  public final class Upserts {
+    private final CollectionEntry entry;
+    private final HashRing ring;
+    private final Predicate<ShardId> skipped;
+    private final Map<ShardId, List<Point>> page = new HashMap<>();
+    private final Queue<CompletableFuture<UpdateResult>> writing = new ArrayDeque<>();
+    private long pageBytes;
+    private long count;
+
+    private Upserts(CollectionEntry entry, HashRing ring, Predicate<ShardId> skipped) {
+      this.entry = entry;
+      this.ring = ring;
+      this.skipped = skipped;
+    }
+
+    public void add(Point point) {
+      var shard = ring.owner(point.id());
+      if (skipped.test(shard)) {
+        return;
+      }
+      page.computeIfAbsent(shard, _ -> new ArrayList<>()).add(point);
+      pageBytes += ResultHeapSizeEstimator.of(point.payload(), point.vectors());
+      if (++count % PAGE == 0 || pageBytes >= PAGE_BYTES) {
+        send();
+      }
+    }
+
+    /** Waits until all points are applied, and returns how many were written. */
+    public long finish() {
+      send();
+      writing.forEach(CompletableFuture::join);
+      return count;
+    }
+
+    private void send() {
+      page.forEach(
+          (shard, points) -> {
+            var upsert =
+                new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null);
+            writing.add(update(routes.router(entry.replica(shard)), entry.ring(), upsert));
+          });
+      page.clear();
+      pageBytes = 0;
+      while (writing.size() >= MAX_PAGES_IN_FLIGHT) {
+        writing.remove().join();
+      }
+    }
+  }
+
+  private static Point whole(PointRecord read) {
+    return new Point(
+        read.id(),
+        Objects.requireNonNullElse(read.vectors(), Map.of()),
+        Objects.requireNonNullElse(read.payload(), Payload.EMPTY));
+  }
+
+  private static void read(Source source, Upserts into) {
+    @Nullable PointId next = null;
+    do {
+      var page = source.view().readSync(page(next, true), deadline());
+      next = page.size() > PAGE ? page.getLast().id() : null;
+      page.stream()
+          .limit(PAGE)
+          .filter(point -> source.owned().test(point.id()))
+          .map(RestoredPointWriter::whole)
+          .forEach(into::add);
+    } while (next != null);
+  }
+
+  private static Stream<PointId> existing(List<Source> sources, List<PointId> ids) {
+    var read = new ShardReadRequest.Retrieve(ids, PayloadSelector.NONE, VectorSelector.NONE);
+    return sources.stream()
+        .flatMap(
+            source ->
+                source.view().readSync(read, deadline()).stream()
+                    .map(PointRecord::id)
+                    .filter(source.owned()));
+  }
+
+  /**
+   * Deletes unwanted points from a shard, one page at a time. {@code keep} receives the ids of each
+   * page and returns those to retain.
+   */
+  private void removeOthers(
+      CollectionEntry entry, ShardId shard, Function<List<PointId>, Stream<PointId>> keep) {
+    var router = routes.router(entry.replica(shard));
+    long ring = entry.ring();
+    @Nullable PointId next = null;
+    do {
+      var page = router.view().read(page(next, false), deadline()).toCompletableFuture().join();
+      next = page.size() > PAGE ? page.getLast().id() : null;
+      var ids = page.stream().limit(PAGE).map(PointRecord::id).toList();
+      var kept = keep.apply(ids).collect(Collectors.toSet());
+      var others = ids.stream().filter(id -> !kept.contains(id)).toList();
+      if (!others.isEmpty()) {
+        update(router, ring, new UpdateRequest.Delete(new PointSelector.Ids(others), null)).join();
+      }
+    } while (next != null);
+  }
+
+  private static ShardReadRequest.Scroll page(@Nullable PointId from, boolean whole) {
+    return new ShardReadRequest.Scroll(
+        from,
+        PAGE + 1,
+        Filter.ALL,
+        whole ? PayloadSelector.ALL : PayloadSelector.NONE,
+        whole ? VectorSelector.ALL : VectorSelector.NONE);
+  }
+
+  private static CompletableFuture<UpdateResult> update(
+      ShardRouter router, long ring, UpdateRequest part) {
+    return router.write(ShardWriteRequest.Points.of(part, ring), WriteOptions.WAIT);
+  }
+
+  private static Deadline deadline() {
+    return Deadline.in("restore", PAGE_TIMEOUT);
+  }
+}

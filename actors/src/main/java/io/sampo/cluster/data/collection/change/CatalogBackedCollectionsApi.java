@@ -1,0 +1,391 @@
+package io.sampo.cluster.data.collection.change;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.control.catalog.ShardTransferSettings;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.control.placement.ReplicaPlacement;
+import io.sampo.cluster.data.collection.api.CollectionOptimizerReport;
+import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.NewShardKey;
+import io.sampo.cluster.data.collection.api.ReplicaChangeRequest;
+import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
+import io.sampo.cluster.data.collection.read.ScatterGather;
+import io.sampo.cluster.data.collection.routing.ReadRetryPolicy;
+import io.sampo.cluster.data.collection.routing.RoutingTable;
+import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
+import io.sampo.cluster.data.collection.routing.UpdateResultMerger;
+import io.sampo.cluster.data.strict.StrictMode;
+import io.sampo.cluster.operations.balance.BalancerState;
+import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
+import io.sampo.cluster.operations.upkeep.ShardCreationMemoryCheck;
+import io.sampo.shard.actor.LocalReplicaManager;
+import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.index.field.NestedFieldPathResolver;
+import io.sampo.storage.model.Alias;
+import io.sampo.storage.model.AliasAction;
+import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ReadOptions;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.CollectionDiff;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.NewCollection;
+import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardReadRequest;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The collections API: reads use the local catalog, and changes go through the coordinator. */
+public final class CatalogBackedCollectionsApi implements CollectionsApi {
+  private static final Logger LOG = LoggerFactory.getLogger(CatalogBackedCollectionsApi.class);
+
+  /** The maximum number of shards per collection; each costs files, CPU and memory. */
+  private static final int MAX_SHARDS = 1024;
+
+  private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(10);
+
+  public record Dependencies(
+      Catalog catalog,
+      RoutingTable routes,
+      MetadataCommandClient gateway,
+      ClusterMembershipView peers,
+      CollectionInfoCollector infos,
+      ActorRef<LocalReplicaManager.Command> host,
+      CollectionDefaults defaults,
+      ShardTransferSettings transfers,
+      PeerId self,
+      Supplier<UUID> ids,
+      Function<Filter, String> filters,
+      NodeQuotaEnforcer quotas,
+      ShardCreationMemoryCheck capacity,
+      ReshardingRequestHandler reshardings,
+      InstantSource clock) {}
+
+  private final Dependencies dependencies;
+  private final ShardReadinessWaiter shards;
+  private final ShardKeyManager keys;
+
+  public CatalogBackedCollectionsApi(Dependencies dependencies) {
+    this.dependencies = dependencies;
+    this.shards =
+        new ShardReadinessWaiter(
+            dependencies.catalog(), dependencies.peers(), dependencies.host(), dependencies.self());
+    this.keys =
+        new ShardKeyManager(
+            dependencies.catalog(),
+            dependencies.routes(),
+            dependencies.gateway(),
+            dependencies.peers(),
+            shards,
+            dependencies.capacity(),
+            dependencies.ids());
+  }
+
+  @Override
+  public List<String> list() {
+    return List.copyOf(dependencies.catalog().state().collections().keySet());
+  }
+
+  @Override
+  public boolean exists(String collection) {
+    return dependencies.catalog().state().resolve(collection).isPresent();
+  }
+
+  @Override
+  public CompletionStage<CollectionInfo> info(String collection) {
+    return ReadRetryPolicy.begin(SystemClockScheduler.INSTANCE)
+        .of(() -> about(collection, this::info));
+  }
+
+  private CompletionStage<CollectionInfo> info(CollectionEntry entry) {
+    var info = dependencies.infos().gather(entry);
+    return entry.resharding() == null
+        ? info
+        : info.thenCombine(count(entry), CollectionInfo::withPoints);
+  }
+
+  /** Counts points exactly. Summing shard sizes could count a point twice during resharding. */
+  private CompletionStage<Long> count(CollectionEntry entry) {
+    return ScatterGather.over(
+            dependencies.routes().of(entry.name()).readers(null), ReadOptions.DEFAULT)
+        .ask(
+            _ -> new ShardReadRequest.Count(Filter.ALL, true),
+            (_, count) -> count,
+            Deadline.in("Info", COUNT_TIMEOUT))
+        .thenApply(counts -> counts.stream().mapToLong(Long::longValue).sum());
+  }
+
+  @Override
+  public CompletionStage<CollectionOptimizerReport> optimizations(String collection) {
+    return about(collection, dependencies.infos()::optimizations);
+  }
+
+  private <T> CompletionStage<T> about(
+      String collection, Function<CollectionEntry, CompletionStage<T>> request) {
+    return dependencies
+        .catalog()
+        .state()
+        .resolve(collection)
+        .map(request)
+        .orElseGet(
+            () ->
+                CompletableFuture.failedFuture(
+                    new RejectedException(Rejection.NotFound.collection(collection))));
+  }
+
+  @Override
+  public CompletionStage<Boolean> create(
+      String collection, NewCollection settings, @Nullable Duration timeout) {
+    return create(
+        collection,
+        dependencies
+            .defaults()
+            .apply(settings, dependencies.peers().known().size(), dependencies.clock().instant()),
+        timeout);
+  }
+
+  /** Creates a collection from a complete configuration, without applying defaults. */
+  public CompletionStage<Boolean> create(
+      String collection, CollectionConfig config, @Nullable Duration timeout) {
+    int wanted = CollectionDefaults.initialShards(config);
+    if (wanted > MAX_SHARDS) {
+      return CompletableFuture.failedStage(
+          new RejectedException(
+              new Rejection.BadRequest(
+                  "A collection cannot have more than " + MAX_SHARDS + " shards")));
+    }
+    var known = dependencies.peers().known();
+    var uuid = dependencies.ids().get();
+    int replicas = config.params().replicationFactor();
+    var placement =
+        ReplicaPlacement.assign(
+            wanted,
+            replicas,
+            ReplicaPlacement.pool(replicas, known, dependencies.peers().placementCandidates()),
+            BalancerState.zones(dependencies.catalog().state()),
+            uuid.getLeastSignificantBits());
+    try {
+      dependencies.capacity().check(config.params(), placement.values());
+    } catch (RejectedException e) {
+      return CompletableFuture.failedStage(e);
+    }
+    var initial = known.size() == 1 ? ReplicaState.ACTIVE : ReplicaState.INITIALIZING;
+    var command = new CatalogCommand.CreateCollection(collection, uuid, config, placement, initial);
+    var allowed = Objects.requireNonNullElse(timeout, MetadataCommandClient.DEFAULT_TIMEOUT);
+    return dependencies
+        .gateway()
+        .execute(command, timeout)
+        .thenCompose(created -> usable(collection, uuid, allowed).thenApply(_ -> created));
+  }
+
+  /**
+   * Waits until all replicas of a new collection are Active in the catalog of every live peer. A
+   * timeout is not an error, because the collection exists anyway.
+   */
+  private CompletionStage<Void> usable(String collection, UUID uuid, Duration limit) {
+    var group = ShardReadinessWaiter.Group.all(uuid);
+    return shards
+        .awaitInitialized(group, limit)
+        .thenCompose(_ -> shards.opened(group))
+        .thenCompose(_ -> shards.awaitPropagated(limit))
+        .toCompletableFuture()
+        .copy()
+        .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(
+            failure -> {
+              LOG.info(
+                  "Collection {} was created but is not ready on all peers yet: {}",
+                  collection,
+                  failure.toString());
+              return null;
+            });
+  }
+
+  @Override
+  public CompletionStage<Boolean> update(
+      String collection, CollectionDiff diff, @Nullable Duration timeout) {
+    return dependencies
+        .gateway()
+        .execute(new CatalogCommand.UpdateCollection(collection, diff), timeout);
+  }
+
+  @Override
+  public CompletionStage<Boolean> delete(String collection, @Nullable Duration timeout) {
+    return dependencies.gateway().execute(new CatalogCommand.DeleteCollection(collection), timeout);
+  }
+
+  @Override
+  public CompletionStage<Boolean> changeAliases(
+      List<AliasAction> actions, @Nullable Duration timeout) {
+    return dependencies.gateway().execute(new CatalogCommand.ChangeAliases(actions), timeout);
+  }
+
+  @Override
+  public List<Alias> aliases() {
+    return dependencies.catalog().state().aliases().entrySet().stream()
+        .map(entry -> new Alias(entry.getKey(), entry.getValue()))
+        .toList();
+  }
+
+  @Override
+  public List<Alias> aliases(String collection) {
+    return aliases().stream().filter(alias -> alias.collection().equals(collection)).toList();
+  }
+
+  @Override
+  public Optional<List<ShardKey>> shardKeys(String collection) {
+    var entry =
+        dependencies
+            .catalog()
+            .state()
+            .resolve(collection)
+            .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(collection)));
+    return entry.isKeyed()
+        ? Optional.of(entry.keys().stream().map(ShardKeyEntry::key).toList())
+        : Optional.empty();
+  }
+
+  @Override
+  public CompletionStage<Boolean> createShardKey(
+      String collection, NewShardKey key, @Nullable Duration timeout) {
+    return keys.create(collection, key, timeout);
+  }
+
+  @Override
+  public CompletionStage<Boolean> deleteShardKey(
+      String collection, ShardKey key, @Nullable Duration timeout) {
+    return keys.delete(collection, key, timeout);
+  }
+
+  @Override
+  public CompletionStage<Boolean> changeShards(
+      String collection, ReplicaChangeRequest change, @Nullable Duration timeout) {
+    return about(
+        collection,
+        entry ->
+            dependencies
+                .gateway()
+                .execute(
+                    ReplicaChangeCommandFactory.command(
+                        entry,
+                        change.withDefaultMethod(dependencies.transfers().method()),
+                        dependencies.peers().known(),
+                        dependencies.filters()),
+                    timeout));
+  }
+
+  @Override
+  public CompletionStage<Boolean> reshard(
+      String collection, ReshardingControlRequest change, @Nullable Duration timeout) {
+    return about(collection, entry -> dependencies.reshardings().apply(entry, change, timeout));
+  }
+
+  @Override
+  public CompletionStage<UpdateResult> cleanShard(
+      String collection, ShardId shard, boolean wait, @Nullable Duration timeout) {
+    return about(
+        collection, entry -> dependencies.reshardings().clean(entry, shard, wait, timeout));
+  }
+
+  @Override
+  public CompletionStage<UpdateResult> createFieldIndex(
+      String collection, JsonPath field, FieldSchema schema, WriteOptions options) {
+    NestedFieldPathResolver.check(field, schema);
+    dependencies
+        .catalog()
+        .state()
+        .resolve(collection)
+        .ifPresent(
+            entry ->
+                StrictMode.of(entry.config(), entry.indexes())
+                    .ifPresent(mode -> mode.checkNewIndex(entry.indexes().size())));
+    return putFieldIndex(collection, field, schema, options);
+  }
+
+  /** Creates a payload index from a validated definition, bypassing strict mode. */
+  public CompletionStage<UpdateResult> putFieldIndex(
+      String collection, JsonPath field, FieldSchema schema, WriteOptions options) {
+    dependencies.quotas().check(Optional.empty());
+    return commitThenApply(
+        collection,
+        new CatalogCommand.CreateIndex(collection, field, schema),
+        new UpdateOperation.CreateFieldIndex(field, schema),
+        options);
+  }
+
+  @Override
+  public CompletionStage<UpdateResult> deleteFieldIndex(
+      String collection, JsonPath field, WriteOptions options) {
+    return commitThenApply(
+        collection,
+        new CatalogCommand.DropIndex(collection, field),
+        new UpdateOperation.DeleteFieldIndex(field),
+        options);
+  }
+
+  @Override
+  public CompletionStage<UpdateResult> createVectorName(
+      String collection, String name, NewVector vector, WriteOptions options) {
+    dependencies.quotas().check(Optional.empty());
+    return commitThenApply(
+        collection,
+        new CatalogCommand.CreateVector(collection, name, vector),
+        new UpdateOperation.CreateVectorName(name, vector),
+        options);
+  }
+
+  @Override
+  public CompletionStage<UpdateResult> deleteVectorName(
+      String collection, String name, WriteOptions options) {
+    return commitThenApply(
+        collection,
+        new CatalogCommand.DropVector(collection, name),
+        new UpdateOperation.DeleteVectorName(name),
+        options);
+  }
+
+  /** Commits a schema change to the catalog, then writes it to every shard. */
+  private CompletionStage<UpdateResult> commitThenApply(
+      String collection, CatalogCommand command, UpdateOperation operation, WriteOptions options) {
+    return dependencies
+        .gateway()
+        .execute(command, null)
+        .thenCompose(
+            _ -> {
+              var responses = new ArrayList<CompletableFuture<UpdateResult>>();
+              for (var router : dependencies.routes().of(collection).all()) {
+                responses.add(router.write(new ShardWriteRequest.Schema(operation), options));
+              }
+              return UpdateResultMerger.gather(responses);
+            });
+  }
+}

@@ -1,0 +1,40 @@
+package io.sampo.cluster.data.hosting;
+
+import io.sampo.shard.port.EngineFactory;
+import io.sampo.storage.engine.SegmentedShard;
+import io.sampo.storage.engine.ShardSnapshotInstaller;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.segment.EngineSettings;
+import io.sampo.storage.shard.ShardEngine;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.concurrent.Executor;
+import java.util.function.BinaryOperator;
+
+/**
+ * Opens temporary shard copies, such as extracted snapshots. A copy is read only once, so no
+ * optimizer runs on it.
+ */
+public record TemporaryShardEngineFactory(Executor reads, InstantSource clock, MemoryBudget memory)
+    implements EngineFactory {
+  @Override
+  public ShardEngine open(Path folder, CollectionConfig config) {
+    return SegmentedShard.open(
+        folder,
+        config,
+        EngineSettings.of(
+            reads, 1, Runnable::run, _ -> {}, Runnable::run, 1, clock, () -> false, memory));
+  }
+
+  @Override
+  public void adopt(Path folder, Path frozen, BinaryOperator<byte[]> replicaState) {
+    ShardSnapshotInstaller.adopt(folder, frozen, replicaState);
+  }
+
+  @Override
+  public void remove(Path folder) {
+    LocalDisk.INSTANCE.delete(folder);
+  }
+}

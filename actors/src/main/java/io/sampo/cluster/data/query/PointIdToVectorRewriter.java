@@ -1,0 +1,168 @@
+package io.sampo.cluster.data.query;
+
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Query;
+import io.sampo.storage.model.Query.ContextPair;
+import io.sampo.storage.model.Query.Feedback;
+import io.sampo.storage.model.QueryRequest;
+import io.sampo.storage.model.QueryRequest.LookupLocation;
+import io.sampo.storage.model.QueryRequest.Prefetch;
+import io.sampo.storage.model.VectorInput;
+import io.sampo.storage.model.VectorValue;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles queries that give a point id in place of a vector. Collects these ids from all query
+ * stages, and replaces each with the point's stored vector.
+ */
+public final class PointIdToVectorRewriter {
+  private PointIdToVectorRewriter() {}
+
+  /**
+   * The collection and vector name in which input ids are looked up.
+   *
+   * @param lookup the {@code lookup_from} location, or {@code null} for the queried collection
+   */
+  public record LookupTarget(@Nullable LookupLocation lookup, String vector) {}
+
+  /** Visits one vector input and returns its replacement. */
+  private interface InputMapper {
+    VectorInput apply(LookupTarget place, VectorInput input);
+  }
+
+  /** Returns the point ids to look up, grouped by location. */
+  public static Map<LookupTarget, Set<PointId>> of(QueryRequest request) {
+    var points = new LinkedHashMap<LookupTarget, Set<PointId>>();
+    changed(
+        request,
+        (place, input) -> {
+          if (input instanceof VectorInput.OfPoint(var id)) {
+            points.computeIfAbsent(place, _ -> new LinkedHashSet<>()).add(id);
+          }
+          return input;
+        });
+    return points;
+  }
+
+  /**
+   * Returns every collection that a {@code lookup_from} of the query or its prefetches names, even
+   * if no point is looked up there.
+   */
+  public static Set<String> lookups(QueryRequest request) {
+    var collections = new LinkedHashSet<String>();
+    addLookups(request.lookupFrom(), request.prefetch(), collections);
+    return collections;
+  }
+
+  private static void addLookups(
+      @Nullable LookupLocation lookup, List<Prefetch> prefetches, Set<String> collections) {
+    if (lookup != null) {
+      collections.add(lookup.collection());
+    }
+    prefetches.forEach(inner -> addLookups(inner.lookupFrom(), inner.prefetch(), collections));
+  }
+
+  /** Returns the query with every input id replaced by its vector. */
+  public static QueryRequest resolved(
+      QueryRequest request, Map<LookupTarget, Map<PointId, VectorValue>> found) {
+    return changed(
+        request,
+        (place, input) ->
+            switch (input) {
+              case VectorInput.Raw raw -> raw;
+              case VectorInput.OfPoint(var id) ->
+                  new VectorInput.Raw(
+                      Objects.requireNonNull(found.getOrDefault(place, Map.of()).get(id)));
+            });
+  }
+
+  private static QueryRequest changed(QueryRequest request, InputMapper change) {
+    return new QueryRequest(
+        prefetches(request.prefetch(), change),
+        changed(request.query(), place(request.lookupFrom(), request.using()), change),
+        request.using(),
+        request.filter(),
+        request.params(),
+        request.scoreThreshold(),
+        request.limit(),
+        request.offset(),
+        request.payload(),
+        request.vectors(),
+        request.lookupFrom(),
+        request.shardKey(),
+        request.withPrefetchScores());
+  }
+
+  private static List<Prefetch> prefetches(List<Prefetch> prefetches, InputMapper change) {
+    return prefetches.stream()
+        .map(
+            inner ->
+                new Prefetch(
+                    prefetches(inner.prefetch(), change),
+                    changed(inner.query(), place(inner.lookupFrom(), inner.using()), change),
+                    inner.using(),
+                    inner.filter(),
+                    inner.params(),
+                    inner.scoreThreshold(),
+                    inner.limit(),
+                    inner.lookupFrom()))
+        .toList();
+  }
+
+  private static LookupTarget place(@Nullable LookupLocation lookup, String using) {
+    var vector = lookup == null ? null : lookup.vector();
+    return new LookupTarget(lookup, vector == null ? using : vector);
+  }
+
+  private static @Nullable Query changed(
+      @Nullable Query query, LookupTarget place, InputMapper change) {
+    return switch (query) {
+      case null -> null;
+      case Query.Nearest(var input, var mmr) -> new Query.Nearest(change.apply(place, input), mmr);
+      case Query.Recommend(var positive, var negative, var strategy) ->
+          new Query.Recommend(
+              inputs(positive, place, change), inputs(negative, place, change), strategy);
+      case Query.Discover(var target, var context) ->
+          new Query.Discover(change.apply(place, target), pairs(context, place, change));
+      case Query.Context(var pairs) -> new Query.Context(pairs(pairs, place, change));
+      case Query.RelevanceFeedback(var target, var feedback, var a, var b, var c) ->
+          new Query.RelevanceFeedback(
+              change.apply(place, target),
+              feedback.stream()
+                  .map(item -> new Feedback(change.apply(place, item.example()), item.score()))
+                  .toList(),
+              a,
+              b,
+              c);
+      case Query.Ordered _,
+          Query.Fuse _,
+          Query.Rrf _,
+          Query.Dbsf _,
+          Query.Formula _,
+          Query.Text _,
+          Query.Sample _ ->
+          query;
+    };
+  }
+
+  private static List<VectorInput> inputs(
+      List<VectorInput> inputs, LookupTarget place, InputMapper change) {
+    return inputs.stream().map(input -> change.apply(place, input)).toList();
+  }
+
+  private static List<ContextPair> pairs(
+      List<ContextPair> pairs, LookupTarget place, InputMapper change) {
+    return pairs.stream()
+        .map(
+            pair ->
+                new ContextPair(
+                    change.apply(place, pair.positive()), change.apply(place, pair.negative())))
+        .toList();
+  }
+}

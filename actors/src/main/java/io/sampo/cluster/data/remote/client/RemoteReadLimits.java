@@ -1,0 +1,29 @@
+package io.sampo.cluster.data.remote.client;
+
+import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardReadRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The size and memory limits of a read from a remote shard.
+ *
+ * @param maxContentBytes the limit on payload and vector bytes in the response
+ * @param maxItems the maximum number of points or values in the response
+ * @param memory the reservation that is charged for the request and the response
+ */
+record RemoteReadLimits(long maxContentBytes, int maxItems, Reservation memory) {
+  static final RemoteReadLimits NONE =
+      new RemoteReadLimits(Deadline.ALL_CONTENT, 0, Reservation.UNLIMITED);
+
+  static RemoteReadLimits of(ShardReadRequest<?> read, Deadline deadline) {
+    return new RemoteReadLimits(
+        deadline.maxContentBytes(), MessageHeapEstimator.maxItems(read), deadline.memory());
+  }
+
+  /** Returns the limit on payload and vector bytes in the response, or {@code null} if none. */
+  @Nullable Long contentLimit() {
+    return maxContentBytes == Deadline.ALL_CONTENT ? null : maxContentBytes;
+  }
+}

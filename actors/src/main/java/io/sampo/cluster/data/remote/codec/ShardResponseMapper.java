@@ -1,0 +1,140 @@
+package io.sampo.cluster.data.remote.codec;
+
+import io.sampo.cluster.data.collection.routing.PointsMovedException;
+import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Amount;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Digested;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Downloaded;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Facets;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Flag;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Hits;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Ids;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Manifest;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Records;
+import io.sampo.cluster.data.remote.codec.ShardResponse.States;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Stats;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Updated;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Versions;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Visible;
+import io.sampo.shard.actor.VersionVectorCodec;
+import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.storage.digest.Digest;
+import io.sampo.storage.model.FacetHit;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.ReplicatedPoint;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.shard.WriteVisibilityWatermark;
+import io.sampo.transfer.files.FileTransferProgress;
+import io.sampo.transfer.model.StepResult;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The mapping between the typed result of a request and its response on the wire. */
+public final class ShardResponseMapper<R> {
+  static final ShardResponseMapper<List<ScoredPoint>> HITS =
+      of(Hits.class, Hits::new, Hits::points);
+  static final ShardResponseMapper<List<PointRecord>> RECORDS =
+      of(Records.class, Records::new, Records::points);
+  static final ShardResponseMapper<List<FacetHit>> FACETS =
+      of(Facets.class, Facets::new, Facets::values);
+  static final ShardResponseMapper<Long> COUNT = of(Amount.class, Amount::new, Amount::value);
+  static final ShardResponseMapper<List<PointId>> IDS = of(Ids.class, Ids::new, Ids::ids);
+  static final ShardResponseMapper<List<ReplicatedPoint>> STATES =
+      of(States.class, States::new, States::points);
+  static final ShardResponseMapper<Digest> DIGEST =
+      of(Digested.class, Digested::new, Digested::digest);
+  static final ShardResponseMapper<ReplicaStatusAndCounts> STATS =
+      of(Stats.class, Stats::new, Stats::figures);
+  static final ShardResponseMapper<WriteVisibilityWatermark> VISIBILITY =
+      of(Visible.class, Visible::new, Visible::visibility);
+  static final ShardResponseMapper<UpdateResult> UPDATE =
+      of(Updated.class, Updated::new, Updated::result);
+  static final ShardResponseMapper<byte[]> MANIFEST =
+      of(Manifest.class, Manifest::new, Manifest::manifest);
+
+  @SuppressWarnings("NullAway") // null is the only value of Void
+  static final ShardResponseMapper<Void> ACK = of(Flag.class, _ -> new Flag(true), _ -> null);
+
+  static final ShardResponseMapper<StepResult> STEP =
+      of(Flag.class, step -> new Flag(step == StepResult.DONE), flag -> step(flag.all()));
+  static final ShardResponseMapper<StepResult> PULL =
+      of(
+          Flag.class,
+          pull -> new Flag(pull == StepResult.DONE),
+          flag -> flag.all() ? StepResult.DONE : StepResult.WAL_TRUNCATED);
+  static final ShardResponseMapper<ReplicaClient.ReplicaVersion> VERSIONS =
+      of(
+          Versions.class,
+          held -> new Versions(VersionVectorCodec.write(held.versionVector()), held.latestHlt()),
+          wire ->
+              new ReplicaClient.ReplicaVersion(
+                  VersionVectorCodec.read(wire.knowledge()), wire.latestHlt()));
+  static final ShardResponseMapper<Optional<FileTransferProgress>> PROGRESS =
+      of(Downloaded.class, ShardResponseMapper::downloaded, ShardResponseMapper::progress);
+
+  private final Function<R, ? extends ShardResponse> encoder;
+  private final Function<ShardResponse, R> decoder;
+
+  private ShardResponseMapper(
+      Function<R, ? extends ShardResponse> encoder, Function<ShardResponse, R> decoder) {
+    this.encoder = encoder;
+    this.decoder = decoder;
+  }
+
+  /** Returns a response type that passes the wire response to the caller without conversion. */
+  static <W extends ShardResponse> ShardResponseMapper<W> of(Class<W> wire) {
+    return new ShardResponseMapper<>(Function.identity(), wire::cast);
+  }
+
+  private static <R, W extends ShardResponse> ShardResponseMapper<R> of(
+      Class<W> wire, Function<R, W> encoder, Function<W, R> decoder) {
+    return new ShardResponseMapper<>(encoder, decoder.compose(wire::cast));
+  }
+
+  /**
+   * Converts the completion flag of a multi-step request to a step result: {@code DONE} if true,
+   * otherwise {@code MORE}.
+   */
+  public static StepResult step(boolean done) {
+    return done ? StepResult.DONE : StepResult.MORE;
+  }
+
+  ShardResponse encode(R result) {
+    return encoder.apply(result);
+  }
+
+  /**
+   * Returns the result in a response.
+   *
+   * @throws PointsMovedException if the peer reports that the points belong to another shard
+   */
+  public R decode(ShardResponse response) {
+    if (response instanceof ShardResponse.Moved) {
+      throw new PointsMovedException();
+    }
+    return decoder.apply(response);
+  }
+
+  private static Downloaded downloaded(Optional<FileTransferProgress> progress) {
+    return progress
+        .map(
+            now ->
+                new Downloaded(
+                    now.bytes(), now.ofBytes(), now.failures(), now.lastFailure().orElse(null)))
+        .orElseGet(() -> new Downloaded(0, 0, 0, null));
+  }
+
+  private static Optional<FileTransferProgress> progress(Downloaded wire) {
+    return wire.ofBytes() == 0 && wire.failures() == 0
+        ? Optional.empty()
+        : Optional.of(
+            new FileTransferProgress(
+                wire.bytes(),
+                wire.ofBytes(),
+                wire.failures(),
+                Optional.ofNullable(wire.lastFailure())));
+  }
+}

@@ -1,0 +1,203 @@
+package io.sampo.cluster.data.transfer;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.replication.PerKeyTaskQueue;
+import io.sampo.storage.engine.ShardSnapshotReceiver.Chunk;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.shard.ShardSnapshotFiles;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+/**
+ * Point-in-time copies of local replicas, which other peers download. The copies are hard links, so
+ * they use no extra space until the replica changes its files. A copy made for a transfer is
+ * deleted when the transfer ends. Other copies, such as those for backups, are deleted when the
+ * requester releases them. Thread-safe.
+ */
+public final class ReplicaFileSnapshotStore {
+  /**
+   * The lowest id for a point-in-time file copy that does not belong to a transfer, such as one for
+   * a backup. Lower ids are reserved for transfers.
+   */
+  public static final long FIRST_NON_TRANSFER_ID = 1L << 62;
+
+  /**
+   * The age at which a point-in-time file copy is deleted even though it was not released. Its
+   * requester is then assumed to have failed.
+   */
+  private static final long HOLD_TIMEOUT_NANOS = Duration.ofDays(1).toNanos();
+
+  private static final Disk DISK = LocalDisk.INSTANCE;
+
+  private final ReplicaRegistry replicas;
+  private final Catalog catalog;
+  private final Path folder;
+  private final Executor executor;
+  private final LongSupplier nanoTime;
+  private final Map<Long, Frozen> frozen = new ConcurrentHashMap<>();
+  private final PerKeyTaskQueue<Long> taskQueue = new PerKeyTaskQueue<>();
+
+  /**
+   * A point-in-time copy of a replica's files. Each file is memory-mapped when it is first read.
+   */
+  private record Frozen(
+      ShardSnapshotFiles files, long sinceNanos, Map<String, MemorySegment> mapped) {}
+
+  /**
+   * Creates the registry of point-in-time replica copies.
+   *
+   * @param folder the directory for the copies
+   * @param executor runs tasks that block on the disk
+   */
+  public ReplicaFileSnapshotStore(
+      ReplicaRegistry replicas,
+      Catalog catalog,
+      Path folder,
+      LongSupplier nanoTime,
+      Executor executor) {
+    this.replicas = replicas;
+    this.catalog = catalog;
+    this.folder = folder;
+    this.nanoTime = nanoTime;
+    this.executor = executor;
+    catalog.listen(state -> releaseAll(over(state)));
+  }
+
+  /**
+   * Takes a point-in-time copy of a replica's files for a transfer, replacing any earlier one, and
+   * returns its manifest.
+   */
+  public CompletionStage<byte[]> freeze(ReplicaId id, long transfer) {
+    return taskQueue.take(
+        transfer,
+        () ->
+            CompletableFuture.runAsync(() -> remove(transfer), executor)
+                .thenCompose(_ -> freezeNow(id, transfer))
+                .thenApplyAsync(files -> register(transfer, files), executor));
+  }
+
+  private CompletionStage<ShardSnapshotFiles> freezeNow(ReplicaId id, long transfer) {
+    return replicas
+        .find(id)
+        .filter(
+            replica ->
+                transfer < FIRST_NON_TRANSFER_ID
+                    ? replica.state().mayBeSource()
+                    : isCurrent(replica))
+        .map(replica -> replica.freeze(place(transfer)))
+        .orElseThrow(
+            () ->
+                new RejectedException(
+                    new Rejection.ShardUnavailable(
+                        "no complete replica of shard " + id.shard() + " is here")));
+  }
+
+  /**
+   * Returns true if the replica is known to have every acknowledged write. An Active one may not,
+   * just after its peer has restarted or was paused.
+   */
+  public static boolean isCurrent(ReplicaHandle replica) {
+    var state = replica.state();
+    return state.isActive()
+        && (state.servesReads() ? replica.view().isPresent() : replica.isCaughtUp());
+  }
+
+  private byte[] register(long transfer, ShardSnapshotFiles files) {
+    frozen.put(transfer, new Frozen(files, nanoTime.getAsLong(), new ConcurrentHashMap<>()));
+    if (over(catalog.state()).contains(transfer)) {
+      remove(transfer);
+      throw new RejectedException(new Rejection.Precondition("transfer " + transfer + " is over"));
+    }
+    return DISK.read(files.manifest());
+  }
+
+  /**
+   * Returns a memory-mapped chunk of a transfer's file, or an empty buffer if the transfer's files
+   * have been released. Blocks on disk IO.
+   */
+  public ByteBuffer read(long transfer, Chunk chunk) {
+    var kept = frozen.get(transfer);
+    if (kept == null) {
+      return ByteBuffer.allocate(0);
+    }
+    var files = kept.files();
+    long length = files.lengths().getOrDefault(chunk.file(), 0L);
+    if (chunk.offsetBytes() < 0 || chunk.offsetBytes() + chunk.lengthBytes() > length) {
+      throw new IllegalArgumentException("there is no " + chunk);
+    }
+    var content =
+        kept.mapped()
+            .computeIfAbsent(
+                chunk.file(),
+                name -> ImmutableFileOperations.map(files.folder().resolve(name), length))
+            .asSlice(chunk.offsetBytes(), chunk.lengthBytes());
+    if (!content.isLoaded()) {
+      content.load(); // otherwise a network thread would block on the disk
+    }
+    return content.asByteBuffer();
+  }
+
+  /** Deletes the point-in-time copy of replica files that has the id {@code transfer}. */
+  public CompletionStage<Void> release(long transfer) {
+    return taskQueue.take(
+        transfer, () -> CompletableFuture.runAsync(() -> remove(transfer), executor));
+  }
+
+  /**
+   * Returns the ids of the point-in-time file copies that can be deleted, because they have expired
+   * or their transfer has ended.
+   */
+  private Set<Long> over(CatalogState state) {
+    long now = nanoTime.getAsLong();
+    var over = new HashSet<Long>();
+    frozen.forEach(
+        (transfer, kept) -> {
+          if (transfer < FIRST_NON_TRANSFER_ID
+              ? transfer <= state.index()
+              : now - kept.sinceNanos() > HOLD_TIMEOUT_NANOS) {
+            over.add(transfer);
+          }
+        });
+    state
+        .collections()
+        .values()
+        .forEach(entry -> entry.transfers().forEach(going -> over.remove(going.number())));
+    return over;
+  }
+
+  private void releaseAll(Set<Long> transfers) {
+    transfers.forEach(this::release);
+  }
+
+  private void remove(long transfer) {
+    frozen.remove(transfer);
+    DISK.delete(place(transfer));
+  }
+
+  private Path place(long transfer) {
+    return place(folder, transfer);
+  }
+
+  /** Returns the directory within {@code folder} of the copy with the id {@code transfer}. */
+  public static Path place(Path folder, long transfer) {
+    return folder.resolve("transfer-" + transfer);
+  }
+}

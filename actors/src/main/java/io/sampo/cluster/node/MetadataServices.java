@@ -1,0 +1,119 @@
+package io.sampo.cluster.node;
+
+import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.control.coordinator.ScheduledWork;
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.data.collection.routing.RemoteShardClient;
+import io.sampo.cluster.data.collection.write.InternalWriteService;
+import io.sampo.cluster.operations.diagnostics.PeerBroadcastClient;
+import io.sampo.cluster.operations.overview.PeerLivenessSnapshot;
+import io.sampo.cluster.operations.telemetry.RemoteCallMetricsRecorder;
+import io.sampo.cluster.operations.upkeep.IssueRegistry;
+import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
+import io.sampo.cluster.operations.upkeep.PeerQuotaChecker;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.shard.replication.ReplicationComponents;
+import io.sampo.storage.model.PeerId;
+import io.sampo.transfer.files.LocalReplicaFileStore;
+import io.sampo.transfer.files.RemoteFileDownloader;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * A node's metadata services: the Raft log, the replicated state, and access to the coordinator and
+ * other peers. Standalone and distributed mode each have an implementation.
+ */
+interface MetadataServices {
+  RaftGroup group();
+
+  ClusterStateHolder metadata();
+
+  MetadataCommandClient gateway();
+
+  ClusterMembershipView peers();
+
+  /** Returns the client for reading and writing remote replicas. */
+  RemoteShardClient replicas();
+
+  /** Returns the statistics of calls to remote replicas. */
+  RemoteCallMetricsRecorder calls();
+
+  /** Returns the client that replicates operations; {@code executor} encodes them. */
+  ReplicaClient client(PeerId self, Executor executor);
+
+  /**
+   * Starts serving other peers' requests for the local replicas.
+   *
+   * @param files access to the local replicas' files
+   * @param issues receives reports of diverged replicas
+   */
+  void serve(
+      ReplicaRegistry replicas,
+      ReplicationComponents replication,
+      LocalReplicaFileStore files,
+      InternalWriteService updates,
+      IssueRegistry issues,
+      PeerRequestHandlers.Threads executors);
+
+  /** Starts serving this peer's quota usage and returns a function that polls all peers. */
+  default Supplier<CompletionStage<Map<PeerId, PeerQuotaChecker.PeerUsage>>> share(
+      NodeQuotaEnforcer own, Executor executor) {
+    return () -> CompletableFuture.completedFuture(Map.of());
+  }
+
+  /** Returns the peer that hosts the coordinator; empty if unknown, or on a standalone node. */
+  default Optional<PeerId> coordinatorHost() {
+    return Optional.empty();
+  }
+
+  /**
+   * Registers a callback that runs at each heartbeat and must return quickly. A standalone node
+   * never calls it.
+   */
+  default void observePeers(Consumer<PeerLivenessSnapshot> observer) {}
+
+  /** Returns the client that broadcasts diagnostic requests to the other peers. */
+  default PeerBroadcastClient queries(PeerId self, Executor executor) {
+    return PeerBroadcastClient.STANDALONE;
+  }
+
+  /** Starts running the work whenever it is due, until {@code executor} is shut down. */
+  void supervise(ScheduledWork work, Executor executor);
+
+  /** Returns access to the files of remote replicas, or empty on a standalone node. */
+  Optional<RemoteFileDownloader> files();
+
+  /** Completes when all previously acknowledged metadata changes are readable. */
+  CompletionStage<Void> recovered();
+
+  /** Returns the cluster management API, or empty on a standalone node. */
+  Optional<ClusterApi> operations(
+      CollectionClusterInfoProvider report,
+      ReplicaRegistry replicas,
+      CompletionStage<Void> loaded,
+      Executor management);
+
+  /** Tells the other peers whether this peer is still warming up. */
+  default void announceWarmingUp(boolean cold) {}
+
+  /**
+   * Transfers Raft leadership and the Pekko cluster singletons to other peers before shutdown, so
+   * that they need not wait for a failure timeout.
+   */
+  default CompletionStage<Void> handOver() {
+    return CompletableFuture.completedStage(null);
+  }
+
+  /** Stops Raft and all communication with peers; completes once the Raft store is closed. */
+  CompletionStage<Void> stop();
+}

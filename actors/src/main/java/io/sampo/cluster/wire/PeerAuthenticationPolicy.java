@@ -1,0 +1,143 @@
+package io.sampo.cluster.wire;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether this peer's two cluster ports require the API key. Thread-safe.
+ *
+ * <p>Peers on the oldest supported release (efaf6ca) cannot authenticate, so enforcement starts
+ * only when all other members have authenticated, or when an authenticated member already requires
+ * the key. Enforcement then lasts until the process ends.
+ */
+public final class PeerAuthenticationPolicy {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerAuthenticationPolicy.class);
+
+  /**
+   * Minimum interval between identical warnings. It is needed because a rejected peer reconnects
+   * ten times a second.
+   */
+  private static final Duration WARNING_PERIOD = Duration.ofSeconds(30);
+
+  private static final int MAX_WARNINGS_PER_PERIOD = 32;
+
+  /** The instance for a peer without keys, which accepts every connection. */
+  public static final PeerAuthenticationPolicy NONE =
+      new PeerAuthenticationPolicy(PeerApiKeys.NONE, false, System::nanoTime);
+
+  /** The result of the last handshake on an outgoing connection to a peer. */
+  enum Outcome {
+    UNAUTHENTICATED,
+    AUTHENTICATED,
+    /** The handshake succeeded, and the other peer rejects connections without the API key. */
+    ENFORCING
+  }
+
+  private final PeerApiKeys keys;
+  private final boolean enabled;
+  private final LongSupplier nanoTime;
+  private final CompletableFuture<Void> enforced = new CompletableFuture<>();
+  private final Map<PeerAddress, Outcome> outcomes = new HashMap<>();
+  private final Set<String> warnings = new HashSet<>();
+  private long warningsSinceNanos;
+
+  /** The addresses of the other members; {@code null} until the membership lists this peer. */
+  private @Nullable Set<PeerAddress> others;
+
+  /**
+   * Creates the policy, which at first accepts unauthenticated peers.
+   *
+   * @param enabled {@code service.enforce_internal_auth}; if false, this peer never requires the
+   *     key, but still proves its own key to other peers
+   */
+  public PeerAuthenticationPolicy(PeerApiKeys keys, boolean enabled, LongSupplier nanoTime) {
+    this.keys = keys;
+    this.enabled = enabled && !keys.isEmpty();
+    this.nanoTime = nanoTime;
+    this.warningsSinceNanos = nanoTime.getAsLong();
+  }
+
+  public PeerApiKeys keys() {
+    return keys;
+  }
+
+  /** Returns whether this peer is configured to require the key once all members support it. */
+  public boolean isEnabled() {
+    return enabled;
+  }
+
+  /** Returns whether unauthenticated connections are rejected now. */
+  public boolean isEnforced() {
+    return enforced.isDone();
+  }
+
+  /** Completes when this peer starts rejecting unauthenticated peer connections. */
+  public CompletionStage<Void> whenEnforced() {
+    return enforced.minimalCompletionStage();
+  }
+
+  /** Starts rejecting unauthenticated peer connections, if the configuration enables that. */
+  public void enforce() {
+    if (enabled && enforced.complete(null)) {
+      LOG.info("The peer ports demand the API key");
+    }
+  }
+
+  /** Returns whether every member is known to support authentication. */
+  public synchronized boolean clusterAuthenticates() {
+    if (isEnforced()) {
+      return true;
+    }
+    if (others == null) {
+      return false;
+    }
+    var all =
+        others.stream().map(at -> outcomes.getOrDefault(at, Outcome.UNAUTHENTICATED)).toList();
+    return all.contains(Outcome.ENFORCING) || !all.contains(Outcome.UNAUTHENTICATED);
+  }
+
+  /**
+   * Updates the addresses of the other cluster members. This peer starts requiring the API key once
+   * all of them have authenticated.
+   */
+  public synchronized void members(Set<PeerAddress> addresses) {
+    others = Set.copyOf(addresses);
+    review();
+  }
+
+  /**
+   * Records the handshake result of an outgoing connection. Incoming connections are not recorded,
+   * because their sender can claim any address.
+   */
+  synchronized void connected(PeerAddress to, Outcome outcome) {
+    outcomes.put(to, outcome);
+    review();
+  }
+
+  private void review() {
+    if (clusterAuthenticates()) {
+      enforce();
+    }
+  }
+
+  /** Logs a failed handshake, at a bounded rate. */
+  public synchronized void warn(String message) {
+    long now = nanoTime.getAsLong();
+    if (now - warningsSinceNanos > WARNING_PERIOD.toNanos()) {
+      warnings.clear();
+      warningsSinceNanos = now;
+    }
+    if (warnings.size() < MAX_WARNINGS_PER_PERIOD && warnings.add(message)) {
+      LOG.warn("{}", message);
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package io.sampo.cluster.data.hosting;
+
+import static io.sampo.cluster.control.catalog.CatalogFixtures.COLLECTION_ID;
+import static io.sampo.cluster.control.catalog.CatalogFixtures.with;
+import static io.sampo.shard.model.ReplicaState.ACTIVE;
+import static io.sampo.shard.model.ReplicaState.DEAD;
+import static io.sampo.shard.model.ReplicaState.PARTIAL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.metadata.MetadataFixtures;
+import io.sampo.shard.actor.LocalReplicaAssignment;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Tests the removal of replicas from peer 1, with no background tasks running. */
+class DeferredReplicaDeleterTest {
+  private static final PeerId SELF = new PeerId(1);
+  private static final LocalReplicaAssignment REPLICA =
+      new LocalReplicaAssignment(
+          new ReplicaId(COLLECTION_ID, new ShardId(0)),
+          Path.of("c", "0"),
+          MetadataFixtures.collection("c", null).config(),
+          ACTIVE,
+          true);
+
+  private final DeferredReplicaDeleter farewells =
+      new DeferredReplicaDeleter(
+          new ReplicaRegistry(),
+          ReplicaClient.none(),
+          ClusterMembershipView.alone(SELF),
+          SELF,
+          SystemClockScheduler.INSTANCE,
+          _ -> {});
+
+  private List<LocalReplicaAssignment> onDisk = List.of();
+
+  @Test
+  void aReplicaThatMovedAwayStaysAsADeadOneUntilOthersHaveAllOfIt() {
+    assertThat(beside(List.of(REPLICA), Map.of(1L, ACTIVE, 2L, PARTIAL))).isEmpty();
+
+    var leaving =
+        new LocalReplicaAssignment(REPLICA.id(), REPLICA.folder(), REPLICA.config(), DEAD, false);
+    assertThat(beside(List.of(), Map.of(2L, ACTIVE))).containsExactly(leaving);
+    assertThat(beside(List.of(), Map.of(2L, ACTIVE, 3L, PARTIAL))).containsExactly(leaving);
+  }
+
+  @Test
+  void aReplicaThatComesBackIsAsAllAgreed() {
+    beside(List.of(REPLICA), Map.of(1L, ACTIVE, 2L, ACTIVE));
+    beside(List.of(), Map.of(2L, ACTIVE));
+    assertThat(beside(List.of(REPLICA), Map.of(1L, PARTIAL, 2L, ACTIVE))).isEmpty();
+  }
+
+  @Test
+  void whatIsDeletedOrWasNeverCompleteElsewhereGoesAtOnce() {
+    beside(List.of(REPLICA), Map.of(1L, ACTIVE));
+    assertThat(farewells.beside(List.of(), List::of, CatalogState.EMPTY, () -> {})).isEmpty();
+
+    beside(List.of(REPLICA), Map.of(1L, ACTIVE));
+    assertThat(beside(List.of(), Map.of(2L, DEAD))).isEmpty();
+  }
+
+  @Test
+  void whatWasDroppedWhileThePeerWasAwayIsFoundOnItsDisk() {
+    var leaving =
+        new LocalReplicaAssignment(REPLICA.id(), REPLICA.folder(), REPLICA.config(), DEAD, false);
+    onDisk = List.of(leaving);
+    assertThat(beside(List.of(), Map.of(2L, ACTIVE))).containsExactly(leaving);
+  }
+
+  private List<LocalReplicaAssignment> beside(
+      List<LocalReplicaAssignment> committed, Map<Long, ReplicaState> replicas) {
+    return farewells.beside(committed, () -> onDisk, with(List.of(replicas), List.of()), () -> {});
+  }
+}

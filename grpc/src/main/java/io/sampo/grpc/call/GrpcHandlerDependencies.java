@@ -1,0 +1,101 @@
+package io.sampo.grpc.call;
+
+import io.sampo.cluster.data.access.AuditLog;
+import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
+import io.sampo.grpc.error.GrpcStatusMapper;
+import io.sampo.storage.memory.MemoryBudget;
+import java.util.ArrayList;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.grpc.scaladsl.headers.Status$minusMessage;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.ContentType;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+import org.apache.pekko.http.javadsl.model.RemoteAddress;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings and resources that all endpoints share.
+ *
+ * @param maxMessageBytes the request size limit, before and after decompression
+ * @param clock a monotonic clock in nanoseconds
+ * @param responses records the status and latency of each response
+ * @param audit the audit log
+ * @param calls one permit for each unary call that may be in flight
+ * @param memory the budget that calls reserve from
+ */
+public record GrpcHandlerDependencies(
+    ActorSystem<?> system,
+    int maxMessageBytes,
+    LongSupplier clock,
+    ResponseMetricsRecorder responses,
+    AuditLog audit,
+    Semaphore calls,
+    MemoryBudget memory) {
+
+  static final String STATUS = "grpc-status";
+  static final ContentType GRPC = ContentTypes.create(MediaTypes.applicationBinary("grpc", false));
+
+  /** Writes a finished call to the audit log, if that is enabled. */
+  void audit(HttpRequest request, int status, @Nullable String collection) {
+    if (audit.isKept()) {
+      audit.record(
+          request.getUri().path(),
+          collection,
+          status,
+          request.getAttribute(AttributeKeys.remoteAddress).flatMap(RemoteAddress::getAddress),
+          name -> request.getHeader(name).map(HttpHeader::value));
+    }
+  }
+
+  Materializer materializer() {
+    return Materializer.matFromSystem(system);
+  }
+
+  /**
+   * Returns the executor for decoding and mapping: the default dispatcher. Without an explicit
+   * executor, a stage that wraps a Scala future would run on the JVM's common pool.
+   */
+  Executor executor() {
+    return system.classicSystem().dispatcher();
+  }
+
+  /**
+   * Builds a trailers-only error response. Pekko gRPC's helper is not used because it treats the
+   * description as already percent-encoded, which corrupts any that contains a percent sign.
+   */
+  static HttpResponse errorResponse(Throwable failure) {
+    var ending = GrpcStatusMapper.of(failure);
+    var headers = new ArrayList<HttpHeader>();
+    headers.add(RawHeader.create(STATUS, String.valueOf(ending.status().getCode().value())));
+    if (ending.status().getDescription() != null) {
+      headers.add(new Status$minusMessage(ending.status().getDescription()));
+    }
+    ending.metadata().forEach((name, value) -> headers.add(RawHeader.create(name, value)));
+    return HttpResponse.create()
+        .addHeaders(headers)
+        .withEntity(HttpEntities.create(GRPC, ByteString.emptyByteString()));
+  }
+
+  /** Returns the gRPC status code of a response that {@link #errorResponse} built. */
+  static int status(HttpResponse errorResponse) {
+    return Integer.parseInt(errorResponse.getHeader(STATUS).orElseThrow().value());
+  }
+
+  CompletionStage<HttpResponse> notGrpc(HttpRequest request) {
+    return UnreadRequestBodyDiscarder.discard(request, this)
+        .thenApply(_ -> HttpResponse.create().withStatus(StatusCodes.UNSUPPORTED_MEDIA_TYPE));
+  }
+}

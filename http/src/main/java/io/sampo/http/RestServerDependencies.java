@@ -1,0 +1,21 @@
+package io.sampo.http;
+
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
+import io.sampo.cluster.operations.overview.ClusterOverviewApi;
+import io.sampo.cluster.operations.snapshot.SnapshotsApi;
+import io.sampo.cluster.operations.upkeep.QuotaAndIssueServices;
+import java.util.Optional;
+
+/** The dependencies of the REST server: the node's APIs and the dashboard's static files. */
+public record RestServerDependencies(
+    CollectionsApi collections,
+    PointsApi points,
+    ClusterApi cluster,
+    SnapshotsApi snapshots,
+    QuotaAndIssueServices upkeep,
+    DiagnosticsApi diagnostics,
+    ClusterOverviewApi overview,
+    Optional<StaticAssetProvider> dashboard) {}

@@ -1,0 +1,35 @@
+package io.sampo.http.json.request;
+
+import io.sampo.cluster.operations.snapshot.ShardManifest;
+import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
+import java.net.URI;
+import java.util.HashSet;
+import org.jspecify.annotations.Nullable;
+
+/** Reads partial snapshot requests. */
+public final class PartialSnapshotRequestReader {
+  private PartialSnapshotRequestReader() {}
+
+  /** The URL and API key of the server to recover from. */
+  public record Source(URI server, @Nullable String apiKey) {}
+
+  /** Reads the manifest of the shard files that the calling server already has. */
+  public static ShardManifest manifest(Json json) {
+    var fields = JsonObjectAccessor.of(json, "SnapshotManifest");
+    return new ShardManifest(
+        new HashSet<>(
+            fields.required(
+                "files", files -> JsonValueConverters.list(files, JsonValueConverters::text))),
+        fields.optional("indexes", JsonValueConverters::text));
+  }
+
+  /** Reads the URL and API key of the server from which to fetch a partial snapshot. */
+  public static Source source(Json json) {
+    var fields = JsonObjectAccessor.of(json, "PartialSnapshotRecoverFrom");
+    return new Source(
+        fields.required("peer_url", SnapshotRecoveryRequestReader::location),
+        fields.optional("api_key", JsonValueConverters::text));
+  }
+}

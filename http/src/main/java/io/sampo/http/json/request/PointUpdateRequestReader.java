@@ -1,0 +1,225 @@
+package io.sampo.http.json.request;
+
+import io.sampo.cluster.data.collection.api.RequestValidationLimits;
+import io.sampo.http.json.FieldValidationContext;
+import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonEnumNames;
+import io.sampo.http.json.JsonFormatException;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonReader;
+import io.sampo.http.json.JsonValueConverters;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointSelector;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardKeySelector;
+import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.payload.Payloads;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads point update requests. Each method consumes one JSON value from the stream. */
+public final class PointUpdateRequestReader {
+  private static final String NO_TARGET = "Either list of point ids or filter must be provided";
+
+  /** Parses one type of update request. */
+  @FunctionalInterface
+  public interface Parser {
+    UpdateRequest read(JsonReader in, FieldValidationContext at);
+  }
+
+  /** The operations of a batch update, named like their JSON keys. */
+  private enum Operation {
+    UPSERT(PointUpdateRequestReader::upsert),
+    DELETE(PointUpdateRequestReader::delete),
+    SET_PAYLOAD(PointUpdateRequestReader::setPayload),
+    OVERWRITE_PAYLOAD(PointUpdateRequestReader::overwritePayload),
+    DELETE_PAYLOAD(PointUpdateRequestReader::deletePayload),
+    CLEAR_PAYLOAD(PointUpdateRequestReader::clearPayload),
+    UPDATE_VECTORS(PointUpdateRequestReader::updateVectors),
+    DELETE_VECTORS(PointUpdateRequestReader::deleteVectors);
+
+    private final Parser parser;
+
+    Operation(Parser parser) {
+      this.parser = parser;
+    }
+
+    static @Nullable Operation named(String key) {
+      for (var operation : values()) {
+        if (JsonEnumNames.of(operation).equals(key)) {
+          return operation;
+        }
+      }
+      return null;
+    }
+  }
+
+  private PointUpdateRequestReader() {}
+
+  /** Reads an upsert, given as a list of points or as a columnar batch. */
+  public static UpdateRequest upsert(JsonReader in, FieldValidationContext at) {
+    return UpsertRequestReader.upsert(in, at);
+  }
+
+  public static UpdateRequest updateVectors(JsonReader in, FieldValidationContext at) {
+    return UpsertRequestReader.updateVectors(in, at);
+  }
+
+  /** Reads a request to delete points. As in Qdrant, its filter is not validated. */
+  public static UpdateRequest delete(JsonReader in, FieldValidationContext at) {
+    var fields = selector(in.value());
+    return new UpdateRequest.Delete(
+        points(fields, FieldValidationContext.root()), shardKey(fields));
+  }
+
+  /** Reads a request to clear payloads. As in Qdrant, its filter is not validated. */
+  public static UpdateRequest clearPayload(JsonReader in, FieldValidationContext at) {
+    var fields = selector(in.value());
+    return new UpdateRequest.ClearPayload(
+        points(fields, FieldValidationContext.root()), shardKey(fields));
+  }
+
+  /** Reads a request to merge fields into payloads; validation errors go to {@code at}. */
+  public static UpdateRequest setPayload(JsonReader in, FieldValidationContext at) {
+    var fields = JsonObjectAccessor.of(in.value(), "SetPayload");
+    var payload = payload(fields);
+    var key = fields.optional("key", PayloadPathParser::path);
+    return new UpdateRequest.SetPayload(payload, points(fields, at), key, shardKey(fields));
+  }
+
+  public static UpdateRequest overwritePayload(JsonReader in, FieldValidationContext at) {
+    var fields = JsonObjectAccessor.of(in.value(), "SetPayload");
+    var payload = payload(fields);
+    fields.optional("key", PayloadPathParser::path);
+    return new UpdateRequest.OverwritePayload(payload, points(fields, at), shardKey(fields));
+  }
+
+  public static UpdateRequest deletePayload(JsonReader in, FieldValidationContext at) {
+    var fields = JsonObjectAccessor.of(in.value(), "DeletePayload");
+    var keys =
+        fields.required("keys", list -> JsonValueConverters.list(list, PayloadPathParser::path));
+    return new UpdateRequest.DeletePayload(keys, points(fields, at), shardKey(fields));
+  }
+
+  public static UpdateRequest deleteVectors(JsonReader in, FieldValidationContext at) {
+    var fields = JsonObjectAccessor.of(in.value(), "DeleteVectors").alias("vector", "vectors");
+    var names =
+        fields.required(
+            "vector", list -> JsonValueConverters.list(list, JsonValueConverters::text));
+    if (names.isEmpty()) {
+      at.member("vector").report(RequestValidationLimits.NO_VECTORS_TO_DELETE);
+    }
+    var ids = fields.optional("points", IdReader::list);
+    var filter = filter(fields, at);
+    if (ids == null && filter == null) {
+      at.reject(new Rejection.BadRequest("No filter or points provided"));
+    }
+    return new UpdateRequest.DeleteVectors(ids, filter, names, shardKey(fields));
+  }
+
+  /** Reads a batch of update operations, in order; validation errors go to {@code at}. */
+  public static List<UpdateRequest> batch(JsonReader in, FieldValidationContext at) {
+    if (in.peek() != JsonReader.Kind.OBJECT) {
+      throw in.value().typeMismatch("struct UpdateOperations");
+    }
+    List<UpdateRequest> operations = null;
+    in.beginObject();
+    for (var name = in.nextName(); name != null; name = in.nextName()) {
+      if (name.equals("operations")) {
+        operations = operations(in, at.member("operations"));
+      } else {
+        in.skip();
+      }
+    }
+    if (operations == null) {
+      throw new JsonFormatException("missing field `operations`");
+    }
+    return operations;
+  }
+
+  private static List<UpdateRequest> operations(JsonReader in, FieldValidationContext at) {
+    if (in.peek() != JsonReader.Kind.ARRAY) {
+      throw in.value().typeMismatch("a sequence");
+    }
+    var operations = new ArrayList<UpdateRequest>();
+    in.beginArray();
+    while (in.nextElement()) {
+      int index = operations.size();
+      try {
+        operations.add(operation(in, at.element(index)));
+      } catch (JsonFormatException e) {
+        throw e.inElement(index).inMember("operations");
+      }
+    }
+    return operations;
+  }
+
+  /** Reads one batch operation: an object whose key names the operation type. */
+  private static UpdateRequest operation(JsonReader in, FieldValidationContext at) {
+    UpdateRequest request = null;
+    if (in.peek() == JsonReader.Kind.OBJECT) {
+      in.beginObject();
+      for (var name = in.nextName(); name != null; name = in.nextName()) {
+        var operation = Operation.named(name);
+        if (operation == null || request != null) {
+          in.skip();
+          continue;
+        }
+        try {
+          request = operation.parser.read(in, at.member(name));
+        } catch (JsonFormatException e) {
+          throw e.inMember(name);
+        }
+      }
+    }
+    if (request == null) {
+      throw new JsonFormatException(JsonValueConverters.noVariantOf("UpdateOperation"));
+    }
+    return request;
+  }
+
+  private static JsonObjectAccessor selector(Json json) {
+    return JsonValueConverters.variant(
+        JsonValueConverters.noVariantOf("PointsSelector"),
+        json,
+        value -> {
+          var fields = JsonObjectAccessor.of(value, "PointsSelector");
+          points(fields, FieldValidationContext.root());
+          return fields;
+        });
+  }
+
+  private static PointSelector points(JsonObjectAccessor fields, FieldValidationContext at) {
+    List<PointId> ids = fields.optional("points", IdReader::list);
+    var filter = filter(fields, at);
+    if (ids != null) {
+      return new PointSelector.Ids(ids);
+    }
+    if (filter == null) {
+      throw new JsonFormatException(NO_TARGET);
+    }
+    return new PointSelector.Matching(filter);
+  }
+
+  private static @Nullable Filter filter(JsonObjectAccessor fields, FieldValidationContext at) {
+    return fields.optional("filter", filter -> FilterReader.filter(filter, at.member("filter")));
+  }
+
+  private static @Nullable ShardKeySelector shardKey(JsonObjectAccessor fields) {
+    return fields.optional("shard_key", IdReader::shardKeys);
+  }
+
+  private static Payload payload(JsonObjectAccessor fields) {
+    return fields.required("payload", PointUpdateRequestReader::encode);
+  }
+
+  private static Payload encode(Json json) {
+    if (json instanceof Json.Obj object) {
+      return Payloads.encode(object.toMap());
+    }
+    throw json.typeMismatch("a map");
+  }
+}

@@ -1,0 +1,70 @@
+package io.sampo.http.json.request;
+
+import io.sampo.cluster.operations.snapshot.LenientUrlParser;
+import io.sampo.cluster.operations.snapshot.RestoreOptions;
+import io.sampo.cluster.operations.snapshot.RestoreOptions.Priority;
+import io.sampo.cluster.operations.snapshot.SnapshotSource;
+import io.sampo.http.json.FieldValidationContext;
+import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonFormatException;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
+import java.net.URI;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/** Reads requests to recover from a snapshot. */
+public final class SnapshotRecoveryRequestReader {
+  private static final int SHA256_DIGITS = 64;
+  private static final Pattern DIGITS = Pattern.compile("[0-9a-fA-F]*");
+
+  private SnapshotRecoveryRequestReader() {}
+
+  /** The location of a snapshot and the options for recovering from it. */
+  public record Request(SnapshotSource.Location source, RestoreOptions recovery) {}
+
+  /** Reads the body of {@code PUT …/snapshots/recover}; validation errors go to {@code at}. */
+  public static Request recover(Json json, FieldValidationContext at) {
+    var fields = JsonObjectAccessor.of(json, "SnapshotRecover");
+    var location = fields.required("location", SnapshotRecoveryRequestReader::location);
+    var priority = fields.optional("priority", value -> priority(JsonValueConverters.text(value)));
+    var checksum = fields.optional("checksum", JsonValueConverters::text);
+    var apiKey = fields.optional("api_key", JsonValueConverters::text);
+    if (checksum != null) {
+      checksum(checksum, at.member("checksum"));
+    }
+    return new Request(
+        new SnapshotSource.Location(location),
+        new RestoreOptions(priority == null ? Priority.SNAPSHOT : priority, checksum, apiKey));
+  }
+
+  static URI location(Json json) {
+    var text = JsonValueConverters.text(json);
+    var fault = text.contains("://") ? "invalid URL" : "relative URL without a base";
+    return LenientUrlParser.parse(text)
+        .orElseThrow(
+            () -> new JsonFormatException(fault + ": \"" + LenientUrlParser.redacted(text) + "\""));
+  }
+
+  /** Parses the {@code priority} option. */
+  public static Priority priority(String text) {
+    for (var priority : Priority.values()) {
+      if (priority.name().toLowerCase(Locale.ROOT).equals(text)) {
+        return priority;
+      }
+    }
+    throw new JsonFormatException(
+        "unknown variant `" + text + "`, expected one of `no_sync`, `snapshot`, `replica`");
+  }
+
+  /** Records a validation error unless the text is a hexadecimal SHA-256 digest. */
+  public static void checksum(String text, FieldValidationContext at) {
+    if (text.length() != SHA256_DIGITS) {
+      at.report(
+          "Validation error: invalid_sha256_hash [{\"expected_length\": Number(%d), \"length\": Number(%d), \"value\": String(\"%s\")}]"
+              .formatted(SHA256_DIGITS, text.length(), text));
+    } else if (!DIGITS.matcher(text).matches()) {
+      at.report("invalid characters, expected 0-9, a-f, A-F");
+    }
+  }
+}

@@ -1,0 +1,215 @@
+package io.sampo.http.json.response;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.cluster.data.collection.api.RequestValidationLimits;
+import io.sampo.cluster.data.collection.api.ValidationRule;
+import io.sampo.cluster.operations.upkeep.Issue;
+import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
+import io.sampo.cluster.operations.upkeep.PeerQuotaChecker;
+import io.sampo.cluster.operations.upkeep.QuotaConfig;
+import io.sampo.cluster.operations.upkeep.ResourceUsage;
+import io.sampo.http.json.FieldValidationContext;
+import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonEnumNames;
+import io.sampo.http.json.JsonObjectAccessor;
+import io.sampo.http.json.JsonValueConverters;
+import io.sampo.storage.model.PeerId;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and writes the JSON of the {@code /quotas} and {@code /issues} endpoints. */
+public final class QuotaAndIssueJsonCodec {
+  private QuotaAndIssueJsonCodec() {}
+
+  /** Reads the cluster-wide quota configuration. */
+  public static QuotaConfig quotas(Json json, FieldValidationContext at) {
+    var fields = JsonObjectAccessor.of(json, "QuotaConfig");
+    return new QuotaConfig(
+        fields.or("enabled", JsonValueConverters::bool, false),
+        percent(fields, "max_resident_memory_percent", at, RequestValidationLimits.PERCENT),
+        percent(fields, "max_disk_usage_percent", at, RequestValidationLimits.PERCENT),
+        percent(fields, "release_margin_percent", at, ValidationRule.atMost(100L)));
+  }
+
+  private static @Nullable Integer percent(
+      JsonObjectAccessor fields,
+      String name,
+      FieldValidationContext at,
+      ValidationRule<Long> rule) {
+    var percent = fields.optional(name, JsonValueConverters::count, at, rule);
+    return percent == null ? null : percent.intValue();
+  }
+
+  /** Writes the quota configuration and the current usage of this node and its peers. */
+  public static void quotas(
+      NodeQuotaEnforcer.Status status,
+      Map<PeerId, PeerQuotaChecker.PeerUsage> peers,
+      JsonGenerator out)
+      throws IOException {
+    JsonObjectWriter.object(
+        out,
+        all -> {
+          all.object("config", config -> config(status.config(), config))
+              .object("usage", usage -> usage(status.usage(), usage));
+          if (!peers.isEmpty()) {
+            all.object("peers", members -> peers(peers, members));
+          }
+        });
+  }
+
+  private static void peers(Map<PeerId, PeerQuotaChecker.PeerUsage> peers, JsonObjectWriter members)
+      throws IOException {
+    for (var peer : peers.entrySet()) {
+      var standing = peer.getValue();
+      members.object(
+          peer.getKey().toString(),
+          one ->
+              one.field("exceeded", standing.refusal() != null)
+                  .optional("resident_memory_percent", standing.memoryPercent())
+                  .optional("disk_usage_percent", standing.diskPercent()));
+    }
+  }
+
+  static void config(QuotaConfig config, JsonObjectWriter members) throws IOException {
+    members
+        .field("enabled", config.enabled())
+        .optional("max_resident_memory_percent", config.maxResidentMemoryPercent())
+        .optional("max_disk_usage_percent", config.maxDiskUsagePercent())
+        .optional("release_margin_percent", config.releaseMarginPercent());
+  }
+
+  private static void usage(ResourceUsage usage, JsonObjectWriter members) throws IOException {
+    members
+        .optional("resident_memory_percent", orNull(usage.memory()))
+        .optional("disk_usage_percent", orNull(usage.disk()));
+  }
+
+  private static @Nullable Integer orNull(OptionalInt percent) {
+    return percent.isPresent() ? percent.getAsInt() : null;
+  }
+
+  /** Writes the issues, each with a suggested solution. */
+  public static void issues(List<Issue> issues, JsonGenerator out) throws IOException {
+    out.writeStartObject();
+    out.writeArrayFieldStart("issues");
+    for (var issue : issues) {
+      JsonObjectWriter.object(out, one -> issue(issue, one));
+    }
+    out.writeEndArray();
+    out.writeEndObject();
+  }
+
+  private static void issue(Issue issue, JsonObjectWriter members) throws IOException {
+    switch (issue) {
+      case Issue.UnindexedField(var collection, var field, var type, _) ->
+          members
+              .field("id", "UNINDEXED_FIELD/" + collection + "/" + field)
+              .field(
+                  "description",
+                  "Collection `%s` was slow to answer: a filter uses `%s`, which has no index for it"
+                      .formatted(collection, field))
+              .object("solution", all -> all.object("immediate", it -> index(issue, it)));
+      case Issue.ClockSkew(var peer, var ahead, _) ->
+          members
+              .field("id", "CLOCK_SKEW/" + peer)
+              .field(
+                  "description",
+                  "The clock of peer %s is %s s %s this peer's"
+                      .formatted(
+                          peer,
+                          ahead.abs().toSeconds(),
+                          ahead.isNegative() ? "behind" : "ahead of"))
+              .object(
+                  "solution",
+                  all ->
+                      all.field(
+                          "refactor",
+                          "Synchronize the clocks, for example with NTP. Until then writes get"
+                              + " their timestamps from the median clock of the cluster"));
+      case Issue.DivergedReplicas(var collection, var shard, var peer, var from, _) ->
+          members
+              .field("id", "DIFFERING_REPLICAS/%s.%d.%s".formatted(collection, shard, peer))
+              .field(
+                  "description",
+                  "The replicas of shard %d of `%s` on peers %s and %s hold different points"
+                      .formatted(shard, collection, from, peer))
+              .object(
+                  "solution",
+                  all ->
+                      all.field(
+                          "refactor",
+                          "They are made equal by their latest writes. If this stays, one is"
+                              + " damaged: drop that replica, and copy the other"));
+      case Issue.UnopenableShard(var collection, var shard, var reason, _) ->
+          members
+              .field("id", "SHARD_SET_ASIDE/" + collection + "/" + shard)
+              .field(
+                  "description",
+                  "Shard %s of `%s` does not serve on this peer: %s"
+                      .formatted(shard, collection, reason))
+              .object(
+                  "solution",
+                  all ->
+                      all.field(
+                          "refactor",
+                          "A shard with a healthy replica on another peer is recovered"
+                              + " automatically. Otherwise remove the cause and restart the node,"
+                              + " restore a snapshot, or delete the collection"));
+      case Issue.FailedIndex(var collection, var field, var reason, _) ->
+          members
+              .field("id", "FAILED_INDEX/" + collection + "/" + field)
+              .field(
+                  "description",
+                  "Collection `%s` reads payloads instead of using an index: %s"
+                      .formatted(collection, reason))
+              .object(
+                  "solution",
+                  all ->
+                      all.field(
+                          "refactor",
+                          "Restart the node with a larger heap, or delete this or another index"));
+      case Issue.TooManyCollections(var collections, _) ->
+          members
+              .field("id", "TOO_MANY_COLLECTIONS/")
+              .field(
+                  "description",
+                  "There are " + collections + " collections; each has its own segments and files")
+              .object(
+                  "solution",
+                  all ->
+                      all.field(
+                          "refactor",
+                          "Keep points of one kind in one collection, and tell them apart by an"
+                              + " indexed field with is_tenant"));
+    }
+    members
+        .field("timestamp", issue.seen().toString())
+        .optional("related_collection", issue.relatedCollection());
+  }
+
+  private static void index(Issue issue, JsonObjectWriter members) throws IOException {
+    if (issue instanceof Issue.UnindexedField(var collection, var field, var type, _)) {
+      var path = URLEncoder.encode(collection, StandardCharsets.UTF_8).replace("+", "%20");
+      members
+          .field("message", "Create a payload index for `" + field + "`")
+          .object(
+              "action",
+              action ->
+                  action
+                      .field("method", "PUT")
+                      .field("uri", "/collections/" + path + "/index")
+                      .object(
+                          "headers", headers -> headers.field("content-type", "application/json"))
+                      .object(
+                          "body",
+                          body ->
+                              body.field("field_name", field.text())
+                                  .field("field_schema", JsonEnumNames.of(type))));
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package io.sampo.node;
+
+import io.sampo.cluster.operations.diagnostics.NodeHealth;
+import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
+import io.sampo.cluster.operations.telemetry.TelemetryAnonymizationMode;
+import io.sampo.node.config.KamonConfig;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import kamon.metric.MetricBuilding;
+import kamon.metric.MetricRegistry;
+import kamon.prometheus.PrometheusSettings;
+import kamon.prometheus.ScrapeDataBuilder;
+import kamon.tag.TagSet;
+
+/**
+ * Holds one node's Kamon metrics and renders them in Prometheus text format. The registry is never
+ * reset and has no thread or timer: a scrape shows everything that was recorded since the start
+ * (decision 0012). Thread-safe.
+ */
+final class KamonMetricsRegistry {
+  private final Instruments instruments = new Instruments(KamonConfig.registry());
+  private final List<Runnable> refreshes = new CopyOnWriteArrayList<>();
+
+  /** The factory from which modules create their instruments. */
+  private record Instruments(MetricRegistry registry) implements MetricBuilding {}
+
+  /** Holder that loads the Prometheus output settings lazily, at the first scrape. */
+  private static final class Format {
+    static final PrometheusSettings.Generic SETTINGS = KamonConfig.format();
+  }
+
+  private KamonMetricsRegistry() {}
+
+  /** Creates an empty registry. */
+  static KamonMetricsRegistry start() {
+    return new KamonMetricsRegistry();
+  }
+
+  /** Returns the factory with which modules register their counters, gauges and histograms. */
+  MetricBuilding instruments() {
+    return instruments;
+  }
+
+  /** Runs {@code refresh} before each scrape. It must not block or throw. */
+  void beforeEach(Runnable refresh) {
+    refreshes.add(refresh);
+  }
+
+  /**
+   * Renders all metrics in Prometheus text format: the registered instruments, followed by the
+   * current process, health and replica gauges.
+   */
+  String text(
+      ProcessMetrics process,
+      NodeHealth health,
+      List<CollectionTelemetry> collections,
+      TelemetryAnonymizationMode anonymity) {
+    // Create a new registry for each scrape, because the labels depend on the request and on the
+    // current replicas.
+    var samples = new Instruments(KamonConfig.registry());
+    process.record(samples);
+    HealthMetrics.record(samples, health);
+    HealthMetrics.backups(samples, health.backupSchedules(), anonymity);
+    new ReplicaMetrics(samples, anonymity).record(collections, health);
+    return text() + format(samples).replace(ReplicaMetrics.ESCAPE, '\\');
+  }
+
+  /** Renders the node's instruments in Prometheus text format 0.0.4. */
+  String text() {
+    refreshes.forEach(Runnable::run);
+    return format(instruments);
+  }
+
+  private static String format(Instruments instruments) {
+    var now = instruments.registry().snapshot(false);
+    return new ScrapeDataBuilder(Format.SETTINGS, TagSet.Empty())
+        .appendCounters(now.counters())
+        .appendGauges(now.gauges())
+        .appendHistograms(now.histograms())
+        .appendHistograms(now.timers())
+        .build();
+  }
+}

@@ -1,0 +1,75 @@
+package io.sampo.node;
+
+import io.sampo.cluster.node.LocalNode;
+import io.sampo.node.admin.Ticker;
+import io.sampo.node.config.NodeSettings;
+import io.sampo.node.config.PeerUri;
+import io.sampo.node.pod.KubernetesStatefulSet;
+import io.sampo.node.pod.PeerDiscovery;
+import io.sampo.node.pod.Pod;
+import io.sampo.node.pod.ScaleDownPeerDrainer;
+import io.sampo.node.pod.StatefulSet;
+import io.sampo.node.pod.TcpPodProber;
+import io.sampo.storage.io.StorageException;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+
+/** Starts a peer whose address and bootstrap peer come from its Kubernetes StatefulSet. */
+record KubernetesPeerLauncher(NodeSettings settings, Pod pod, StatefulSet set) {
+
+  /** Returns the Kubernetes startup logic if {@code bin/pod} has started this process as a peer. */
+  static Optional<KubernetesPeerLauncher> of(NodeSettings settings, Map<String, String> environment)
+      throws StartFailure {
+    if (!settings.cluster().enabled() || !"true".equals(environment.get("SAMPO_STATEFULSET"))) {
+      return Optional.empty();
+    }
+    try {
+      var pod = Pod.of(environment);
+      return Optional.of(
+          new KubernetesPeerLauncher(
+              settings, pod, new KubernetesStatefulSet(pod.set(), environment)));
+    } catch (IllegalArgumentException e) {
+      throw new StartFailure(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /**
+   * Starts the node. The bootstrap peer is discovered among the other pods, unless {@code
+   * --bootstrap} is given.
+   */
+  Node start(ClusterArguments given, StartupSnapshotRestore snapshots) throws StartFailure {
+    var self = uri(pod.host());
+    var explicit = given.bootstrap().filter(peer -> !peer.equals(self));
+    var bootstrap = explicit.isPresent() ? explicit : discover().map(this::uri);
+    var arguments =
+        new ClusterArguments(Optional.of(self), bootstrap, given.reinit(), given.warnings());
+    var node = Node.start(settings, arguments, snapshots);
+    node.runsInPod(new ScaleDownPeerDrainer(pod, set, Ticker.SYSTEM));
+    return node;
+  }
+
+  private Optional<String> discover() throws StartFailure {
+    var cluster = settings.cluster();
+    var network =
+        new TcpPodProber(pod, cluster.host(), settings.service().httpPort(), cluster.port());
+    var discovery = new PeerDiscovery(pod, set, network, Ticker.SYSTEM);
+    try {
+      return LocalNode.held(settings.storage().storagePath()).isPresent()
+          ? discovery.forRestart()
+          : discovery.forEmptyVolume();
+    } catch (StorageException e) {
+      throw Node.unreadable(settings.storage(), e);
+    } catch (IOException e) {
+      throw StartFailure.consensus(String.valueOf(e.getMessage()), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw StartFailure.consensus("interrupted while looking for the other pods", e);
+    }
+  }
+
+  private PeerUri uri(String host) {
+    var cluster = settings.cluster();
+    return new PeerUri(PeerUri.Scheme.of(cluster.tls().isPresent()), host, cluster.port());
+  }
+}

@@ -1,0 +1,88 @@
+package io.sampo.node.cli;
+
+import io.sampo.node.admin.AdminException;
+import io.sampo.node.admin.Poller;
+import io.sampo.node.admin.Progress;
+import java.time.Duration;
+import picocli.CommandLine.Option;
+
+/**
+ * Waits for a long-running operation and shows its progress. Also defines the {@code --timeout}
+ * option.
+ */
+final class LongOperationRunner {
+  @Option(
+      names = "--timeout",
+      paramLabel = "TIME",
+      description = "How long to wait, such as 10m. Default: 24h")
+  private Duration timeout = Duration.ofDays(1);
+
+  @FunctionalInterface
+  interface Work<T> {
+    T run(Poller poller) throws CommandFailure, AdminException, InterruptedException;
+  }
+
+  @FunctionalInterface
+  interface InteractiveWork<T> {
+    T run(Poller poller, ProgressDisplay display)
+        throws CommandFailure, AdminException, InterruptedException;
+  }
+
+  @FunctionalInterface
+  interface Action {
+    void run(Poller poller) throws CommandFailure, AdminException, InterruptedException;
+  }
+
+  Duration timeout() {
+    return timeout;
+  }
+
+  /**
+   * Runs the work and shows its progress.
+   *
+   * @param ifUnfinished the hint to print if the wait ends early because of a timeout, a lost
+   *     connection or a signal
+   */
+  <T> T await(Session session, String title, String ifUnfinished, Work<T> work)
+      throws CommandFailure, InterruptedException {
+    return awaitWithDisplay(session, title, ifUnfinished, (poller, _) -> work.run(poller));
+  }
+
+  /**
+   * Like {@link #await}, but gives the work access to the progress bar, so that it can hide the bar
+   * while prompting the user.
+   */
+  <T> T awaitWithDisplay(
+      Session session, String title, String ifUnfinished, InteractiveWork<T> work)
+      throws CommandFailure, InterruptedException {
+    var display = new ProgressDisplay(session.terminal(), session.ticker());
+    var onSignal =
+        new Thread(
+            () -> {
+              display.close();
+              session.terminal().note("Interrupted. " + ifUnfinished);
+            });
+    Runtime.getRuntime().addShutdownHook(onSignal);
+    try (display) {
+      display.show(Progress.indeterminate(title));
+      return work.run(new Poller(session.ticker(), timeout, display::show), display);
+    } catch (AdminException e) {
+      throw CommandFailure.of(e, ifUnfinished);
+    } finally {
+      Runtime.getRuntime().removeShutdownHook(onSignal);
+    }
+  }
+
+  /** Like {@link #await}, for work without a result. */
+  void run(Session session, String title, String ifUnfinished, Action action)
+      throws CommandFailure, InterruptedException {
+    await(
+        session,
+        title,
+        ifUnfinished,
+        poller -> {
+          action.run(poller);
+          return true;
+        });
+  }
+}

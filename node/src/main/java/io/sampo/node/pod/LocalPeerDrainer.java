@@ -1,0 +1,52 @@
+package io.sampo.node.pod;
+
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.control.membership.ClusterStatus;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Drains the local peer during shutdown. It calls the cluster API in-process, so it needs no API
+ * key or certificate.
+ */
+public record LocalPeerDrainer(ClusterApi cluster, Runnable closeClientPorts)
+    implements ScaleDownPeerDrainer.Peer {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalPeerDrainer.class);
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  @Override
+  public void disconnectClients() {
+    closeClientPorts.run();
+  }
+
+  @Override
+  public boolean drain() throws ExecutionException, TimeoutException, InterruptedException {
+    var self = status().self();
+    if (await(cluster.drainPeer(self, PROGRESS_INTERVAL))) {
+      // Wait until consensus stops here: Raft may need this peer's vote to commit its removal.
+      return status().thread() instanceof ClusterStatus.ConsensusThread.Stopped;
+    }
+    LOG.info("Replicas left to move: {}", await(cluster.plan()).draining().getOrDefault(self, 0));
+    return false;
+  }
+
+  @Override
+  public void cancelDrain() throws ExecutionException, TimeoutException, InterruptedException {
+    await(cluster.cancelDrain(status().self()));
+  }
+
+  private ClusterStatus status() {
+    return cluster.status().orElseThrow();
+  }
+
+  private static <T> T await(CompletionStage<T> stage)
+      throws ExecutionException, TimeoutException, InterruptedException {
+    return stage.toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+  }
+}

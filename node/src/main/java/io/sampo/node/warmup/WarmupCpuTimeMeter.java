@@ -1,0 +1,24 @@
+package io.sampo.node.warmup;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.time.Duration;
+
+/**
+ * Reads the CPU time of the process, excluding index builds. This gives an upper bound on the cost
+ * of the JIT warm-up, including the work of the compilers and the garbage collector.
+ */
+final class WarmupCpuTimeMeter {
+  private WarmupCpuTimeMeter() {}
+
+  static Duration now() {
+    var total = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    for (var thread : threads.getThreadInfo(threads.getAllThreadIds())) {
+      if (thread != null && thread.getThreadName().startsWith("sampo-background")) {
+        total = total.minusNanos(Math.max(0, threads.getThreadCpuTime(thread.getThreadId())));
+      }
+    }
+    return total;
+  }
+}

@@ -1,0 +1,15 @@
+package io.sampo.shard.actor;
+
+import io.sampo.shard.port.RemoteWriteCompletionFutures;
+import io.sampo.shard.port.WriteCompletionFutures;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The progress of a submitted update.
+ *
+ * @param here its progress at this replica
+ * @param copies its progress at each other replica; empty if the update was not replicated
+ */
+public record ReplicatedWriteFutures(
+    WriteCompletionFutures here, CompletionStage<List<RemoteWriteCompletionFutures>> copies) {}

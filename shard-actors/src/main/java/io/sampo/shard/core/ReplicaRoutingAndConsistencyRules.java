@@ -1,0 +1,263 @@
+package io.sampo.shard.core;
+
+import io.sampo.shard.model.ReplicaSet;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.ReplicatedWriteResult;
+import io.sampo.shard.model.WriteOutcome;
+import io.sampo.shard.model.WriteOutcome.Done;
+import io.sampo.shard.model.WriteOutcome.Failed;
+import io.sampo.shard.model.WriteOutcome.Outdated;
+import io.sampo.shard.model.WriteOutcome.Rejected;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions.Ordering;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Pure routing and consistency rules for the replicas of a shard. */
+public final class ReplicaRoutingAndConsistencyRules {
+  private ReplicaRoutingAndConsistencyRules() {}
+
+  /** Returns the other peers to which a new operation is replicated. */
+  public static List<PeerId> targets(ReplicaSet set) {
+    return set.states().entrySet().stream()
+        .filter(entry -> entry.getValue().getsWrites())
+        .map(entry -> entry.getKey())
+        .filter(peer -> !peer.equals(set.self()) && set.isEnabled(peer))
+        .toList();
+  }
+
+  /**
+   * Returns the peers that may lead a write, best first. With weak ordering this peer is preferred;
+   * otherwise all peers select the same leader.
+   *
+   * @param alive whether a peer has sent a recent heartbeat
+   */
+  public static List<PeerId> leaders(ReplicaSet set, Ordering ordering, Predicate<PeerId> alive) {
+    return switch (ordering) {
+      case WEAK -> {
+        var able = eligibleLeaders(set);
+        var order = new ArrayList<PeerId>();
+        if (able.contains(set.self())) {
+          order.add(set.self());
+        }
+        able.stream().filter(alive).filter(peer -> !order.contains(peer)).forEach(order::add);
+        able.stream().filter(peer -> !order.contains(peer)).forEach(order::add);
+        yield order;
+      }
+      case MEDIUM -> {
+        var able = eligibleLeaders(set);
+        yield able.isEmpty() ? List.of() : List.of(able.getLast());
+      }
+      case STRONG -> set.states().isEmpty() ? List.of() : List.of(set.states().lastKey());
+    };
+  }
+
+  private static List<PeerId> eligibleLeaders(ReplicaSet set) {
+    return set.states().entrySet().stream()
+        .filter(entry -> entry.getValue().mayLeadWrites() && set.isEnabled(entry.getKey()))
+        .map(entry -> entry.getKey())
+        .toList();
+  }
+
+  /**
+   * Returns the peers that can serve a read, live ones first.
+   *
+   * @param preferred the order of preference among equally live peers
+   * @param selfFirst whether this peer comes before all others
+   */
+  public static List<PeerId> readers(
+      ReplicaSet set, List<PeerId> preferred, Predicate<PeerId> alive, boolean selfFirst) {
+    var order = new ArrayList<PeerId>();
+    var silent = new ArrayList<PeerId>();
+    for (var peer : preferred) {
+      boolean self = peer.equals(set.self());
+      if (!set.isEnabled(peer) || !reads(set.states().get(peer))) {
+        continue;
+      }
+      if (self && selfFirst) {
+        order.addFirst(peer);
+      } else if (self || alive.test(peer)) {
+        order.add(peer);
+      } else {
+        silent.add(peer);
+      }
+    }
+    order.addAll(silent);
+    return order;
+  }
+
+  private static boolean reads(@Nullable ReplicaState state) {
+    return state != null && state.servesReads();
+  }
+
+  /**
+   * Returns true if this peer may stop using the given peer's replica. The only remaining healthy
+   * replica may never be disabled.
+   */
+  public static boolean mayDisable(ReplicaSet set, PeerId peer) {
+    return set.states().entrySet().stream()
+        .anyMatch(
+            entry ->
+                !entry.getKey().equals(peer)
+                    && entry.getValue().isActive()
+                    && set.isEnabled(entry.getKey()));
+  }
+
+  /**
+   * Returns true if the given peer may hold the only copy of the shard's data. This is the case if
+   * it has the only in-sync replica. If no replica is in sync, it is the case for an Initializing
+   * or Listener replica.
+   */
+  public static boolean isLastSource(ReplicaSet set, PeerId peer) {
+    var active =
+        set.states().entrySet().stream()
+            .filter(entry -> entry.getValue().isActive())
+            .map(entry -> entry.getKey())
+            .toList();
+    var state = set.states().get(peer);
+    return active.isEmpty()
+        ? state == ReplicaState.INITIALIZING || state == ReplicaState.LISTENER
+        : active.equals(List.of(peer));
+  }
+
+  /**
+   * Returns true if enough replicas are usable to meet the write consistency factor. Disabling a
+   * replica locally does not lower the required number, because other peers may still write to that
+   * replica. With a factor above one, this keeps both sides of a network partition from accepting
+   * writes.
+   */
+  public static boolean canReachFactor(ReplicaSet set) {
+    return eligibleLeaders(set).size() >= needed(set);
+  }
+
+  /** Returns true if enough in-sync replicas logged a write for the write consistency factor. */
+  public static boolean reachedFactor(ReplicaSet now, List<WriteOutcome> outcomes) {
+    return outcomes.stream()
+            .filter(outcome -> isTaken(outcome) && isInSync(now, outcome.peer()))
+            .count()
+        >= needed(now);
+  }
+
+  private static long needed(ReplicaSet set) {
+    long complete = set.states().values().stream().filter(ReplicaState::mayLeadWrites).count();
+    return Math.min(set.writeFactor(), complete);
+  }
+
+  private static boolean isInSync(ReplicaSet set, PeerId peer) {
+    var state = set.states().get(peer);
+    return state != null && state.mayLeadWrites();
+  }
+
+  private static boolean isTaken(WriteOutcome outcome) {
+    return outcome instanceof Done || outcome instanceof Rejected;
+  }
+
+  /**
+   * Decides the response to a write, and which replicas to deactivate.
+   *
+   * @param set the replica set when the write was sent
+   * @param outcomes one per replica that it was sent to, the leader's first
+   */
+  public static ReplicatedWriteResult judge(ReplicaSet set, List<WriteOutcome> outcomes) {
+    var failures = new ArrayList<Failed>();
+    int taken = 0;
+    boolean truth = false;
+    for (var outcome : outcomes) {
+      switch (outcome) {
+        case Outdated(_, var why) -> {
+          return new ReplicatedWriteResult(null, Optional.of(why), List.of());
+        }
+        case Failed failed -> failures.add(failed);
+        case Done _, Rejected _ -> {
+          taken++;
+          var state = set.states().get(outcome.peer());
+          truth |= state != null && (state.mayLeadWrites() || state == ReplicaState.INITIALIZING);
+        }
+      }
+    }
+    var missingWrite = failures.stream().filter(failed -> counts(set, failed)).toList();
+    int needed = Math.min(set.writeFactor(), set.states().size());
+    if (!failures.isEmpty() && taken < needed) {
+      return new ReplicatedWriteResult(
+          null, Optional.of(failures.getFirst().why()), truth ? missingWrite : List.of());
+    }
+    if (!truth) {
+      return new ReplicatedWriteResult(
+          null,
+          Optional.of(
+              new Rejection.Internal(
+                  "Failed to apply operation to at least one `Active` replica. Consistency of this"
+                      + " update is not guaranteed. Please retry. ")),
+          List.of());
+    }
+    return respond(outcomes, missingWrite);
+  }
+
+  /**
+   * Returns the replicas that are listed as in sync although they did not acknowledge this write.
+   *
+   * @param now the replica set just before the response is sent
+   */
+  public static List<PeerId> missingWrite(ReplicaSet now, List<WriteOutcome> outcomes) {
+    var taken =
+        outcomes.stream()
+            .filter(ReplicaRoutingAndConsistencyRules::isTaken)
+            .map(WriteOutcome::peer)
+            .toList();
+    return now.states().entrySet().stream()
+        .filter(entry -> entry.getValue().mayLeadWrites() && !taken.contains(entry.getKey()))
+        .map(entry -> entry.getKey())
+        .toList();
+  }
+
+  /**
+   * Returns true if a replica that failed a write must be marked Dead. A replica that rejects the
+   * write while being rebuilt is exempt, because it will get the write from its transfer source.
+   */
+  private static boolean counts(ReplicaSet set, Failed failed) {
+    var state = set.states().get(failed.peer());
+    return state != null
+        && switch (state) {
+          case DEAD, LISTENER, MANUAL_RECOVERY -> false;
+          case PARTIAL, RECOVERY, PARTIAL_SNAPSHOT, ACTIVE_READ ->
+              !(failed.why() instanceof Rejection.Precondition);
+          case ACTIVE, RESHARDING, RESHARDING_SCALE_DOWN, INITIALIZING -> true;
+        };
+  }
+
+  private static ReplicatedWriteResult respond(
+      List<WriteOutcome> outcomes, List<Failed> missingWrite) {
+    UpdateResult result = null;
+    PeerId highest = null;
+    for (var outcome : outcomes) {
+      if (outcome instanceof Done(var peer, var done)) {
+        var status = result == null ? done.status() : worse(result.status(), done.status());
+        boolean first = highest == null || ReplicaSet.BY_ID.compare(peer, highest) > 0;
+        highest = first ? peer : highest;
+        var id = first || result == null ? done.operationId() : result.operationId();
+        result = new UpdateResult(id, status);
+      }
+    }
+    var lead = outcomes.getFirst();
+    if (result == null || lead instanceof Rejected) {
+      for (var outcome : outcomes) {
+        if (outcome instanceof Rejected(_, var why)) {
+          return new ReplicatedWriteResult(null, Optional.of(why), missingWrite);
+        }
+      }
+    }
+    if (result == null) {
+      throw new IllegalArgumentException("a write that nobody took is not answered");
+    }
+    return new ReplicatedWriteResult(result, Optional.empty(), missingWrite);
+  }
+
+  private static UpdateResult.Status worse(UpdateResult.Status one, UpdateResult.Status other) {
+    return one.compareTo(other) > 0 ? one : other;
+  }
+}

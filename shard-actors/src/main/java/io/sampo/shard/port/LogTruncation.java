@@ -1,7 +1,0 @@
-package io.sampo.shard.port;
-
-/** Truncates the part of a replica's WAL that is already flushed to segments. */
-public interface LogTruncation {
-  /** Asynchronously drops all events up to and including the sequence number. */
-  void truncate(String persistenceId, long toSequenceNumber);
-}

@@ -1,6 +1,0 @@
-package io.sampo.shard.port;
-
-import io.sampo.storage.model.PeerId;
-
-/** The progress of a write at another peer's replica. */
-public record RemoteWriteProgress(PeerId peer, WriteProgress progress) {}

@@ -1,0 +1,145 @@
+package io.sampo.storage.engine;
+
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.segment.BaseOrDeltaPayloadIndex;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.SparseFieldStorage;
+import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.segment.VectorFieldStorage;
+import io.sampo.storage.shard.ShardStats.FieldIndexStats;
+import io.sampo.storage.shard.ShardStats.GraphStats;
+import io.sampo.storage.shard.ShardStats.SegmentStats;
+import io.sampo.storage.shard.ShardStats.VectorStats;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Computes the statistics of a segment view. Thread-safe. */
+public final class SegmentStatsCollector {
+  private SegmentStatsCollector() {}
+
+  static SegmentStats read(SegmentView view) {
+    var segment = view.segment();
+    return new SegmentStats(
+        segment.number(),
+        !segment.isSealed(),
+        view.live(),
+        view.bound() - view.live(),
+        vectors(view),
+        view.payloads().bytes(),
+        segment.diskBytes(),
+        fieldIndexes(view));
+  }
+
+  /** Returns the number of indexed vectors, summed over all vector names. */
+  public static long indexedVectors(List<SegmentView> views) {
+    long indexed = 0;
+    for (var view : views) {
+      for (int slot = 0; slot < view.segment().layout().slots().size(); slot++) {
+        var graph = graph(view, slot);
+        if (graph != null) {
+          indexed += graph.vectors();
+        } else if (view.segment().vectors(slot) instanceof SparseFieldStorage) {
+          indexed += of(view, slot).stored();
+        }
+      }
+    }
+    return indexed;
+  }
+
+  /** Estimates the vector bytes of live points, assuming rows of equal size. */
+  static long vectorBytes(SegmentView view) {
+    long bytes = 0;
+    for (int slot = 0; slot < view.segment().layout().slots().size(); slot++) {
+      bytes += view.segment().vectors(slot).bytes();
+    }
+    return ofLive(view, bytes);
+  }
+
+  /** Estimates the payload bytes of live points, assuming rows of equal size. */
+  static long payloadBytes(SegmentView view) {
+    return ofLive(view, view.payloads().bytes());
+  }
+
+  private static long ofLive(SegmentView view, long bytes) {
+    return view.bound() == 0 ? 0 : (long) ((double) bytes / view.bound() * view.live());
+  }
+
+  private static VectorStats indexed(SegmentView view, VectorField field, int slot) {
+    var vectors = of(view, slot);
+    var graph = graph(view, slot);
+    if (graph != null) {
+      return vectors.in(graph);
+    }
+    return view.isLeftOut(field, slot, view.bound()) ? vectors.leftOut() : vectors;
+  }
+
+  private static @Nullable GraphStats graph(SegmentView view, int slot) {
+    var graph = view.segment().vectors(slot).graph();
+    if (graph == null) {
+      return null;
+    }
+    // Rows deleted after the build remain in the graph but are not counted.
+    long indexed = Math.max(0, graph.linked() - (view.bound() - view.live()));
+    return new GraphStats(indexed, graph.settings().m(), graph.settings().ef());
+  }
+
+  private static Map<String, VectorStats> vectors(SegmentView view) {
+    var vectors = new HashMap<String, VectorStats>();
+    for (var field : view.schema().fields()) {
+      var slot = view.slot(field);
+      vectors.put(
+          field.name(),
+          slot < 0
+              ? new VectorStats(field.size(), field.distance(), 0, 0, 0)
+              : indexed(view, field, slot));
+    }
+    return vectors;
+  }
+
+  /** Counts the live and deleted vectors of the vector field at index {@code slot}. */
+  private static VectorStats of(SegmentView view, int slot) {
+    var vectors = view.segment().vectors(slot);
+    if (vectors.allHave(view.bound())) {
+      return of(vectors, view.live(), view.bound() - view.live());
+    }
+    int stored = 0;
+    int deleted = 0;
+    for (int row = 0; row < view.bound(); row++) {
+      if (view.segment().rows().hasVector(row, slot)) {
+        if (view.isAlive(row)) {
+          stored++;
+        } else {
+          deleted++;
+        }
+      }
+    }
+    return of(vectors, stored, deleted);
+  }
+
+  /** Estimates the live bytes from the average size of live and deleted vectors. */
+  private static VectorStats of(VectorFieldStorage vectors, long stored, long deleted) {
+    var field = vectors.field();
+    long bytes = stored == 0 ? 0 : vectors.bytes() / (stored + deleted) * stored;
+    return new VectorStats(field.size(), field.distance(), stored, deleted, bytes);
+  }
+
+  private static Map<JsonPath, FieldIndexStats> fieldIndexes(SegmentView view) {
+    var stats = new HashMap<JsonPath, FieldIndexStats>();
+    view.indexes()
+        .schemas()
+        .forEach(
+            (field, schema) -> stats.put(field, new FieldIndexStats(schema, points(view, field))));
+    return stats;
+  }
+
+  /** Returns the number of live points with at least one value in the field's index. */
+  static long points(SegmentView view, JsonPath field) {
+    return BaseOrDeltaPayloadIndex.of(view, field).stream()
+        .mapToLong(
+            part ->
+                part.indexes().pointsWithValue(field, entry -> part.matches(entry, view::isAlive)))
+        .sum();
+  }
+}

@@ -1,0 +1,182 @@
+package io.sampo.storage.engine;
+
+import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.segment.EngineSettings;
+import io.sampo.storage.segment.Manifest;
+import io.sampo.storage.segment.ManifestCodec;
+import io.sampo.storage.segment.Segment;
+import io.sampo.storage.segment.SegmentFiles;
+import io.sampo.storage.segment.SegmentIndexFiles;
+import io.sampo.storage.shard.ShardSnapshotFiles;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Flushes a shard: fsyncs its files, then atomically replaces the manifest that records their valid
+ * lengths. Flushes run one at a time on the flush executor.
+ */
+final class ShardFlusher {
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+  private final Path folder;
+  private final EngineSettings settings;
+  private volatile Manifest durable;
+  private volatile CompletableFuture<Long> last = CompletableFuture.completedFuture(0L);
+
+  ShardFlusher(Path folder, EngineSettings settings, Manifest durable) {
+    this.folder = folder;
+    this.settings = settings;
+    this.durable = durable;
+  }
+
+  /** Returns the last durable manifest, which a restart would load. */
+  Manifest durable() {
+    return durable;
+  }
+
+  /**
+   * Starts a flush and returns the WAL position that it makes durable. Call under the shard's lock.
+   *
+   * @param retired segments absent from the manifest, which are deleted afterwards
+   * @param owner notified of the outcome on the flush executor
+   */
+  CompletableFuture<Long> start(
+      Manifest manifest, List<Segment> segments, List<Segment> retired, Owner owner) {
+    var cleanups = indexFileCleanups(manifest, segments);
+    last =
+        last.handleAsync(
+            (_, _) -> {
+              try {
+                force(segments);
+              } catch (StorageException e) {
+                owner.lost(e);
+                throw e;
+              }
+              replace(manifest);
+              cleanups.forEach(Runnable::run);
+              for (var segment : retired) {
+                segment.close();
+                settings.disk().delete(segment.place().folder());
+              }
+              owner.flushed(retired);
+              return manifest.logged();
+            },
+            settings.flush());
+    return last;
+  }
+
+  /**
+   * Returns actions that delete obsolete index files. A file is obsolete if neither the given
+   * manifest nor a later one lists it.
+   */
+  private static List<Runnable> indexFileCleanups(Manifest manifest, List<Segment> segments) {
+    var listed =
+        manifest.allSegments().stream()
+            .collect(Collectors.toMap(Manifest.SegmentEntry::number, Manifest.SegmentEntry::files));
+    return segments.stream()
+        .map(
+            segment ->
+                segment
+                    .indexFiles()
+                    .cleanupAfter(Objects.requireNonNull(listed.get(segment.number()))))
+        .toList();
+  }
+
+  /**
+   * Hard-links a manifest's files into an empty directory before a later flush can delete any. Call
+   * under the shard's lock.
+   */
+  CompletableFuture<ShardSnapshotFiles> freeze(Manifest manifest, Path into) {
+    var frozen =
+        last.handleAsync((_, _) -> HardLinkSnapshot.link(folder, manifest, into), settings.flush());
+    last = frozen.thenApply(_ -> durable.logged());
+    return frozen;
+  }
+
+  /** Callbacks to the shard about the outcome of a flush. */
+  interface Owner {
+    /**
+     * Reports a failed fsync. The on-disk state is unknown, and a retry would falsely succeed
+     * because the OS has dropped the dirty pages.
+     */
+    void lost(StorageException failure);
+
+    /** Reports that the manifest is durable and the given segments are deleted. */
+    void flushed(List<Segment> gone);
+  }
+
+  /** Returns true if no flush is running or queued. Thread-safe. */
+  boolean isIdle() {
+    return last.isDone();
+  }
+
+  /** Waits for the running flush, up to a timeout. */
+  void await() {
+    try {
+      last.get(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException _) {
+      // The flush's caller receives the error; the files are closed regardless.
+    }
+  }
+
+  /** Synchronously fsyncs the segments' files and replaces the manifest. */
+  void writeNow(Manifest manifest, List<Segment> segments) {
+    force(segments);
+    replace(manifest);
+  }
+
+  private static void force(List<Segment> segments) {
+    for (var segment : segments) {
+      segment.files().values().forEach(AppendFile::force);
+      segment.fsyncDirectoryOnce();
+    }
+  }
+
+  private void replace(Manifest manifest) {
+    settings.disk().replace(folder.resolve(Manifest.NAME), ManifestCodec.encode(manifest));
+    durable = manifest;
+  }
+
+  /**
+   * Deletes the segments and index files that the manifest does not list, left by a crash or a
+   * merge.
+   */
+  static void deleteOrphans(Disk disk, Path folder, @Nullable Manifest manifest) {
+    var named =
+        manifest == null
+            ? List.of()
+            : manifest.allSegments().stream()
+                .map(entry -> SegmentFiles.folder(folder, entry.number()))
+                .collect(Collectors.toSet());
+    for (var name : disk.list(folder)) {
+      var path = folder.resolve(name);
+      if (SegmentFiles.isSegment(name) && !named.contains(path)) {
+        disk.delete(path);
+      }
+    }
+    if (manifest != null) {
+      manifest.allSegments().forEach(entry -> deleteOrphanIndexes(disk, folder, entry));
+    }
+  }
+
+  private static void deleteOrphanIndexes(Disk disk, Path shard, Manifest.SegmentEntry entry) {
+    var folder = SegmentFiles.folder(shard, entry.number());
+    for (var name : disk.list(folder)) {
+      if (SegmentIndexFiles.isIndexFile(name) && !entry.files().extents().containsKey(name)) {
+        disk.delete(folder.resolve(name));
+      }
+    }
+  }
+}

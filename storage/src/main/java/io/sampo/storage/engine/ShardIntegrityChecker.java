@@ -1,0 +1,128 @@
+package io.sampo.storage.engine;
+
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.SealedFileVerifier;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.segment.Manifest;
+import io.sampo.storage.segment.Segment;
+import io.sampo.storage.segment.SegmentFiles;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds and records damage to the sealed files of a shard. A marker file names the damaged file,
+ * and the shard does not open again until that file matches its checksums or is no longer part of
+ * the shard.
+ */
+record ShardIntegrityChecker(Disk disk, Path folder) {
+  static final String MARKER = "damaged";
+
+  private static final Logger LOG = LoggerFactory.getLogger(ShardIntegrityChecker.class);
+
+  /**
+   * Verifies the checksums of the selected sealed files before a merge, even if they were verified
+   * earlier. The merge computes new checksums, which would hide existing corruption. Returns false
+   * if cancelled.
+   */
+  static boolean verify(Segment segment, Predicate<String> names, BooleanSupplier cancelled) {
+    for (var file : verifiers(segment, names)) {
+      for (int block = 0; block < file.blocks(); block++) {
+        if (cancelled.getAsBoolean()) {
+          return false;
+        }
+        file.verify(block);
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Verifies sealed files block by block, bypassing the page cache. Files are identified by their
+   * checksums instead of their paths. Verification therefore continues if a payload rewrite
+   * hard-links a file into a new segment.
+   *
+   * @param segments returns the shard's current segments
+   * @param proceed receives the size of each verified block, and returns false to stop
+   */
+  static void scrub(Supplier<Stream<Segment>> segments, IntPredicate proceed) {
+    Supplier<Stream<SealedFileVerifier>> current =
+        () -> segments.get().flatMap(segment -> verifiers(segment, _ -> true).stream());
+    for (var extent : current.get().map(SealedFileVerifier::extent).distinct().toList()) {
+      for (int block = 0; block < extent.blockCrcs().size(); block++) {
+        for (var file : current.get().filter(one -> one.extent().equals(extent)).toList()) {
+          if (!proceed.test(verifyUnlessRemoved(file, block, current))) {
+            return;
+          }
+        }
+      }
+    }
+  }
+
+  private static int verifyUnlessRemoved(
+      SealedFileVerifier file, int block, Supplier<Stream<SealedFileVerifier>> current) {
+    try {
+      return file.verifyUncached(block);
+    } catch (StorageException e) {
+      if (current.get().anyMatch(file::equals)) {
+        throw e;
+      }
+      return 0;
+    }
+  }
+
+  private static List<SealedFileVerifier> verifiers(Segment segment, Predicate<String> names) {
+    return segment.files().entrySet().stream()
+        .filter(file -> names.test(file.getKey()))
+        .flatMap(file -> file.getValue().verifier().stream())
+        .toList();
+  }
+
+  /** Logs the corruption and records the file's name in a marker, which blocks reopening. */
+  void mark(StorageFailure.Corrupt damage) {
+    LOG.error("Checksum verification failed: {}", damage.describe());
+    try {
+      disk.replace(
+          folder.resolve(MARKER), relative(damage.file()).getBytes(StandardCharsets.UTF_8));
+    } catch (StorageException e) {
+      LOG.warn("Cannot mark {} as damaged: {}", folder, e.getMessage());
+    }
+  }
+
+  /** Verifies the file that was recorded as corrupt, if any, and clears the record if it passes. */
+  void verifyMarked(Manifest manifest) {
+    var marker = folder.resolve(MARKER);
+    if (disk.exists(marker)) {
+      var marked = new String(disk.read(marker), StandardCharsets.UTF_8);
+      verifyListed(manifest, file -> relative(file).equals(marked));
+      disk.delete(marker);
+    }
+  }
+
+  /** Verifies the selected files of a manifest on the device. */
+  void verifyListed(Manifest manifest, Predicate<Path> selected) {
+    for (var segment : manifest.allSegments()) {
+      for (var listed : segment.files().extents().entrySet()) {
+        var path = SegmentFiles.folder(folder, segment.number()).resolve(listed.getKey());
+        if (selected.test(path)) {
+          var file = new SealedFileVerifier(disk, path, listed.getValue());
+          for (int block = 0; block < file.blocks(); block++) {
+            file.verifyUncached(block);
+          }
+        }
+      }
+    }
+  }
+
+  private String relative(Path file) {
+    return folder.relativize(file).toString();
+  }
+}

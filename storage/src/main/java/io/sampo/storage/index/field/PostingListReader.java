@@ -1,0 +1,33 @@
+package io.sampo.storage.index.field;
+
+import static io.sampo.storage.index.column.IndexFileSectionReader.require;
+
+import org.roaringbitmap.RoaringBitmap;
+
+/** The posting lists of an inverted index: the rows of each term, by term id. */
+sealed interface PostingListReader permits PostingLists, MappedPostingLists {
+  /**
+   * Maximum number of rows in a posting list that is stored as an array. Longer lists use a bitmap,
+   * which then takes about the same space or less.
+   */
+  int MAX_ARRAY_ROWS = 254;
+
+  int count(int term);
+
+  /** Returns how many of the term's rows are in {@code among}. */
+  int count(int term, RoaringBitmap among);
+
+  void addTo(RowSet set, int term);
+
+  /** Returns the term's rows in a new bitmap. */
+  RoaringBitmap rows(int term);
+
+  /** Checks that every term's posting list is well-formed and has only rows below {@code bound}. */
+  default void validate(int terms, int bound) {
+    for (int term = 0; term < terms; term++) {
+      var rows = rows(term);
+      RowBitmap.of(rows).validate(bound);
+      require(rows.getCardinality() == count(term), "a posting list has the wrong size");
+    }
+  }
+}

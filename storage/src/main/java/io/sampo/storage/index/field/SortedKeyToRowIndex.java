@@ -1,0 +1,106 @@
+package io.sampo.storage.index.field;
+
+import static io.sampo.storage.index.column.IndexFileSectionReader.require;
+
+import io.sampo.storage.index.column.IndexFileSectionReader;
+import io.sampo.storage.index.column.IndexFileSectionWriter;
+import io.sampo.storage.index.column.Ints;
+import io.sampo.storage.index.column.Longs;
+import java.util.List;
+import java.util.PriorityQueue;
+
+/** Immutable (key, row) pairs in sorted runs. A growing index has several runs, a file has one. */
+record SortedKeyToRowIndex(List<Run> runs) {
+  /** Pairs that are sorted by key and then by row. */
+  record Run(Longs keys, Ints rows) {
+    int size() {
+      return keys.size();
+    }
+
+    /** Returns the index of the first pair whose key is at least {@code key}. */
+    int lower(long key) {
+      return keys.lowerBound(key);
+    }
+
+    /** Returns the index of the first pair whose key is greater than {@code key}. */
+    int upper(long key) {
+      return key == Long.MAX_VALUE ? size() : lower(key + 1);
+    }
+  }
+
+  static SortedKeyToRowIndex open(IndexFileSectionReader in) {
+    return new SortedKeyToRowIndex(List.of(new Run(in.nextLongs(), in.nextInts())));
+  }
+
+  /** Merges the sorted runs of all partial indexes, and writes them as one run. */
+  static void write(List<Part<SortedKeyToRowIndex>> parts, IndexFileSectionWriter out) {
+    var queue = new PriorityQueue<Cursor>(Cursor::compare);
+    long size = 0;
+    for (var part : parts) {
+      for (var run : part.data().runs) {
+        size += run.size();
+        var cursor = new Cursor(run, part.base());
+        if (cursor.advance()) {
+          queue.add(cursor);
+        }
+      }
+    }
+    var rows = out.scratch(size * Integer.BYTES);
+    for (long at = 0; at < size; at++) {
+      var cursor = queue.remove();
+      out.putLong(cursor.key);
+      rows.setAtIndex(Ints.LAYOUT, at, cursor.row);
+      if (cursor.advance()) {
+        queue.add(cursor);
+      }
+    }
+    out.endSection();
+    out.putSection(rows);
+  }
+
+  /** Adds to {@code set} the rows with a key in {@code low..high}, both inclusive. */
+  void addTo(RowSet set, long low, long high) {
+    if (low > high) {
+      return;
+    }
+    for (var run : runs) {
+      set.add(run.rows, run.lower(low), run.upper(high));
+    }
+  }
+
+  void validate(int bound) {
+    for (var run : runs) {
+      require(run.keys.isSorted(), "the keys of a range index are out of order");
+      require(
+          run.rows.size() == run.size() && run.rows.isWithin(0, bound),
+          "the rows of a range index are invalid");
+    }
+  }
+
+  /** Iterates over one sorted run during a k-way merge. */
+  private static final class Cursor {
+    private final Run run;
+    private final int base;
+    private int position;
+    private long key;
+    private int row;
+
+    Cursor(Run run, int base) {
+      this.run = run;
+      this.base = base;
+    }
+
+    boolean advance() {
+      if (position == run.size()) {
+        return false;
+      }
+      key = run.keys.get(position);
+      row = base + run.rows.get(position++);
+      return true;
+    }
+
+    int compare(Cursor other) {
+      return key != other.key ? Long.compare(key, other.key) : Integer.compare(row, other.row);
+    }
+  }
+}

@@ -1,0 +1,172 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.vector.DistanceMatrix;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Inserts many rows into a graph at once, which is much cheaper than one graph search per row. Each
+ * row first selects its neighbors among the candidates from {@link BulkNeighborFinder}. Then all
+ * reverse links are added, so that each neighbor list is pruned at most once.
+ */
+final class BulkGraphInserter {
+  /**
+   * Minimum new rows for a bulk build. A smaller graph fits in the CPU cache and builds quickly.
+   */
+  static final int MIN_ROWS = 8192;
+
+  /**
+   * Before a bulk build, 1/32 of the new rows are inserted by a normal HNSW search. This creates
+   * long-range links.
+   */
+  private static final int SEARCHED_ROWS_DIVISOR = 32;
+
+  /**
+   * A bulk build is used only if at least 1/5 of all rows are new, because it also has to process
+   * the existing rows.
+   */
+  private static final int MIN_NEW_ROWS_DIVISOR = 5;
+
+  /**
+   * Largest {@code ef_construct} for which a bulk build is used. With a larger value, inserting
+   * each row by a search gives a better graph.
+   */
+  private static final int MAX_EF = 256;
+
+  /**
+   * Largest dimension for a bulk build, which limits a thread's {@link DistanceMatrix} to 16 MiB.
+   */
+  private static final int MAX_DIMENSION = 4096;
+
+  /**
+   * Maximum ratio of the longest vector's length to the mean length for a bulk build with the dot
+   * product. A bulk build finds neighbors by Euclidean distance, which ranks like the dot product
+   * only if the lengths are similar.
+   */
+  private static final double MAX_LENGTH_RATIO = 1.1;
+
+  /**
+   * Factor that makes HNSW neighbor pruning less strict in a bulk build. Rows keep more links,
+   * because no later insertions will add any.
+   */
+  private static final float RELAXED_PRUNING = 0.9f;
+
+  private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT;
+
+  private final Graph graph;
+  private final GraphSettings settings;
+  private final GraphBuildParallelLoop workers;
+  private final List<GraphBuildWorker> linkers;
+
+  BulkGraphInserter(
+      Graph graph,
+      GraphSettings settings,
+      GraphBuildParallelLoop workers,
+      List<GraphBuildWorker> linkers) {
+    this.graph = graph;
+    this.settings = settings;
+    this.workers = workers;
+    this.linkers = linkers;
+  }
+
+  /**
+   * Returns the position in {@code order} at which bulk insertion starts, or {@code order.length}
+   * if it does not apply.
+   *
+   * @param linked number of leading rows that are linked already
+   * @param lengths vector length per row, for the dot product
+   */
+  int start(int[] order, int linked, float[] lengths) {
+    int size = order.length;
+    boolean applies =
+        !settings.pointByPoint()
+            && size - linked >= Math.max(MIN_ROWS, size / MIN_NEW_ROWS_DIVISOR)
+            && size < Integer.MAX_VALUE / Math.max(BulkNeighborFinder.LEAVES, settings.m())
+            && Math.max(settings.ef(), settings.places()) <= MAX_EF
+            && graph.rows().dimension() <= MAX_DIMENSION
+            && DistanceMatrix.isSupported()
+            && ranksLikeEuclid(order, lengths);
+    return applies ? linked + (size - linked) / SEARCHED_ROWS_DIVISOR : size;
+  }
+
+  private boolean ranksLikeEuclid(int[] order, float[] lengths) {
+    return switch (graph.rows().distance()) {
+      case COSINE, EUCLID -> true;
+      case MANHATTAN -> false;
+      case DOT -> {
+        var all = Arrays.stream(order).mapToDouble(row -> lengths[row]).summaryStatistics();
+        yield !graph.space().isCentred() && all.getMax() <= MAX_LENGTH_RATIO * all.getAverage();
+      }
+    };
+  }
+
+  /** Links the rows {@code order[first..]} to the earlier ones and to each other. */
+  void insert(int[] order, int first, GraphBuildMemoryAllocator workspace) {
+    try (var scratch = workspace.sibling()) {
+      linkForward(order, first, scratch);
+    }
+    try (var scratch = workspace.sibling()) {
+      linkBackward(order, first, scratch);
+    }
+  }
+
+  private void linkForward(int[] order, int first, GraphBuildMemoryAllocator scratch) {
+    int perLeaf =
+        Math.max(2, Math.max(settings.ef(), 2 * settings.places()) / BulkNeighborFinder.LEAVES);
+    var candidates = new BulkNeighborFinder(graph.rows(), order, first, perLeaf, workers, scratch);
+    candidates.find();
+    workers.run(
+        order.length - first,
+        linkers,
+        (linker, from, to) -> {
+          var slots = new int[BulkNeighborFinder.LEAVES * perLeaf];
+          for (int position = first + from; position < first + to; position++) {
+            candidates.read(position, slots);
+            linker.addLinks(order[position], slots, settings.m(), 1);
+          }
+        });
+  }
+
+  /** Adds the reverse of each new link, after grouping the links by target with a counting sort. */
+  private void linkBackward(int[] order, int first, GraphBuildMemoryAllocator scratch) {
+    var starts = new int[graph.rows().count() + 1];
+    forEachLink(order, first, (_, target) -> starts[target]++);
+    for (int row = 1; row < starts.length; row++) {
+      starts[row] += starts[row - 1];
+    }
+    var sources = scratch.allocate((long) starts[starts.length - 1] * Integer.BYTES);
+    forEachLink(
+        order, first, (source, target) -> sources.setAtIndex(INT, --starts[target], source));
+    workers.run(
+        graph.rows().count(),
+        linkers,
+        (linker, from, to) -> {
+          for (int row = from; row < to; row++) {
+            var incoming = new int[starts[row + 1] - starts[row]];
+            if (incoming.length > 0) {
+              MemorySegment.copy(
+                  sources, INT, (long) starts[row] * Integer.BYTES, incoming, 0, incoming.length);
+              linker.addLinks(row, incoming, settings.places(), RELAXED_PRUNING);
+            }
+          }
+        });
+  }
+
+  private interface LinkConsumer {
+    void accept(int source, int target);
+  }
+
+  private void forEachLink(int[] order, int first, LinkConsumer consumer) {
+    var slots = new int[graph.links().capacity()];
+    for (int position = first; position < order.length; position++) {
+      graph.links().read(order[position], slots);
+      for (int target : slots) {
+        if (target != AdjacencyLists.FREE) {
+          consumer.accept(order[position], target);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.quantization.QuantizedRows;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+
+/**
+ * Prefetches memory into the CPU cache by reading one byte of each cache line. The CPU serves these
+ * cache misses in parallel, which it would not do in a loop that also computes.
+ */
+final class CpuCachePrefetcher {
+  private static final int LINE = 64;
+
+  private CpuCachePrefetcher() {}
+
+  /** Touches a memory range. The caller must use the returned sum, or the JIT removes the reads. */
+  static int touch(MemorySegment memory, long offset, long bytes) {
+    // Read the last byte too, because an unaligned range can extend into one more cache line.
+    int sum = memory.get(ValueLayout.JAVA_BYTE, offset + bytes - 1);
+    long end = offset + ((bytes + LINE - 2) & -LINE);
+    for (long at = offset; at != end; at += LINE) {
+      sum += memory.get(ValueLayout.JAVA_BYTE, at);
+    }
+    return sum;
+  }
+
+  /**
+   * Prefetches the vectors of the rows {@code chosen[0..count)} into the CPU cache, in a tight loop
+   * so that the misses overlap.
+   */
+  static int touchAll(QuantizedRows rows, int[] chosen, int count) {
+    var memory = rows.memory();
+    long stride = rows.strideBytes();
+    long last = rows.rowBytes() - 1;
+    int sum = 0;
+    for (long line = 0; line < last + LINE; line += LINE) {
+      long base = rows.first() + Math.min(line, last);
+      for (int i = 0; i < count; i++) {
+        sum += memory.get(ValueLayout.JAVA_BYTE, base + chosen[i] * stride);
+      }
+    }
+    return sum;
+  }
+}

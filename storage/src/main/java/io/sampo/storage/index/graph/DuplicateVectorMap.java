@@ -1,0 +1,179 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.vector.VectorRows;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Maps duplicate vectors to the one linked row, the original, that represents them in the graph.
+ * Duplicates have no links: thousands of equal vectors would fill every beam and link only to each
+ * other. A search walks the originals and then adds their duplicates. Immutable.
+ *
+ * @param memory sorted longs, each with an original in the high half and a duplicate in the low
+ *     half
+ */
+record DuplicateVectorMap(MemorySegment memory) {
+  private static final ValueLayout.OfLong LONG =
+      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+
+  private static final ValueLayout.OfInt INT =
+      ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+
+  /** Maximum number of distinct vectors with the same hash that duplicate detection compares. */
+  private static final int MAX_COLLISIONS = 8;
+
+  /**
+   * Finds the duplicates within each group.
+   *
+   * @param isLinked tests for rows that already have links and so must stay originals
+   */
+  static DuplicateVectorMap find(VectorRows rows, List<int[]> groups, IntPredicate isLinked) {
+    var found = LongStream.builder();
+    for (var group : groups) {
+      var byHash = Arrays.stream(group).mapToLong(row -> key(rows, row, isLinked)).toArray();
+      Arrays.sort(byHash);
+      var originals = new int[MAX_COLLISIONS];
+      int count = 0;
+      for (int i = 0; i < byHash.length; i++) {
+        if (i > 0 && byHash[i] >> Integer.SIZE != byHash[i - 1] >> Integer.SIZE) {
+          count = 0;
+        }
+        int row = (int) byHash[i] & Integer.MAX_VALUE;
+        int equal = 0;
+        while (equal < count && rows.bytes(originals[equal]).mismatch(rows.bytes(row)) >= 0) {
+          equal++;
+        }
+        if (equal < count && !isLinked.test(row)) {
+          found.add((long) originals[equal] << Integer.SIZE | row);
+        } else if (count < MAX_COLLISIONS) {
+          originals[count++] = row;
+        }
+      }
+    }
+    return new DuplicateVectorMap(
+        Arena.ofAuto().allocateFrom(LONG, found.build().sorted().toArray()));
+  }
+
+  /**
+   * Returns a key that sorts rows by the hash of their vector. Among equal hashes, rows that
+   * already have graph links come first.
+   */
+  private static long key(VectorRows rows, int row, IntPredicate isLinked) {
+    var hash = new CRC32C();
+    hash.update(rows.bytes(row).toArray(ValueLayout.JAVA_BYTE));
+    return hash.getValue() << Integer.SIZE | (isLinked.test(row) ? 0 : 1L << 31) | row;
+  }
+
+  int count() {
+    return (int) (memory.byteSize() / Long.BYTES);
+  }
+
+  /** Returns true if all row numbers are valid for a graph of {@code rows} rows. */
+  boolean areBelow(int rows) {
+    return IntStream.range(0, 2 * count())
+        .map(i -> memory.getAtIndex(INT, i))
+        .allMatch(row -> row >= 0 && row < rows);
+  }
+
+  /**
+   * Returns a function that maps rows to the graph nodes that represent their vectors. Rows with
+   * identical vectors share one node, which appears once in the result.
+   */
+  UnaryOperator<int[]> toOriginals(int rowCount) {
+    if (count() == 0) {
+      return UnaryOperator.identity();
+    }
+    var originals = IntStream.range(0, rowCount).toArray();
+    for (int i = 0; i < count(); i++) {
+      long pair = memory.getAtIndex(LONG, i);
+      originals[(int) pair] = (int) (pair >> Integer.SIZE);
+    }
+    return rows -> {
+      var seen = new RoaringBitmap();
+      return Arrays.stream(rows).map(row -> originals[row]).filter(seen::checkedAdd).toArray();
+    };
+  }
+
+  /** Returns a filter that accepts a node if {@code scope} accepts any row with its vector. */
+  GraphSearchFilter ofOriginals(GraphSearchFilter scope, AdjacencyLists links) {
+    var accepted = scope.accepted();
+    var first = scope.first();
+    return new GraphSearchFilter(
+        accepted == null ? null : row -> any(row, accepted),
+        first == null ? null : Arrays.stream(first).filter(links::hasAny).toArray(),
+        scope.skips());
+  }
+
+  /**
+   * Adds the rows that a graph search found, and all rows with identical vectors, to {@code best}.
+   * Rows that the filter rejects are skipped.
+   *
+   * @param similarity scores each duplicate, or {@code null} to reuse the found row's score
+   * @param offered an empty set, used to avoid adding a row twice
+   */
+  void expand(
+      BeamCandidateList found,
+      GraphSearchFilter scope,
+      @Nullable QuerySimilarityFunction similarity,
+      VisitedRows offered,
+      BeamCandidateList best) {
+    for (int i = 0; i < found.size(); i++) {
+      int original = BeamCandidateList.row(found.get(i));
+      float score = BeamCandidateList.score(found.get(i));
+      var _ =
+          any(
+              original,
+              row -> {
+                if (scope.has(row) && offered.add(row)) {
+                  best.offer(
+                      BeamCandidateList.entry(
+                          similarity == null || row == original ? score : similarity.score(row),
+                          row));
+                }
+                return similarity == null && score <= best.floor();
+              });
+    }
+  }
+
+  /** Returns true if the row or any row with an identical vector passes the test. */
+  private boolean any(int original, IntPredicate test) {
+    if (test.test(original)) {
+      return true;
+    }
+    for (int i = firstIndex(original); i < count(); i++) {
+      long pair = memory.getAtIndex(LONG, i);
+      if (pair >> Integer.SIZE != original) {
+        break;
+      }
+      if (test.test((int) pair)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private int firstIndex(int original) {
+    int low = 0;
+    int high = count();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (memory.getAtIndex(LONG, middle) >> Integer.SIZE < original) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+}

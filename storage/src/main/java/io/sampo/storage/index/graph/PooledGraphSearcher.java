@@ -1,0 +1,149 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.index.graph.GraphIndex.Hits;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Searches one graph with a fixed scoring method, reusing buffers between searches. Thread-safe.
+ */
+final class PooledGraphSearcher {
+  /**
+   * Error margin for rescoring, in standard errors of the quantized score. A candidate is rescored
+   * if its score is within this margin of the worst hit.
+   */
+  private static final float ERROR_MARGIN = 3;
+
+  /**
+   * Number of additional candidates to rescore in a search on 4-bit vectors. It is added to twice
+   * the result limit.
+   */
+  private static final int EXTRA_CANDIDATES = 40;
+
+  private final Graph graph;
+  private final Supplier<GraphTraversal> newWalk;
+  private final boolean isRescored;
+
+  /**
+   * Scores the rows whose vector duplicates that of a graph node. If {@code null}, they get the
+   * node's score.
+   */
+  private final @Nullable QuerySimilarityFunction similarity;
+
+  /** Idle search states, at most as many as the peak number of concurrent searches. */
+  private final ConcurrentLinkedQueue<Search> idle = new ConcurrentLinkedQueue<>();
+
+  private PooledGraphSearcher(
+      Graph graph,
+      Supplier<GraphTraversal> newWalk,
+      boolean isRescored,
+      @Nullable QuerySimilarityFunction similarity) {
+    this.graph = graph;
+    this.newWalk = newWalk;
+    this.isRescored = isRescored;
+    this.similarity = similarity;
+  }
+
+  /** Creates a pool whose searches return the graph traversal's scores without rescoring. */
+  static PooledGraphSearcher asFound(Graph graph, Supplier<GraphTraversal> newWalk) {
+    return new PooledGraphSearcher(graph, newWalk, false, null);
+  }
+
+  /** Creates searches that rescore the traversal's results with the original vectors. */
+  static PooledGraphSearcher rescored(Graph graph, Supplier<GraphTraversal> newWalk) {
+    return new PooledGraphSearcher(graph, newWalk, true, null);
+  }
+
+  /**
+   * Creates a search pool for a single query, which scores rows with a custom similarity function.
+   */
+  static PooledGraphSearcher by(Graph graph, QuerySimilarityFunction similarity) {
+    return new PooledGraphSearcher(
+        graph,
+        () ->
+            new StandardGraphSearch(
+                graph.space(), new CustomSimilarityQueryScorer(similarity), null),
+        false,
+        similarity);
+  }
+
+  /**
+   * Searches the graph and passes the top {@code most} rows to {@code hits}.
+   *
+   * @return false, with nothing passed, if quantized scores are too coarse to rank them
+   */
+  boolean search(
+      float[] query, GraphSearchStopCriteria reach, GraphSearchFilter scope, int most, Hits hits) {
+    var polled = idle.poll();
+    var search = polled == null ? new Search() : polled;
+    var found = search.find(query, reach, scope, most);
+    for (int i = 0; found != null && i < Math.min(most, found.size()); i++) {
+      long entry = found.get(i);
+      hits.take(BeamCandidateList.row(entry), BeamCandidateList.score(entry));
+    }
+    idle.add(search);
+    return found != null;
+  }
+
+  /** The reusable state of one search. */
+  private final class Search {
+    private final GraphTraversal walk = newWalk.get();
+    private final BeamCandidateList found = new BeamCandidateList();
+    private final BeamCandidateList withCopies = new BeamCandidateList();
+    private final VisitedRows offered = new VisitedRows();
+    private int[] rows = new int[0];
+    private float[] scores = new float[0];
+
+    @Nullable BeamCandidateList find(
+        float[] query, GraphSearchStopCriteria reach, GraphSearchFilter scope, int most) {
+      var copies = graph.copies();
+      boolean hasCopies = copies.count() > 0;
+      int count = Math.max(isRescored ? widened(most) : most, GraphSearchStopCriteria.MIN_RESULTS);
+      found.reset(count);
+      walk.search(
+          graph, query, reach, hasCopies ? copies.ofOriginals(scope, graph.links()) : scope, found);
+      if (!walk.scorer().canRank(found, count)) {
+        return null;
+      }
+      if (isRescored) {
+        rescore(query, most);
+      }
+      if (!hasCopies) {
+        return found;
+      }
+      withCopies.reset(most);
+      offered.reset(graph.rows().count());
+      copies.expand(found, scope, similarity, offered, withCopies);
+      return withCopies;
+    }
+
+    /**
+     * Returns how many candidates to collect for {@code most} hits, given the quantization error.
+     */
+    private int widened(int most) {
+      return graph.links().areCoded() ? most + Math.max(2, most / 8) : 2 * most + EXTRA_CANDIDATES;
+    }
+
+    private void rescore(float[] query, int most) {
+      if (rows.length < found.size()) {
+        rows = new int[found.size()];
+        scores = new float[found.size()];
+      }
+      float worst = found.scoreAt(Math.max(1, most));
+      int count = 0;
+      for (int i = 0; i < found.size(); i++) {
+        int row = BeamCandidateList.row(found.get(i));
+        float margin = ERROR_MARGIN * walk.scorer().standardError(row);
+        if (!(BeamCandidateList.score(found.get(i)) + margin < worst)) {
+          rows[count++] = row;
+        }
+      }
+      graph.rows().scores(query, rows, count, scores);
+      found.reset(most);
+      for (int i = 0; i < count; i++) {
+        found.offer(BeamCandidateList.entry(scores[i], rows[i]));
+      }
+    }
+  }
+}

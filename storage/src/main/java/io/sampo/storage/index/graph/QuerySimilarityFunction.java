@@ -1,0 +1,12 @@
+package io.sampo.storage.index.graph;
+
+import java.lang.foreign.MemorySegment;
+
+/** A custom similarity to a query, other than the graph's own metric. Not thread-safe. */
+public interface QuerySimilarityFunction {
+  /** Returns the row's similarity to the query. */
+  float score(int row);
+
+  /** Returns the memory that scoring the row reads, for prefetching. */
+  MemorySegment memory(int row);
+}

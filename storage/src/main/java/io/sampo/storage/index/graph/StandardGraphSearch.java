@@ -1,0 +1,163 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.quantization.BinaryQuantizedQuery;
+import io.sampo.storage.quantization.PreQuantizationVectorTransform;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Beam search on a graph whose links hold only row numbers. Each visited row is scored once, unless
+ * its binary-quantized vector shows that it is too distant.
+ */
+final class StandardGraphSearch implements GraphTraversal {
+  /** Rows expanded together, so that their cache misses overlap. */
+  private static final int BATCH = 4;
+
+  private final BinaryQuantizedQuery query;
+  private final GraphQueryScorer comparison;
+  private final @Nullable BinaryQuantizedPrefilter prefilter;
+  private final VisitedRows visited = new VisitedRows();
+  private final BeamCandidateList beam = new BeamCandidateList();
+  private final int[] expanding = new int[BATCH];
+  private int[] slots = new int[0];
+  private int[] near = new int[64];
+  private float[] scores = new float[64];
+
+  /** Holds the values read by CPU cache prefetches, so that the JIT cannot drop those reads. */
+  private int fetched;
+
+  /**
+   * Creates a graph search. {@code prefilter} is null if the graph has no binary-quantized vectors.
+   */
+  StandardGraphSearch(
+      PreQuantizationVectorTransform space,
+      GraphQueryScorer comparison,
+      @Nullable BinaryQuantizedPrefilter prefilter) {
+    this.comparison = comparison;
+    this.prefilter = prefilter;
+    query = new BinaryQuantizedQuery(space);
+  }
+
+  int fetched() {
+    return fetched;
+  }
+
+  @Override
+  public void search(
+      Graph graph,
+      float[] vector,
+      GraphSearchStopCriteria reach,
+      GraphSearchFilter scope,
+      BeamCandidateList found) {
+    var links = graph.links();
+    if (slots.length != links.capacity()) {
+      slots = new int[links.capacity()];
+    }
+    int batch = scope.skips() ? 1 : BATCH;
+    int most = slots.length * (scope.skips() ? slots.length + 1 : BATCH);
+    if (near.length < most) {
+      near = new int[most];
+      scores = new float[most];
+    }
+    visited.reset(graph.rows().count());
+    query.set(vector);
+    comparison.set(vector, query);
+    if (prefilter != null) {
+      prefilter.set(query);
+    }
+    EntryPointSelector.choose(graph, vector, query, scope, reach.rows(), beam);
+    int entered = beam.size();
+    for (int i = 0; i < entered; i++) {
+      near[i] = BeamCandidateList.row(beam.get(i));
+      visited.add(near[i]);
+    }
+    beam.reset(reach.rows());
+    // Without a filter, the best candidates are the results, so one sorted list serves for both.
+    var results = scope.accepted() == null && found.capacity() <= reach.rows() ? beam : found;
+    scoreAndOffer(entered, scope, results);
+    for (int rows = next(graph, reach, results, batch);
+        rows > 0;
+        rows = next(graph, reach, results, batch)) {
+      int count = 0;
+      for (int i = 0; i < rows; i++) {
+        links.read(expanding[i], slots);
+        count =
+            scope.skips()
+                ? addAccepted(links, scope, count)
+                : visited.addAll(slots, expanding[i], near, count);
+      }
+      if (prefilter != null) {
+        count = prefilter.keep(near, count, Math.min(beam.floor(), results.floor()));
+      }
+      scoreAndOffer(count, scope, results);
+    }
+    if (results == beam) {
+      found.copyBest(beam);
+    }
+  }
+
+  @Override
+  public GraphQueryScorer scorer() {
+    return comparison;
+  }
+
+  /** Picks the next rows to expand and prefetches their links. Returns their count. */
+  private int next(Graph graph, GraphSearchStopCriteria reach, BeamCandidateList found, int batch) {
+    var links = graph.links();
+    float floor = reach.floor(graph.rows().distance(), found.scoreAt(reach.rank()));
+    int count = 0;
+    while (count < batch) {
+      int row = beam.expand();
+      if (row < 0 || beam.lastScore() < floor) {
+        break;
+      }
+      fetched += CpuCachePrefetcher.touch(links.memory(), links.offset(row), links.linkBytes());
+      expanding[count++] = row;
+    }
+    return count;
+  }
+
+  /**
+   * Queues the matching rows within two hops of the current row (ACORN); returns the queue size.
+   */
+  private int addAccepted(AdjacencyLists links, GraphSearchFilter scope, int count) {
+    int all = count;
+    for (int other : slots) {
+      if (other != AdjacencyLists.FREE && visited.add(other)) {
+        if (scope.has(other)) {
+          near[all++] = other;
+        } else {
+          all = skip(links, other, scope, all);
+        }
+      }
+    }
+    return all;
+  }
+
+  /**
+   * Queues the unvisited neighbors of a rejected row that pass the filter, as ACORN does. Returns
+   * the new queue size.
+   */
+  private int skip(AdjacencyLists links, int row, GraphSearchFilter scope, int count) {
+    int all = count;
+    for (int place = 0; place < links.places(); place++) {
+      int other = links.get(row, place);
+      if (other != AdjacencyLists.FREE && !visited.contains(other) && scope.has(other)) {
+        visited.add(other);
+        near[all++] = other;
+      }
+    }
+    return all;
+  }
+
+  private void scoreAndOffer(int count, GraphSearchFilter scope, BeamCandidateList found) {
+    comparison.scores(near, count, scores);
+    for (int i = 0; i < count; i++) {
+      if (scores[i] > beam.floor()) {
+        beam.offer(BeamCandidateList.entry(scores[i], near[i]));
+      }
+      if (found != beam && scores[i] > found.floor() && scope.has(near[i])) {
+        found.offer(BeamCandidateList.entry(scores[i], near[i]));
+      }
+    }
+  }
+}

@@ -1,0 +1,162 @@
+package io.sampo.storage.io;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+
+/**
+ * Utilities for files that are written once and then streamed, linked or moved whole. Methods throw
+ * {@link StorageException}; the returned streams throw {@link IOException}.
+ */
+public final class ImmutableFileOperations {
+  private ImmutableFileOperations() {}
+
+  /** Opens an unbuffered input stream; callers should read large chunks. */
+  public static InputStream read(Path file) {
+    try {
+      return Files.newInputStream(file);
+    } catch (IOException e) {
+      throw StorageException.of(file, e);
+    }
+  }
+
+  /** Opens an input stream that deletes the file when it is closed. */
+  public static InputStream readAndDelete(Path file) {
+    try {
+      return Files.newInputStream(file, StandardOpenOption.DELETE_ON_CLOSE);
+    } catch (IOException e) {
+      throw StorageException.of(file, e);
+    }
+  }
+
+  /** Opens a stream over a range, which must be within the file. */
+  public static InputStream read(Path file, long offsetBytes, long lengthBytes) {
+    return part(read(file), file, offsetBytes, lengthBytes);
+  }
+
+  /** Restricts a file's stream to a range. Closes {@code in} on close or on failure. */
+  public static InputStream part(InputStream in, Path file, long offsetBytes, long lengthBytes) {
+    try {
+      in.skipNBytes(offsetBytes);
+      return new LimitedInputStream(in, lengthBytes);
+    } catch (IOException e) {
+      try {
+        in.close();
+      } catch (IOException also) {
+        e.addSuppressed(also);
+      }
+      throw StorageException.of(file, e);
+    }
+  }
+
+  /** Maps a prefix, which must be within the file, until the result is garbage collected. */
+  public static MemorySegment map(Path file, long lengthBytes) {
+    return map(file, lengthBytes, Arena.ofAuto());
+  }
+
+  /** Maps a prefix, which must be within the file, until the arena closes. */
+  public static MemorySegment map(Path file, long lengthBytes, Arena arena) {
+    try (var channel = FileChannel.open(file)) {
+      return channel.map(FileChannel.MapMode.READ_ONLY, 0, lengthBytes, arena);
+    } catch (IOException e) {
+      throw StorageException.of(file, e);
+    }
+  }
+
+  /** Creates a file and returns an unbuffered stream. Fails if the file exists. */
+  public static OutputStream write(Path file) {
+    try {
+      return Files.newOutputStream(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    } catch (IOException e) {
+      throw StorageException.of(file, e);
+    }
+  }
+
+  /** Hard-links {@code file} as {@code name}, or copies it if the file system cannot link. */
+  public static void link(Path file, Path name) {
+    try {
+      Files.createLink(name, file);
+    } catch (UnsupportedOperationException | IOException _) {
+      copy(file, name);
+    }
+  }
+
+  private static void copy(Path file, Path to) {
+    try {
+      Files.copy(file, to, StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException e) {
+      throw StorageException.of(to, e);
+    }
+  }
+
+  /** Copies a prefix of a file to a new file. */
+  public static void copy(Path file, long lengthBytes, Path to) {
+    try (var in = read(file, 0, lengthBytes);
+        var out = write(to)) {
+      in.transferTo(out);
+    } catch (IOException e) {
+      throw StorageException.of(to, e);
+    }
+  }
+
+  /** Renames a file atomically, without an fsync. */
+  public static void rename(Path file, Path name) {
+    try {
+      Files.move(file, name, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      throw StorageException.of(name, e);
+    }
+  }
+
+  /** Fsyncs a file and durably renames it. A directory's content must already be durable. */
+  public static void publish(Path file, Path name) {
+    if (!isFolder(file)) {
+      try (var open = LocalDisk.INSTANCE.open(file)) {
+        IncrementalFsync.force(open);
+      }
+    }
+    rename(file, name);
+    LocalDisk.INSTANCE.forceFolder(name.toAbsolutePath().resolveSibling(""));
+  }
+
+  public static boolean isFile(Path path) {
+    return Files.isRegularFile(path);
+  }
+
+  public static boolean isFolder(Path path) {
+    return Files.isDirectory(path);
+  }
+
+  /** Returns the canonical path of an existing file, with symbolic links resolved. */
+  public static Path real(Path path) {
+    try {
+      return path.toRealPath();
+    } catch (IOException e) {
+      throw StorageException.of(path, e);
+    }
+  }
+
+  public static long size(Path file) {
+    try {
+      return Files.size(file);
+    } catch (IOException e) {
+      throw StorageException.of(file, e);
+    }
+  }
+
+  public static Instant modified(Path file) {
+    try {
+      return Files.getLastModifiedTime(file).toInstant();
+    } catch (IOException e) {
+      throw StorageException.of(file, e);
+    }
+  }
+}

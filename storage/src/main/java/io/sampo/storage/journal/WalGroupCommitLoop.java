@@ -1,0 +1,460 @@
+package io.sampo.storage.journal;
+
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The WAL's commit thread. It appends all queued requests, fsyncs once, updates the index in one
+ * batch and then completes the requests.
+ *
+ * <p>If a commit fails, its records are rolled back before its requests fail. If the cause was a
+ * full disk, the next commit is attempted as usual. After any other error, writes stop until the
+ * journal is reopened.
+ */
+final class WalGroupCommitLoop implements Runnable {
+  private static final Logger LOG = LoggerFactory.getLogger(WalGroupCommitLoop.class);
+
+  private final BlockingQueue<CommitRequest> queue;
+  private final WalSegmentStore files;
+  private final JournalSettings settings;
+  private final JournalListener listener;
+  private final LongSupplier nanoTime;
+  private final WalWriter log;
+  private final WalIndexHolder indexes;
+  private final LogCleaner reclaimer;
+  private final GroupCommitAppender appender;
+
+  private @Nullable StorageException stopped;
+  private boolean indexIsBroken;
+  private long restoreAgainNanos;
+  private boolean rollbackIsDue;
+
+  /** True while writes are being rejected and the warning has been logged. */
+  private boolean rejecting;
+
+  private boolean closing;
+  private int commitsSinceStep;
+  private long lastForceNanos;
+  private long nextDiskCheckNanos;
+  private int syncedSegment;
+
+  WalGroupCommitLoop(
+      BlockingQueue<CommitRequest> queue,
+      WalSegmentStore files,
+      JournalSettings settings,
+      JournalListener listener,
+      LongSupplier nanoTime,
+      WalWriter log,
+      WalIndexHolder indexes) {
+    this.queue = queue;
+    this.files = files;
+    this.settings = settings;
+    this.listener = listener;
+    this.nanoTime = nanoTime;
+    this.log = log;
+    this.indexes = indexes;
+    this.reclaimer = new LogCleaner(files, settings, log);
+    this.appender = new GroupCommitAppender(settings, log, indexes);
+    this.lastForceNanos = nanoTime.getAsLong();
+    this.nextDiskCheckNanos = lastForceNanos;
+    this.syncedSegment = log.activeSegment();
+  }
+
+  /**
+   * Number of group commits after which one step of WAL compaction runs, even if writes are
+   * waiting.
+   */
+  static final int COMMITS_PER_STEP = 16;
+
+  /** Minimum interval between attempts to reopen the WAL's index after an error. */
+  private static final long RESTORE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Interval at which an idle WAL checks whether low disk space requires evicting old events. */
+  private static final long DISK_CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Maximum old WAL events evicted in one step, which pauses commits for tens of milliseconds. */
+  private static final int EVICTION_BATCH = 16_384;
+
+  @Override
+  public void run() {
+    try {
+      while (!closing) {
+        var first = next();
+        if (first != null) {
+          commit(first);
+          commitsSinceStep++;
+        }
+        if (first == null || commitsSinceStep >= COMMITS_PER_STEP) {
+          whenIdle();
+          commitsSinceStep = 0;
+        }
+      }
+    } catch (InterruptedException e) {
+      stop(new StorageException(new StorageFailure.Lost(settings.folder(), "interrupted"), e));
+    } finally {
+      finish();
+    }
+  }
+
+  /** Returns the next request, or {@code null} if background work is due first. */
+  private @Nullable CommitRequest next() throws InterruptedException {
+    if (stopped != null) {
+      return queue.take();
+    }
+    if (reclaimer.hasWork()) {
+      return queue.poll();
+    }
+    long pause = Long.MAX_VALUE;
+    if (settings.fsync() == JournalSettings.Fsync.INTERVAL && log.isDirty()) {
+      pause = nanosUntilForce();
+    }
+    if (!indexIsBroken && reclaimer.oldestEvictableSegment(indexes.current()) != 0) {
+      pause = Math.min(pause, nanosUntilCheck());
+    }
+    return pause == Long.MAX_VALUE
+        ? queue.take()
+        : queue.poll(Math.max(0, pause), TimeUnit.NANOSECONDS);
+  }
+
+  private long nanosUntilCheck() {
+    return nextDiskCheckNanos - nanoTime.getAsLong();
+  }
+
+  private long nanosUntilForce() {
+    return lastForceNanos + settings.fsyncInterval().toNanos() - nanoTime.getAsLong();
+  }
+
+  private void whenIdle() {
+    forceWhenDue();
+    boolean looks = !indexIsBroken && nanosUntilCheck() <= 0;
+    if (stopped != null || !(reclaimer.hasWork() || looks)) {
+      return;
+    }
+    var group = new CommitGroup();
+    try {
+      restoreIndex();
+      if (looks) {
+        makeRoom();
+      }
+      int segment = reclaimer.segmentToEvict(indexes.current());
+      if (segment != 0) {
+        evictHistory(segment);
+      } else if (reclaimer.hasWork()) {
+        reclaimer.step(indexes.current(), group.changes);
+        settle(group, reclaimer.isDropping() || settings.fsync() == JournalSettings.Fsync.ALWAYS);
+        reclaimer.settled(indexes.current());
+      }
+    } catch (IOException e) {
+      reclaimer.pause();
+      abandon(group, log.failure(e));
+    } catch (StorageException e) {
+      reclaimer.pause();
+      abandon(group, e);
+    }
+  }
+
+  private void commit(CommitRequest first) {
+    var group = new CommitGroup();
+    group.members.add(first);
+    try {
+      if (stopped == null) {
+        restoreIndex();
+        makeRoom();
+      }
+      while (!log(group)) {
+        group = CommitGroup.again(group);
+      }
+      listener.historyRetained(indexes.current().space().historyBytes());
+      group.responses.forEach(Runnable::run);
+      forceWhenDue();
+    } catch (IOException e) {
+      abandon(group, log.failure(e));
+    } catch (StorageException e) {
+      abandon(group, e);
+    } catch (RuntimeException | Error e) {
+      abandon(
+          group,
+          new StorageException(
+              new StorageFailure.Lost(settings.folder(), "error in the journal: " + e), e));
+      throw e;
+    }
+  }
+
+  /**
+   * Writes a batch of requests to the WAL as one group commit. Requests that are waiting in the
+   * queue join the batch until it is full.
+   *
+   * @return false if the disk was full and old WAL events were evicted, so the caller should retry
+   */
+  private boolean log(CommitGroup group) throws IOException {
+    try {
+      if (stopped == null) {
+        group.freeBytes = files.usableBytes();
+      }
+      for (CommitRequest member : group.members) {
+        add(member, group);
+      }
+      while (log.pendingBytes() < settings.groupBytes() && !closing) {
+        var request = queue.poll();
+        if (request == null) {
+          break;
+        }
+        group.members.add(request);
+        add(request, group);
+      }
+      if (stopped == null) {
+        settle(group, settings.fsync() == JournalSettings.Fsync.ALWAYS);
+      }
+      return true;
+    } catch (IOException e) {
+      if (!(log.failure(e).failure() instanceof StorageFailure.DiskFull)) {
+        throw e;
+      }
+      try {
+        log.rollback();
+        if (evictOldestHistory()) {
+          return false;
+        }
+      } catch (IOException stillFull) {
+        e.addSuppressed(stillFull);
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Frees disk space until a commit fits. Evicts the deleted events that the WAL retains for
+   * replica catch-up, oldest first.
+   */
+  private void makeRoom() throws IOException {
+    nextDiskCheckNanos = nanoTime.getAsLong() + DISK_CHECK_INTERVAL_NANOS;
+    long needed = settings.reserveBytes() + settings.groupBytes();
+    boolean more = reclaimer.oldestEvictableSegment(indexes.current()) != 0;
+    while (more && files.usableBytes() < needed) {
+      more = evictOldestHistory();
+    }
+  }
+
+  /**
+   * Evicts deleted events that are retained for replica catch-up from the oldest WAL segment that
+   * has any. Then removes the segments that became empty.
+   *
+   * @return false if there was nothing to evict
+   */
+  private boolean evictOldestHistory() throws IOException {
+    int segment = reclaimer.oldestEvictableSegment(indexes.current());
+    if (segment == 0) {
+      return false;
+    }
+    LOG.info(
+        "the disk is almost full: evicting WAL history in {}, {} bytes",
+        files.path(segment),
+        indexes.current().space().history(segment));
+    while (indexes.current().space().history(segment) > 0) {
+      evictHistory(segment);
+    }
+    var group = new CommitGroup();
+    try {
+      while (reclaimer.drop(indexes.current(), group.changes)) {
+        settle(group, true);
+        reclaimer.settled(indexes.current());
+        group = new CommitGroup();
+      }
+    } finally {
+      reclaimer.endDrop();
+    }
+    return true;
+  }
+
+  private void evictHistory(int segment) {
+    var index = indexes.current();
+    changingIndex(() -> index.evictHistory(segment, EVICTION_BATCH));
+    listener.historyRetained(index.space().historyBytes());
+    reclaimer.wake();
+  }
+
+  private void changingIndex(Runnable change) {
+    try {
+      change.run();
+    } catch (StorageException e) {
+      indexIsBroken = true;
+      restoreAgainNanos = nanoTime.getAsLong();
+      throw e;
+    }
+  }
+
+  private void add(CommitRequest request, CommitGroup group) throws IOException {
+    if (stopped != null) {
+      reject(request, stopped);
+      return;
+    }
+    switch (request) {
+      case CommitRequest.Append append -> append(append, group);
+      case CommitRequest.Delete delete -> appender.delete(delete, group);
+      case CommitRequest.Highest(var pid, var response) ->
+          group.responses.add(() -> response.complete(indexes.current().highest(pid)));
+      case CommitRequest.Close(var reply) -> {
+        closing = true;
+        group.responses.add(() -> reply.complete(null));
+      }
+    }
+  }
+
+  private void append(CommitRequest.Append request, CommitGroup group) throws IOException {
+    long free = group.freeBytes - log.pendingBytes();
+    if (free < settings.reserveBytes()) {
+      var failure = diskFull(free);
+      warnOnce(failure);
+      reject(request, failure);
+      return;
+    }
+    appender.append(request, group);
+  }
+
+  /** Flushes the appended records, fsyncs them if requested, and adds them to the index. */
+  private void settle(CommitGroup group, boolean force) throws IOException {
+    boolean rolled = log.activeSegment() != syncedSegment;
+    if (log.pendingBytes() == 0 && !rolled && !(force && log.isDirty())) {
+      return;
+    }
+    long bytes = log.pendingBytes();
+    log.flush();
+    if (force) {
+      log.force();
+      lastForceNanos = nanoTime.getAsLong();
+    }
+    boolean sync = reclaimer.isDropping() || rolled;
+    changingIndex(() -> indexes.current().apply(group.changes, log.checkpoint(), sync));
+    if (sync) {
+      syncedSegment = log.activeSegment();
+    }
+    log.commit();
+    if (rolled || !group.deletions.isEmpty()) {
+      reclaimer.wake();
+    }
+    if (group.writes > 0) {
+      listener.committed(group.writes, group.events, bytes);
+      if (rejecting) {
+        rejecting = false;
+        LOG.info("the WAL accepts writes again");
+      }
+    }
+  }
+
+  private void forceWhenDue() {
+    if (settings.fsync() != JournalSettings.Fsync.INTERVAL
+        || stopped != null
+        || !log.isDirty()
+        || nanosUntilForce() > 0) {
+      return;
+    }
+    try {
+      log.force();
+      lastForceNanos = nanoTime.getAsLong();
+    } catch (IOException e) {
+      stop(log.failure(e));
+    }
+  }
+
+  /** Rolls back the group's records and fails its requests. */
+  private void abandon(CommitGroup group, StorageException failure) {
+    boolean passes = failure.failure() instanceof StorageFailure.DiskFull || indexIsBroken;
+    try {
+      log.rollback();
+    } catch (IOException e) {
+      failure.addSuppressed(e);
+      passes = false;
+      rollbackIsDue = true;
+    }
+    if (indexIsBroken) {
+      indexes.close();
+    }
+    if (passes) {
+      warnOnce(failure);
+    } else {
+      stop(failure);
+    }
+    for (CommitRequest request : group.members) {
+      switch (request) {
+        case CommitRequest.Highest(var pid, var response) when !indexIsBroken ->
+            response.complete(indexes.current().highest(pid));
+        case CommitRequest.Close(var reply) -> reply.complete(null);
+        case CommitRequest.Append _, CommitRequest.Delete _, CommitRequest.Highest _ ->
+            reject(request, failure);
+      }
+    }
+  }
+
+  /** Reopens a broken index, or rebuilds it from the log. */
+  private void restoreIndex() throws IOException {
+    if (!indexIsBroken) {
+      return;
+    }
+    if (nanoTime.getAsLong() - restoreAgainNanos < 0) {
+      throw new StorageException(
+          new StorageFailure.Lost(settings.folder(), "the index of the replica log is broken"));
+    }
+    restoreAgainNanos = nanoTime.getAsLong() + RESTORE_PAUSE_NANOS;
+    indexes.reopen(log.end());
+    indexIsBroken = false;
+  }
+
+  private StorageException diskFull(long freeBytes) {
+    return new StorageException(
+        new StorageFailure.DiskFull(files.path(log.activeSegment()), Math.max(freeBytes, 0)));
+  }
+
+  private void warnOnce(StorageException failure) {
+    if (!rejecting) {
+      rejecting = true;
+      LOG.warn("the WAL is temporarily rejecting writes: {}", failure.getMessage());
+    }
+  }
+
+  private void stop(StorageException failure) {
+    if (stopped == null) {
+      stopped = failure;
+      LOG.error("the WAL rejects all writes until it is reopened", failure);
+    }
+  }
+
+  private void reject(CommitRequest request, StorageException failure) {
+    switch (request) {
+      case CommitRequest.Close(var response) -> {
+        closing = true;
+        response.complete(null);
+      }
+      case CommitRequest.Highest(var pid, var reply) when !indexIsBroken ->
+          reply.complete(indexes.current().highest(pid));
+      case CommitRequest.Append _, CommitRequest.Delete _, CommitRequest.Highest _ ->
+          request.response().completeExceptionally(failure);
+    }
+  }
+
+  /** Syncs log and index at shutdown, so that the next start has nothing to recover. */
+  private void finish() {
+    reclaimer.pause();
+    try {
+      if (rollbackIsDue) {
+        log.rollback();
+      } else if (stopped == null && !indexIsBroken) {
+        log.force();
+        if (files.usableBytes() >= settings.reserveBytes()) {
+          indexes.current().apply(List.of(), log.checkpoint(), true);
+        }
+      }
+    } catch (IOException e) {
+      LOG.warn("failed to fsync the WAL on close", e);
+    } catch (StorageException e) {
+      LOG.warn("failed to update the WAL index on close", e);
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package io.sampo.storage.memory;
+
+import io.sampo.storage.system.LibcFunction;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.ref.Reference;
+
+/** Measures how much of a mapped file is in the page cache, without loading any of it. */
+public final class PageCacheResidency {
+  private static final int PAGES_PER_CALL = 1 << 16;
+  private static final LibcFunction MINCORE =
+      LibcFunction.named(
+          "mincore",
+          FunctionDescriptor.of(
+              ValueLayout.JAVA_INT,
+              ValueLayout.ADDRESS,
+              ValueLayout.JAVA_LONG,
+              ValueLayout.ADDRESS));
+  private static final long PAGE_BYTES =
+      LibcFunction.named("getpagesize", FunctionDescriptor.of(ValueLayout.JAVA_INT)).call()
+              instanceof Integer size
+          ? size
+          : 4096;
+
+  private PageCacheResidency() {}
+
+  /** Returns the bytes of the mapping that are in memory, or 0 if the OS does not report them. */
+  public static long residentBytes(MemorySegment mapped) {
+    long start = mapped.address();
+    long end = start + mapped.byteSize();
+    long resident = 0;
+    try (var arena = Arena.ofConfined()) {
+      var flags = arena.allocate(PAGES_PER_CALL);
+      for (long page = start - start % PAGE_BYTES; page < end; ) {
+        long pages = Math.min(PAGES_PER_CALL, Math.ceilDiv(end - page, PAGE_BYTES));
+        if (!MINCORE.succeeds(MemorySegment.ofAddress(page), pages * PAGE_BYTES, flags)) {
+          return 0;
+        }
+        for (long i = 0; i < pages; i++, page += PAGE_BYTES) {
+          if ((flags.get(ValueLayout.JAVA_BYTE, i) & 1) != 0) {
+            resident += Math.min(end, page + PAGE_BYTES) - Math.max(start, page);
+          }
+        }
+      }
+      return resident;
+    } finally {
+      Reference.reachabilityFence(mapped);
+    }
+  }
+}

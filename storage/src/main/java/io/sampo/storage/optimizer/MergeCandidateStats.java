@@ -1,0 +1,66 @@
+package io.sampo.storage.optimizer;
+
+/**
+ * The statistics of a segment that the merge policy uses.
+ *
+ * @param appendable true unless the segment is sealed
+ * @param rows all rows, including deleted ones
+ * @param bytes size of rows, payloads and vectors
+ * @param deadBytes the bytes that a merge would reclaim
+ * @param unindexedBytes size of the largest vector field that needs an index but has none
+ * @param outdated true if a graph was built with outdated settings
+ */
+public record MergeCandidateStats(
+    int number,
+    boolean appendable,
+    int rows,
+    int deadRows,
+    long bytes,
+    long deadBytes,
+    long unindexedBytes,
+    boolean outdated,
+    Updates updates) {
+  /**
+   * The payload updates of a segment.
+   *
+   * @param bytes the size of the new payloads or of the replaced payloads, whichever is larger
+   * @param originalBytes size of the payloads that the rows were written with
+   */
+  public record Updates(int count, long bytes, long originalBytes) {}
+
+  public MergeCandidateStats(
+      int number,
+      boolean appendable,
+      int rows,
+      int deadRows,
+      long bytes,
+      long deadBytes,
+      long unindexedBytes,
+      boolean outdated) {
+    this(
+        number,
+        appendable,
+        rows,
+        deadRows,
+        bytes,
+        deadBytes,
+        unindexedBytes,
+        outdated,
+        new Updates(0, 0, 0));
+  }
+
+  /** Returns the fraction of rows that are deleted. */
+  double deadShare() {
+    return rows == 0 ? 0 : (double) deadRows / rows;
+  }
+
+  /** Returns the fraction of bytes that are deleted. */
+  double deadByteShare() {
+    return bytes == 0 ? 0 : (double) deadBytes / bytes;
+  }
+
+  /** Returns the size that would remain after a vacuum. */
+  long liveBytes() {
+    return bytes - deadBytes;
+  }
+}

@@ -1,0 +1,199 @@
+package io.sampo.storage.qdrant;
+
+import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.qdrant.source.DiskFolder;
+import io.sampo.storage.qdrant.source.ImportMemoryTracker;
+import io.sampo.storage.qdrant.source.ParsedJsonValue;
+import io.sampo.storage.qdrant.source.SourceFolder;
+import io.sampo.storage.qdrant.source.TarArchiveOpener;
+import io.sampo.storage.qdrant.source.TarIndex;
+import io.sampo.storage.qdrant.source.UnreadableQdrantDataException;
+import io.sampo.storage.snapshot.BadSnapshotException;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+
+/**
+ * A snapshot or a storage folder of Qdrant, read in place. The input is untrusted: damage and
+ * unknown formats cause a {@link BadSnapshotException}. Thread-safe.
+ */
+public final class QdrantStorageReader implements AutoCloseable {
+  /**
+   * The number of leading file bytes that {@link #isSnapshot(byte[])} needs. This is also enough
+   * for a compressed archive.
+   */
+  public static final int PROBE_BYTES = 4096;
+
+  /** The first file of Sampo's own snapshots. */
+  private static final String SAMPO_HEADER = "snapshot.json";
+
+  /** The scope of a Qdrant snapshot or folder: one shard, one collection or a whole node. */
+  public enum Kind {
+    /** One shard of a server, or the folder of Qdrant Edge. */
+    SHARD,
+    COLLECTION,
+    /** A full snapshot or a storage folder. */
+    NODE
+  }
+
+  private final Arena arena = Arena.ofShared();
+  private final Path scratch;
+  private final ImportMemoryTracker heap;
+  private final QdrantReaderDependencies context;
+  private final List<QdrantCollection> collections = new ArrayList<>();
+  private final Map<String, String> aliases = new TreeMap<>();
+  private final Kind kind;
+
+  private QdrantStorageReader(Path source, Path scratch, QdrantJson json, Reservation memory) {
+    var tables = new AtomicLong();
+    this.scratch = scratch;
+    this.heap = new ImportMemoryTracker(memory);
+    this.context =
+        new QdrantReaderDependencies(
+            json, memory, () -> scratch.resolve("ids-" + tables.incrementAndGet()));
+    try {
+      LocalDisk.INSTANCE.createFolder(scratch);
+      var root =
+          ImmutableFileOperations.isFolder(source)
+              ? new DiskFolder("", source, arena)
+              : TarArchiveOpener.open(source, scratch, arena, heap);
+      this.kind = read(root).or(() -> readBelow(root)).orElseThrow(QdrantStorageReader::notQdrant);
+    } catch (RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  /**
+   * Opens a source and reads the settings of its collections. Blocks.
+   *
+   * @param source a snapshot, or the folder of a storage, a collection or a shard, or a tar archive
+   *     of such a folder; archives may be compressed with gzip
+   * @param scratch a folder for temporary files, which is created here and deleted on close
+   * @param memory charged for the heap in use, which does not depend on the size of the segments
+   */
+  public static QdrantStorageReader open(
+      Path source, Path scratch, QdrantJson json, Reservation memory) throws BadSnapshotException {
+    return UnreadableQdrantDataException.checked(
+        () -> new QdrantStorageReader(source, scratch, json, memory));
+  }
+
+  /**
+   * Returns true if these leading bytes may belong to a Qdrant snapshot: they start an archive that
+   * is not a Sampo snapshot.
+   */
+  public static boolean isSnapshot(byte[] start) {
+    return TarArchiveOpener.firstName(start).filter(name -> !name.equals(SAMPO_HEADER)).isPresent();
+  }
+
+  /** Returns true if the file may be a Qdrant snapshot: an archive that is not a Sampo snapshot. */
+  public static boolean isSnapshot(Path file) {
+    if (!ImmutableFileOperations.isFile(file)) {
+      return false;
+    }
+    try (var in = ImmutableFileOperations.read(file)) {
+      return isSnapshot(in.readNBytes(PROBE_BYTES));
+    } catch (IOException e) {
+      throw StorageException.of(file, e);
+    }
+  }
+
+  public Kind kind() {
+    return kind;
+  }
+
+  /** Returns the collections in the order of their names. */
+  public List<QdrantCollection> collections() {
+    return Collections.unmodifiableList(collections);
+  }
+
+  /** Returns the collection of each alias. */
+  public Map<String, String> aliases() {
+    return Collections.unmodifiableMap(aliases);
+  }
+
+  @Override
+  public void close() {
+    heap.close();
+    arena.close();
+    LocalDisk.INSTANCE.delete(scratch);
+  }
+
+  private Optional<Kind> read(SourceFolder root) {
+    if (root.has("segments")) {
+      collections.add(files(root).readShard());
+      return Optional.of(Kind.SHARD);
+    }
+    if (root.has(QdrantCollectionReader.CONFIG)) {
+      var config = ParsedJsonValue.json(root.file(QdrantCollectionReader.CONFIG), heap);
+      if (config.get("collections_mapping").isNull()) {
+        collections.add(files(root).read(""));
+        return Optional.of(Kind.COLLECTION);
+      }
+      readFullSnapshot(root, config);
+      return Optional.of(Kind.NODE);
+    }
+    // Exclude Sampo's own snapshots and storage, which also have a "collections" folder.
+    if (root.has("collections") && !root.has(SAMPO_HEADER) && !root.has("peer_id")) {
+      readStorage(root);
+      return Optional.of(Kind.NODE);
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Reads Qdrant data one level below {@code root}: in the single top-level folder of an archive,
+   * or in the "storage" folder of Qdrant's working directory.
+   */
+  private Optional<Kind> readBelow(SourceFolder root) {
+    var names = root.names();
+    boolean wraps = names.size() == 1 && !names.getFirst().matches("\\d+");
+    return read(root.folder(wraps ? names.getFirst() : "storage"));
+  }
+
+  private void readFullSnapshot(SourceFolder root, ParsedJsonValue config) {
+    for (var entry : new TreeMap<>(config.get("collections_mapping").members()).entrySet()) {
+      var snapshot = TarIndex.open(root.file(entry.getValue().text()), heap);
+      collections.add(files(snapshot).read(entry.getKey()));
+    }
+    readAliases(config.get("collections_aliases"));
+  }
+
+  private void readStorage(SourceFolder root) {
+    var parent = root.folder("collections");
+    for (var name : parent.names()) {
+      if (!parent.folder(name).names().isEmpty()) {
+        collections.add(files(parent.folder(name)).read(name));
+      }
+    }
+    readAliases(ParsedJsonValue.jsonOrNull(root.folder("aliases"), "data.json", heap));
+  }
+
+  /** Reads the aliases, skipping those whose collection no longer exists. */
+  private void readAliases(ParsedJsonValue stored) {
+    stored.members().forEach((alias, collection) -> aliases.put(alias, collection.text()));
+    aliases
+        .values()
+        .retainAll(collections.stream().map(QdrantCollection::name).collect(Collectors.toSet()));
+  }
+
+  private QdrantCollectionReader files(SourceFolder folder) {
+    return new QdrantCollectionReader(folder, context, heap);
+  }
+
+  private static UnreadableQdrantDataException notQdrant() {
+    return new UnreadableQdrantDataException(
+        "it does not begin with " + SAMPO_HEADER + ", and holds no collection or shard of Qdrant");
+  }
+}

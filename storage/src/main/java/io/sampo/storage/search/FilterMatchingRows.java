@@ -1,0 +1,107 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.filter.RowPredicate;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import io.sampo.storage.shard.Deadline;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+import org.roaringbitmap.RoaringBitmapWriter;
+
+/**
+ * The rows of a point-in-time view of a segment that are live and match a filter. Not thread-safe.
+ */
+final class FilterMatchingRows {
+  /** Rows between deadline checks: about 10 ms if every payload is decoded. */
+  private static final int CHECK_EVERY = 1 << 12;
+
+  private final SegmentView view;
+  private final @Nullable RoaringBitmap candidates;
+  private final @Nullable RowPredicate test;
+
+  /**
+   * True if this snapshot of the segment has no deleted rows, so liveness checks can be skipped.
+   */
+  private final boolean allAlive;
+
+  FilterMatchingRows(SegmentView view, FilterPlan plan, UsageCounter tally) {
+    this.view = view;
+    allAlive = view.live() == view.bound();
+    candidates = plan.matchesAll() ? null : plan.candidates();
+    test =
+        plan.matchesAll() || (candidates != null && plan.exact())
+            ? null
+            : plan.newTest(row -> view.payload(row, tally));
+  }
+
+  /** Returns a superset of the matching rows, or {@code null} if any row may match. */
+  @Nullable RoaringBitmap candidates() {
+    return candidates;
+  }
+
+  /** Returns true if the candidate bitmap is not enough and each row must be tested. */
+  boolean isCostly() {
+    return test != null;
+  }
+
+  /** Returns the first candidate at or after {@code row}, or {@link Integer#MAX_VALUE}. */
+  int nextCandidate(int row) {
+    if (candidates == null) {
+      return row;
+    }
+    long next = candidates.nextValue(row);
+    return next < 0 ? Integer.MAX_VALUE : (int) next;
+  }
+
+  boolean matches(int row) {
+    return (candidates == null || candidates.contains(row)) && candidateMatches(row);
+  }
+
+  /** Returns true if a row that is known to be a candidate is live and matches. */
+  boolean candidateMatches(int row) {
+    return (allAlive || view.isAlive(row)) && (test == null || test.test(row));
+  }
+
+  /** Returns all matching rows in a new bitmap. */
+  RoaringBitmap toBitmap(Deadline deadline) {
+    if (allAlive && test == null) {
+      deadline.check();
+      var rows = RoaringBitmap.bitmapOfRange(0, view.bound());
+      if (candidates != null) {
+        rows.and(candidates);
+      }
+      return rows;
+    }
+    var rows = RoaringBitmapWriter.writer().get();
+    forEach(deadline, rows::add);
+    return rows.get();
+  }
+
+  /** Visits all matching rows in ascending order. */
+  void forEach(Deadline deadline, IntConsumer action) {
+    deadline.check();
+    if (candidates == null) {
+      for (int row = 0; row < view.bound(); row++) {
+        if ((row & (CHECK_EVERY - 1)) == 0) {
+          deadline.check();
+        }
+        if (candidateMatches(row)) {
+          action.accept(row);
+        }
+      }
+      return;
+    }
+    var rows = candidates.getIntIterator();
+    for (int i = 0; rows.hasNext(); i++) {
+      if ((i & (CHECK_EVERY - 1)) == 0) {
+        deadline.check();
+      }
+      var row = rows.next();
+      if (row < view.bound() && candidateMatches(row)) {
+        action.accept(row);
+      }
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.index.graph.GraphIndex;
+import io.sampo.storage.index.graph.GraphSearchFilter;
+import io.sampo.storage.index.graph.QuerySimilarityFunction;
+import io.sampo.storage.segment.SearchCostModel;
+import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.vector.MultivectorMeanPooling;
+import io.sampo.storage.vector.VectorRows;
+import java.lang.foreign.MemorySegment;
+import java.util.Objects;
+
+/** How a graph search scores rows: by original vectors, quantized vectors or MaxSim. */
+public sealed interface GraphScoringMode {
+  /** Returns the estimated single-thread nanoseconds of a graph search with this ef. */
+  long costNanos(NearestQuery query, GraphIndex graph, int ef);
+
+  /** Searches the graph, passes the top rows to {@code hits} and returns estimated bytes read. */
+  long walk(
+      NearestQuery query,
+      GraphIndex graph,
+      int ef,
+      GraphSearchFilter scope,
+      int wanted,
+      GraphIndex.Hits hits);
+
+  /** Scores rows by their original vectors. */
+  record Vectors() implements GraphScoringMode {
+    @Override
+    public long costNanos(NearestQuery query, GraphIndex graph, int ef) {
+      return graph.costNanos(ef);
+    }
+
+    @Override
+    public long walk(
+        NearestQuery query,
+        GraphIndex graph,
+        int ef,
+        GraphSearchFilter scope,
+        int wanted,
+        GraphIndex.Hits hits) {
+      graph.search(query.dense(), ef, scope, wanted, hits);
+      return Math.min(ef, graph.linked()) * VectorRows.plainBytes(query.dense().length);
+    }
+  }
+
+  /** Scores rows approximately, by their quantized vectors. */
+  record Quantized() implements GraphScoringMode {
+    @Override
+    public long costNanos(NearestQuery query, GraphIndex graph, int ef) {
+      return graph.estimateNanos(ef);
+    }
+
+    @Override
+    public long walk(
+        NearestQuery query,
+        GraphIndex graph,
+        int ef,
+        GraphSearchFilter scope,
+        int wanted,
+        GraphIndex.Hits hits) {
+      graph.estimate(query.dense(), ef, scope, wanted, hits);
+      return Math.min(ef, graph.linked()) * Objects.requireNonNull(graph.compact()).strideBytes();
+    }
+  }
+
+  /** Scores rows by MaxSim, on a graph built from the points' mean vectors. */
+  record Multivectors(MaxSimScoring scoring) implements GraphScoringMode {
+    /**
+     * The factor by which ef is raised for multivector searches. The graph is built from each
+     * point's mean vector, which only approximates MaxSim, so the search needs more candidates.
+     */
+    private static final int EF_FACTOR = 2;
+
+    /** Rows between deadline checks. */
+    private static final int CHECK_EVERY = 32;
+
+    private static int width(GraphIndex graph, int ef) {
+      return (int) Math.min((long) EF_FACTOR * ef, graph.linked());
+    }
+
+    /**
+     * Estimates how many rows a graph search scores. About half of a row's links lead to unvisited
+     * rows.
+     */
+    private static long compared(GraphIndex graph, int ef) {
+      return Math.min((long) width(graph, ef) * graph.settings().m(), graph.linked());
+    }
+
+    @Override
+    public long costNanos(NearestQuery query, GraphIndex graph, int ef) {
+      return compared(graph, ef) * (scoring.nanosPerRow() + SearchCostModel.RANDOM_ROW_NANOS);
+    }
+
+    @Override
+    public long walk(
+        NearestQuery query,
+        GraphIndex graph,
+        int ef,
+        GraphSearchFilter scope,
+        int wanted,
+        GraphIndex.Hits hits) {
+      var multi = VectorField.multi(query.vector());
+      var scorer = scoring.scorers().get();
+      var maxSim =
+          new QuerySimilarityFunction() {
+            private int scored;
+
+            @Override
+            public float score(int row) {
+              if (++scored % CHECK_EVERY == 0) {
+                query.deadline().check();
+              }
+              return scorer.score(row);
+            }
+
+            @Override
+            public MemorySegment memory(int row) {
+              return scoring.memory().apply(row);
+            }
+          };
+      var mean = MultivectorMeanPooling.of(multi.flat(), multi.dimension(), query.distance());
+      graph.searchBy(mean, maxSim, width(graph, ef), scope, wanted, hits);
+      return compared(graph, ef) * scoring.bytesPerRow();
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.segment.SearchCostModel;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import org.jspecify.annotations.Nullable;
+
+/** Scores every row that passes the filter against all example vectors of a query. */
+final class RecommendQueryFullScan implements SegmentSearchStrategy {
+  private static final int CHECK_EVERY = 1 << 8;
+  private static final long PART_NANOS = 250_000;
+
+  /** Fraction of rows that a filter must select for a full scan to replace per-row lookups. */
+  private static final double SELECTIVE = 0.5;
+
+  private final RecommendTopKQuery query;
+  private final SegmentView view;
+  private final int segment;
+  private final int slot;
+  private final FilterPlan plan;
+  private final int @Nullable [] candidates;
+
+  RecommendQueryFullScan(
+      RecommendTopKQuery query, SegmentView view, int segment, int slot, FilterPlan plan) {
+    this.query = query;
+    this.view = view;
+    this.segment = segment;
+    this.slot = slot;
+    this.plan = plan;
+    var rows = plan.matchesAll() ? null : plan.candidates();
+    candidates =
+        rows != null && rows.getLongCardinality() <= SELECTIVE * view.bound()
+            ? rows.toArray()
+            : null;
+  }
+
+  @Override
+  public int size() {
+    return candidates == null ? view.bound() : candidates.length;
+  }
+
+  @Override
+  public int unitsPerTask() {
+    return (int) Math.max(1, PART_NANOS / nanosPerRow());
+  }
+
+  @Override
+  public long costNanos() {
+    return size() * nanosPerRow();
+  }
+
+  private long nanosPerRow() {
+    long vectors = Math.max(1, query.score().vectors().size());
+    return 1 + vectors * SearchCostModel.rows(1, strideBytes(), candidates == null);
+  }
+
+  private long strideBytes() {
+    return view.segment().vectors(slot).averageBytes();
+  }
+
+  @Override
+  public void search(int from, int to, TopHits hits, UsageCounter tally) {
+    var scorer = new RecommendQueryRowScorer(query, view, slot);
+    var matching = new FilterMatchingRows(view, plan, tally);
+    long compared = 0;
+    for (int i = from; i < to; i++) {
+      if (i % CHECK_EVERY == 0) {
+        query.deadline().check();
+      }
+      int row = candidates == null ? i : candidates[i];
+      if (row < view.bound()
+          && view.segment().rows().hasVector(row, slot)
+          && matching.matches(row)) {
+        compared++;
+        float score = scorer.score(row);
+        if (!(score < hits.floor())) {
+          hits.offer(score, segment, row);
+        }
+      }
+    }
+    tally.vectorsCompared(compared * scorer.vectors() * scorer.bytes());
+  }
+}

@@ -1,0 +1,138 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.index.graph.GraphBuildParallelLoop;
+import io.sampo.storage.index.graph.GraphIndex;
+import io.sampo.storage.index.graph.GraphSettings;
+import io.sampo.storage.index.graph.SegmentMergeInputGraph;
+import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.segment.SegmentFiles.SegmentIo;
+import io.sampo.storage.vector.VectorRows;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The graphs of one dense vector field of a sealed segment. Set by one thread, read by any. */
+public final class VectorFieldGraphIndexes {
+  private final VectorField field;
+  private volatile @Nullable GraphIndex main;
+  private volatile @Nullable GraphIndex groups;
+
+  VectorFieldGraphIndexes(VectorField field) {
+    this.field = field;
+  }
+
+  /**
+   * Returns the main graph, or {@code null} if there is none. This is the graph of all rows, or the
+   * {@code payload_m} graph if the HNSW setting m is 0.
+   */
+  @Nullable GraphIndex main() {
+    return main;
+  }
+
+  /** Returns the additional per-payload-value ({@code payload_m}) graph, or {@code null}. */
+  @Nullable GraphIndex groups() {
+    return groups;
+  }
+
+  public List<GraphIndex> all() {
+    return Stream.of(main, groups).filter(Objects::nonNull).toList();
+  }
+
+  Map<String, AppendFile> files() {
+    var files = new HashMap<String, AppendFile>();
+    for (var graph : all()) {
+      files.put(String.valueOf(graph.file().path().getFileName()), graph.file());
+    }
+    return files;
+  }
+
+  void open(SegmentIo place, SegmentFiles files, VectorRows rows) {
+    main = open(place, files, SegmentFiles.graph(field), rows);
+    groups = open(place, files, SegmentFiles.groups(field), rows);
+  }
+
+  private static @Nullable GraphIndex open(
+      SegmentIo place, SegmentFiles files, String name, VectorRows rows) {
+    return files
+        .graphFile(name)
+        .map(found -> GraphIndex.open(place.disk(), place.file(found), files.extent(found), rows))
+        .orElse(null);
+  }
+
+  /**
+   * Builds the graphs that the settings call for.
+   *
+   * @param bytes total size of the vectors
+   * @param members the rows that have the vector
+   * @param known the source segments' graphs, whose links may be reused
+   * @throws java.util.concurrent.CancellationException if the build is cancelled
+   */
+  void build(
+      SegmentIo place,
+      VectorIndexPolicy indexing,
+      VectorRows rows,
+      long bytes,
+      int[] members,
+      List<SegmentMergeInputGraph> known,
+      GraphBuildParallelLoop workers) {
+    var wanted = indexing.graphFor(field, bytes);
+    if (wanted == null) {
+      return;
+    }
+    var allowed = allowed(workers, indexing.hnsw(field).maxIndexingThreads());
+    var builder = new Builder(place, indexing, rows, members, known, allowed);
+    main = builder.build(SegmentFiles.graph(field), wanted);
+    var beside = indexing.additionalGroupGraph(field);
+    groups = beside == null ? null : builder.build(SegmentFiles.groups(field), beside);
+  }
+
+  private record Builder(
+      SegmentIo place,
+      VectorIndexPolicy indexing,
+      VectorRows rows,
+      int[] members,
+      List<SegmentMergeInputGraph> known,
+      GraphBuildParallelLoop workers) {
+    GraphIndex build(String name, GraphSettings settings) {
+      return GraphIndex.build(
+          place.disk(),
+          place.file(name),
+          rows,
+          members,
+          settings.group() == 0
+              ? List.of(members)
+              : RowsByPayloadValueGrouper.of(indexing.payloads(), members),
+          settings,
+          known.stream()
+              .filter(graph -> graph.isWorthReusing(settings))
+              .max(Comparator.comparingInt(SegmentMergeInputGraph::count)),
+          workers);
+    }
+  }
+
+  /** Applies {@code max_indexing_threads}; 0 means the node's own limit. */
+  private static GraphBuildParallelLoop allowed(
+      GraphBuildParallelLoop workers, @Nullable Long most) {
+    return most == null || most == 0 || most >= workers.threads()
+        ? workers
+        : new GraphBuildParallelLoop(workers.executor(), most.intValue(), workers.cancelled());
+  }
+
+  /** Returns true if the graphs need a rebuild: their recall is poor or the settings changed. */
+  boolean areOutdated(VectorIndexPolicy indexing) {
+    var built = main;
+    if (built == null) {
+      return false;
+    }
+    var wanted = indexing.graph(field);
+    var beside = groups;
+    return !built.settings().equals(wanted)
+        || !Objects.equals(
+            beside == null ? null : beside.settings(), indexing.additionalGroupGraph(field))
+        || !all().stream().allMatch(GraphIndex::isReliable);
+  }
+}

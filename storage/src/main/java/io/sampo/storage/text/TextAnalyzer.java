@@ -1,0 +1,197 @@
+package io.sampo.storage.text;
+
+import io.sampo.storage.schema.FieldSchema.Stemmer;
+import io.sampo.storage.schema.FieldSchema.TextParams;
+import io.sampo.storage.schema.FieldSchema.Tokenizer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.lucene.analysis.miscellaneous.ASCIIFoldingFilter;
+import org.jspecify.annotations.Nullable;
+import org.tartarus.snowball.SnowballStemmer;
+
+/**
+ * The text analyzer: tokenizes, folds to ASCII, lowercases, removes stopwords, stems and filters by
+ * length. Documents and queries share the pipeline, but some tokenizers emit extra tokens for
+ * documents. Immutable.
+ */
+public final class TextAnalyzer {
+  /**
+   * Maximum length of an indexed prefix, in characters. Memory for all prefixes grows quadratically
+   * with the word's length, so a word of 100,000 characters would take gigabytes.
+   */
+  static final int MAX_PREFIX_LENGTH = 256;
+
+  private final Tokenizer tokenizer;
+  private final long minTokenLength;
+  private final long maxTokenLength;
+  private final boolean lowers;
+  private final boolean folds;
+  private final Set<String> stopwords = new HashSet<>();
+  private final @Nullable Supplier<SnowballStemmer> stemmer;
+
+  public TextAnalyzer(TextParams params) {
+    tokenizer = Objects.requireNonNullElse(params.tokenizer(), Tokenizer.WORD);
+    minTokenLength = Objects.requireNonNullElse(params.minTokenLen(), 0L);
+    long most = tokenizer == Tokenizer.PREFIX ? MAX_PREFIX_LENGTH : Long.MAX_VALUE;
+    maxTokenLength = Math.min(most, Objects.requireNonNullElse(params.maxTokenLen(), most));
+    lowers = !Objects.equals(params.lowercase(), false);
+    folds = Objects.equals(params.asciiFolding(), true);
+    stemmer = stemmer(params.stemmer());
+    if (params.stopwords() != null) {
+      params.stopwords().languages().forEach(name -> stopwords.addAll(Stopwords.of(name)));
+      params.stopwords().custom().forEach(word -> stopwords.add(lowered(word)));
+    }
+  }
+
+  /**
+   * Returns a fingerprint of how this release tokenizes text with these parameters. A stored index
+   * with a different fingerprint must be rebuilt.
+   */
+  public static String fingerprint(TextParams params) {
+    return params.tokenizer() == Tokenizer.MULTILINGUAL
+        ? params + " v" + MultilingualTokenizer.VERSION
+        : params.toString();
+  }
+
+  /** Receives the tokens of a document. */
+  public interface Document {
+    /** Receives one token; {@code hasPosition} is true if it has a position for phrase matching. */
+    void take(String token, boolean hasPosition);
+  }
+
+  private static @Nullable Supplier<SnowballStemmer> stemmer(@Nullable Stemmer stemmer) {
+    return stemmer == null || stemmer.language() == null
+        ? null
+        : Stemmers.of(stemmer.language()).orElse(null);
+  }
+
+  /** Emits the tokens of a document, in order. */
+  public void document(String text, Document tokens) {
+    var chain = new Chain();
+    switch (tokenizer) {
+      case WORD, WHITESPACE, MULTILINGUAL ->
+          cut(text, word -> chain.pass(word, token -> tokens.take(token, true)));
+      case PREFIX -> WordTokenizer.cut(text, word -> prefixes(word, chain, tokens));
+      case CODE ->
+          CodeTokenizer.document(
+              text, (word, isPart) -> emitCodeToken(word, isPart, chain, tokens));
+    }
+  }
+
+  /** Returns the tokens of a query, in order. */
+  public List<String> query(String text) {
+    var tokens = new ArrayList<String>();
+    var chain = new Chain();
+    switch (tokenizer) {
+      case WORD, WHITESPACE, MULTILINGUAL -> cut(text, word -> chain.pass(word, tokens::add));
+      case PREFIX -> WordTokenizer.cut(text, word -> addPrefix(word, tokens));
+      case CODE -> CodeTokenizer.query(text, word -> chain.pass(word, tokens::add));
+    }
+    return tokens;
+  }
+
+  /**
+   * Tokenizes a BM25 query. The {@code code} tokenizer also emits each whole identifier, so that
+   * exact matches rank higher.
+   */
+  public List<String> ranked(String text) {
+    if (tokenizer != Tokenizer.CODE) {
+      return query(text);
+    }
+    var tokens = new ArrayList<String>();
+    document(text, (token, _) -> tokens.add(token));
+    return tokens;
+  }
+
+  private void cut(String text, WordTokenizer.Sink words) {
+    switch (tokenizer) {
+      case WHITESPACE -> WordTokenizer.cutAtBlanks(text, words);
+      case MULTILINGUAL -> MultilingualTokenizer.cut(text, words);
+      case WORD, PREFIX, CODE -> WordTokenizer.cut(text, words);
+    }
+  }
+
+  private void emitCodeToken(String word, boolean isPart, Chain chain, Document tokens) {
+    if (isPart || lowers) {
+      chain.pass(word, token -> tokens.take(token, isPart));
+    }
+  }
+
+  /** Emits each prefix of a word within the token length limits. */
+  private void prefixes(String word, Chain chain, Document tokens) {
+    chain.passWhole(
+        word,
+        whole -> {
+          int end = 0;
+          for (long length = 1; end < whole.length() && length <= maxTokenLength; length++) {
+            end += Character.charCount(whole.codePointAt(end));
+            if (length >= minTokenLength) {
+              tokens.take(whole.substring(0, end), true);
+            }
+          }
+        });
+  }
+
+  /** Adds a query word, truncated to the longest indexed prefix. Stopwords are not removed. */
+  private void addPrefix(String word, List<String> tokens) {
+    var whole = lowered(folded(word));
+    int length = whole.codePointCount(0, whole.length());
+    if (length >= minTokenLength) {
+      tokens.add(
+          length <= maxTokenLength
+              ? whole
+              : whole.substring(0, whole.offsetByCodePoints(0, (int) maxTokenLength)));
+    }
+  }
+
+  private String folded(String word) {
+    if (!folds || word.chars().allMatch(character -> character < 0x80)) {
+      return word;
+    }
+    var characters = word.toCharArray();
+    var folded = new char[4 * characters.length];
+    return new String(
+        folded, 0, ASCIIFoldingFilter.foldToASCII(characters, 0, folded, 0, characters.length));
+  }
+
+  private String lowered(String word) {
+    return lowers ? word.toLowerCase(Locale.ROOT) : word;
+  }
+
+  /** The token filters that follow the tokenizer. Not thread-safe. */
+  private final class Chain {
+    private final @Nullable SnowballStemmer stemming = stemmer == null ? null : stemmer.get();
+
+    /** Runs a word through the filters and emits it unless they drop it. */
+    void pass(String word, WordTokenizer.Sink tokens) {
+      passWhole(
+          word,
+          token -> {
+            int length = token.codePointCount(0, token.length());
+            if (length >= minTokenLength && length <= maxTokenLength) {
+              tokens.take(token);
+            }
+          });
+    }
+
+    void passWhole(String word, WordTokenizer.Sink tokens) {
+      var token = lowered(folded(word));
+      if (stopwords.contains(token)) {
+        return;
+      }
+      if (stemming != null) {
+        stemming.setCurrent(token);
+        stemming.stem();
+        token = stemming.getCurrent();
+      }
+      if (!token.isEmpty()) {
+        tokens.take(token);
+      }
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package io.sampo.storage.vector;
+
+import io.sampo.storage.model.VectorValue;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
+
+/**
+ * One named sparse vector of a segment. Each row holds its indices in unsigned ascending order,
+ * then their weights, 4 bytes each. Thread-safe.
+ */
+public record SparseVectorRows(VariableLengthRows rows) {
+  private static final ValueLayout.OfInt INT =
+      ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+  private static final ValueLayout.OfFloat FLOAT =
+      ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+  private static final int WEIGHT_BYTES = Integer.BYTES + Float.BYTES;
+
+  /** Returns a sparse vector's stored bytes: its indices, then its weights. */
+  public MemorySegment memory(int row) {
+    return rows.get(row);
+  }
+
+  /** Returns the number of entries in a row. */
+  public static int size(MemorySegment row) {
+    return (int) (row.byteSize() / WEIGHT_BYTES);
+  }
+
+  /** Returns the dimension index of entry {@code i}. */
+  public static int index(MemorySegment row, int i) {
+    return row.get(INT, (long) i * Integer.BYTES);
+  }
+
+  /** Returns the weight of entry {@code i}. */
+  public static float weight(MemorySegment row, int i) {
+    return row.get(FLOAT, (long) (size(row) + i) * Integer.BYTES);
+  }
+
+  public VectorValue.Sparse get(int row) {
+    var memory = memory(row);
+    int size = size(memory);
+    var indices = new int[size];
+    var weights = new float[size];
+    MemorySegment.copy(memory, INT, 0, indices, 0, size);
+    MemorySegment.copy(memory, FLOAT, (long) size * Integer.BYTES, weights, 0, size);
+    return new VectorValue.Sparse(indices, weights);
+  }
+
+  /** Returns the dot product of a row and a query with sorted indices, summed in index order. */
+  public float dot(int row, VectorValue.Sparse query) {
+    var memory = memory(row);
+    int size = size(memory);
+    var indices = query.indices();
+    float sum = 0;
+    int i = 0;
+    int j = 0;
+    while (i < indices.length && j < size) {
+      int order = Integer.compareUnsigned(indices[i], index(memory, j));
+      if (order == 0) {
+        sum += query.values()[i++] * weight(memory, j++);
+      } else if (order < 0) {
+        i++;
+      } else {
+        j++;
+      }
+    }
+    return sum;
+  }
+}

@@ -1,0 +1,30 @@
+package io.sampo.storage.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class HnswSearchBeamWidthTest {
+  @Test
+  void oneOfSeveralGraphsIsSearchedLessWidelyAndNeverForLessThanIsWanted() {
+    assertThat(HnswSearchBeamWidth.of(100, 10, 1)).isEqualTo(new HnswSearchBeamWidth(100, 100, 1));
+    assertThat(HnswSearchBeamWidth.of(100, 10, 0.125).ef()).isEqualTo(50);
+    assertThat(HnswSearchBeamWidth.of(100, 80, 0.125).ef()).isEqualTo(80);
+    assertThat(HnswSearchBeamWidth.of(10, 80, 0.125).unscaledEf()).isEqualTo(80);
+  }
+
+  @Test
+  void efGrowsToCompensateForFilteredOutRows() {
+    assertThat(HnswSearchBeamWidth.of(100, 10, 0.125).among(0.5, 150))
+        .isEqualTo(new HnswSearchBeamWidth(100, 150, 0.125));
+  }
+
+  @Test
+  void aSegmentWithUnexpectedlyManyHitsIsSearchedAgain() {
+    var quarter = HnswSearchBeamWidth.of(100, 10, 0.25);
+    assertThat(quarter.isTooNarrow(6, 10)).isFalse();
+    assertThat(quarter.isTooNarrow(7, 10)).isTrue();
+    assertThat(quarter.widest().isTooNarrow(10, 10)).isFalse();
+    assertThat(HnswSearchBeamWidth.of(100, 10, 1).isTooNarrow(10, 10)).isFalse();
+  }
+}
