@@ -31,6 +31,10 @@ final class BoundedWorkerPool implements AutoCloseable {
     this.finished = new ExecutorCompletionService<>(threads);
   }
 
+  int size() {
+    return size;
+  }
+
   /** Waits for a free worker, and starts the task on it. */
   void submit(Task task) throws ImportException, InterruptedException {
     if (running == size) {

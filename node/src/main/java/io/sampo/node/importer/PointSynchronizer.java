@@ -22,8 +22,13 @@ final class PointSynchronizer {
    */
   private static final int BATCH_BYTES = 960 << 10;
 
-  /** The response size above which a batch is split. */
-  private static final int MAX_BATCH_RESPONSE_BYTES = 2 << 20;
+  /** The most upsert batches whose points are read with one request. */
+  private static final int MAX_UPSERTS_PER_READ = 4;
+
+  /**
+   * The heap that a worker needs per byte of a read, for both sides' responses and their copies.
+   */
+  private static final int HEAP_BYTES_PER_READ_BYTE = 16;
 
   /**
    * The maximum size of one imported point. It depends on the heap size, because up to six copies
@@ -49,6 +54,10 @@ final class PointSynchronizer {
   private final CollectionImportCounters tally;
   private final PointEquivalenceChecker comparator;
   private final String scope;
+
+  /** The target size of a read. A read is split if its response is more than twice as large. */
+  private final int readBytes;
+
   private volatile int batchPoints = FIRST_BATCH_POINTS;
 
   PointSynchronizer(
@@ -64,6 +73,11 @@ final class PointSynchronizer {
     this.workers = workers;
     this.verified = verified;
     this.tally = tally;
+    this.readBytes =
+        Math.clamp(
+            Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_READ_BYTE / workers.size(),
+            BATCH_BYTES,
+            MAX_UPSERTS_PER_READ * BATCH_BYTES);
     this.comparator = new PointEquivalenceChecker(target.collection().denseVectors());
     this.scope = target.shardKey() + " " + target.collection().name();
   }
@@ -105,7 +119,7 @@ final class PointSynchronizer {
 
   private void syncInParts(List<PointId> ids, Set<PointId> onTarget)
       throws ImportException, InterruptedException {
-    if (ids.isEmpty() || trySync(ids, onTarget, MAX_BATCH_RESPONSE_BYTES)) {
+    if (ids.isEmpty() || trySync(ids, onTarget, 2 * readBytes)) {
       return;
     }
     if (ids.size() > 1) {
@@ -145,7 +159,7 @@ final class PointSynchronizer {
     // Size later batches to 90% of the byte limit, so that few have to be split.
     batchPoints =
         Math.clamp(
-            9L * BATCH_BYTES * points.size() / (10L * sizeBytes(points) + 1), 1, MAX_BATCH_POINTS);
+            9L * readBytes * points.size() / (10L * sizeBytes(points) + 1), 1, MAX_BATCH_POINTS);
     var deletedMeanwhile = new HashSet<>(ids);
     points.forEach(point -> deletedMeanwhile.remove(point.id()));
     delete(deletedMeanwhile.stream().filter(onTarget::contains).toList());
