@@ -119,7 +119,9 @@ final class ColdSegmentQuantizedScan implements SegmentSearchStrategy {
     for (var target : targets.values()) {
       long blocks =
           Math.min(views.get(target.segment()).bound() / BLOCK, target.filter().estimate().max());
-      nanos += SearchCostModel.codes(blocks, target.vectors().rows().scoringCostBytes());
+      nanos +=
+          SearchCostModel.codes(
+              blocks, target.vectors().rows().scoringCostBytes(), !target.filter().matchesAll());
     }
     return nanos;
   }

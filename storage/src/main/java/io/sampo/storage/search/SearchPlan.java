@@ -410,7 +410,9 @@ public final class SearchPlan {
             view.bound() / BinaryQuantizedBlockEncoder.BLOCK,
             filter.candidates() == null ? Long.MAX_VALUE : matching.max());
     long least =
-        Math.min(rows.costNanos(), SearchCostModel.codes(blocks, dense.rows().scoringCostBytes()));
+        Math.min(
+            rows.costNanos(),
+            SearchCostModel.codes(blocks, dense.rows().scoringCostBytes(), !filter.matchesAll()));
     var few = filter.candidates();
     var own = graph == null ? null : graph.rankingVectors();
     if (own != null && few != null) {

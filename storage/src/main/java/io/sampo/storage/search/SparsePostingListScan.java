@@ -97,7 +97,8 @@ final class SparsePostingListScan implements SegmentSearchStrategy {
     float floor = hits.floor();
     for (int i = 0; i < end - first; i++) {
       float sum = sums[i];
-      if (sum != 0 && !(sum < floor) && matching.candidateMatches(first + i)) {
+      // Test the floor first: unlike the test for zero, the processor predicts its result.
+      if (!(sum < floor) && sum != 0 && matching.candidateMatches(first + i)) {
         hits.offer(sum, segment, first + i);
         floor = hits.floor();
       }
@@ -116,7 +117,7 @@ final class SparsePostingListScan implements SegmentSearchStrategy {
     while (candidates.hasNext() && candidates.peekNext() < end) {
       int row = candidates.next();
       float sum = sums[row - first];
-      if (sum != 0 && !(sum < hits.floor()) && matching.candidateMatches(row)) {
+      if (!(sum < hits.floor()) && sum != 0 && matching.candidateMatches(row)) {
         hits.offer(sum, segment, row);
       }
     }
