@@ -5,7 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * Pauses segment merges for up to 5 seconds while resharding moves points. Running both at once
+ * Pauses segment merges for up to 15 seconds while resharding moves points. Running both at once
  * would starve searches of CPU, and the points that arrive first would be indexed twice.
  * Thread-safe.
  */
@@ -14,7 +14,7 @@ final class ReshardingMergeThrottle {
   static final Duration QUIET = Duration.ofMillis(300);
 
   /** Segment merges resume after this long even if resharding still moves points. */
-  static final Duration MAX_PAUSE = Duration.ofSeconds(5);
+  static final Duration MAX_PAUSE = Duration.ofSeconds(15);
 
   private final LongSupplier nanoTime;
   private volatile long heldUntilNanos;

@@ -12,12 +12,12 @@ class ReshardingMergeThrottleTest {
   private final ReshardingMergeThrottle moving = new ReshardingMergeThrottle(() -> nanos);
 
   /**
-   * Simulates one minute in 100 ms ticks, with a page of points moved every {@code every} ticks.
+   * Simulates three minutes in 100 ms ticks, with a page of points moved every {@code every} ticks.
    * Returns the number of ticks in which merges were paused.
    */
   private int held(int every) {
     int held = 0;
-    for (int tenth = 0; tenth < 600; tenth++) {
+    for (int tenth = 0; tenth < 1_800; tenth++) {
       if (tenth % every == 0) {
         moving.watching(Runnable::run).execute(() -> {});
       }
@@ -30,14 +30,14 @@ class ReshardingMergeThrottleTest {
   @Test
   void aLongMovePausesMergesOnlyAtItsStartAndSoDoesTheNext() {
     assertThat(moving.pausesMerges()).isFalse();
-    assertThat(held(1)).isBetween(45, 50);
-    nanos += Duration.ofSeconds(6).toNanos();
-    assertThat(held(1)).isBetween(45, 50);
+    assertThat(held(1)).isBetween(145, 150);
+    nanos += Duration.ofSeconds(16).toNanos();
+    assertThat(held(1)).isBetween(145, 150);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {3, 4, 5, 6, 7, 20})
   void intermittentPagesDoNotStarveMerges(int every) {
-    assertThat(held(every)).isBetween(1, 300);
+    assertThat(held(every)).isBetween(1, 900);
   }
 }
