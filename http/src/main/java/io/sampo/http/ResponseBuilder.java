@@ -89,7 +89,7 @@ record ResponseBuilder(LongSupplier nanoClock, @Nullable HardwareUsageCounter us
               out.writeFieldName("result");
             });
     var json =
-        new PagedJsonSerializer(
+        new ChunkedJsonResponseSerializer(
             begin.then(result).then(JsonFragmentWriter.of(out -> end(start, out))), memory);
     if (!json.isComplete()) {
       return streamed(request, json.source());

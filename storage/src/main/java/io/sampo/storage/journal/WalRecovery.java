@@ -135,7 +135,7 @@ final class WalRecovery {
 
   private LogIndex recreateIndex(@Nullable String reason) {
     if (reason != null && !reason.isEmpty()) {
-      LOG.warn("the index {} {}: rebuilding it from the WAL", indexFolder, reason);
+      LOG.warn("the index {} {}: it is rebuilt from the WAL", indexFolder, reason);
     }
     LogIndex.destroy(indexFolder);
     return LogIndex.open(indexFolder, nativeIndex);

@@ -70,7 +70,7 @@ public final class FourBitPairScorer {
     return scales[slot] * product * scale(row) + (terms[slot] + rowTerms[row]);
   }
 
-  /** Returns the standard error of the estimates between a row and its neighbors. */
+  /** Returns the standard error of the estimated similarity between this row and any nearby row. */
   public float standardError(int row) {
     float residual = rows.memory().get(QuantizedVectorEncoder.FLOAT, rows.gaps(row));
     float error = rows.memory().get(QuantizedVectorEncoder.FLOAT, rows.gaps(row) + Float.BYTES);

@@ -159,10 +159,11 @@ public sealed interface CatalogCommand {
       @Nullable Resize resize)
       implements CatalogCommand {
     /**
-     * A change to a given shard count.
+     * Changes the number of shards from {@code from} to {@code to}.
      *
-     * @param from the count that was planned with; the command is rejected if it has changed
-     * @param furtherPeers the peers for each new shard after the first
+     * @param from the expected current number; the command is rejected if it differs
+     * @param furtherPeers the peers of the second and later new shards; the enclosing command lists
+     *     those of the first
      */
     public record Resize(int from, int to, List<List<PeerId>> furtherPeers) {}
 

@@ -16,7 +16,7 @@ import io.sampo.cluster.operations.balance.BalanceMode;
 import io.sampo.cluster.operations.balance.BalanceReport;
 import io.sampo.cluster.operations.balance.Balancer;
 import io.sampo.cluster.operations.balance.core.RaftVoterLiveness;
-import io.sampo.cluster.operations.schedule.StoredSchedule;
+import io.sampo.cluster.operations.schedule.StoredBackupSchedule;
 import io.sampo.cluster.operations.upkeep.CatalogQuotaStore;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.digest.Digest;
@@ -156,7 +156,7 @@ public final class DistributedClusterApi implements ClusterApi {
   public List<String> metadataKeys() {
     return dependencies.metadata().catalog().state().keys().keySet().stream()
         .filter(key -> !key.equals(CatalogQuotaStore.KEY) && !Balancer.isOwn(key))
-        .filter(key -> !StoredSchedule.isOwn(key))
+        .filter(key -> !StoredBackupSchedule.isOwn(key))
         .toList();
   }
 

@@ -198,7 +198,8 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
           Optional.ofNullable(entry.resharding())
               .map(
                   change ->
-                      new WorkProgress(local.reshardingTime(entry), summarizer.migrated(change)));
+                      new TransferOrReshardingProgress(
+                          local.reshardingTime(entry), summarizer.migrated(change)));
       collections.add(
           new CollectionOverview(
               entry,

@@ -24,7 +24,7 @@ public record CollectionOverview(
     ShardStatusAndSize total,
     List<Shard> shards,
     Map<Long, TransferProgress> transfers,
-    Optional<WorkProgress> resharding) {
+    Optional<TransferOrReshardingProgress> resharding) {
   /** A shard; {@code key} is {@code null} with automatic sharding. */
   public record Shard(int id, @Nullable ShardKey key, List<Replica> replicas) {}
 

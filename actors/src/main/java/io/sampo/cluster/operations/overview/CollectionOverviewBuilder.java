@@ -49,7 +49,7 @@ record CollectionOverviewBuilder(
   }
 
   /** Compares the moving points that have arrived with those that their sources hold. */
-  Optional<WorkProgress.Amount> migrated(ReshardingEntry change) {
+  Optional<TransferOrReshardingProgress.Amount> migrated(ReshardingEntry change) {
     var others =
         ReshardingRules.shards(entry, change.key()).stream()
             .map(ShardId::value)
@@ -72,9 +72,14 @@ record CollectionOverviewBuilder(
         .map(staying -> Math.max(0, replica.summary().points() - staying));
   }
 
-  private static Optional<WorkProgress.Amount> points(Optional<Long> done, Optional<Long> total) {
+  private static Optional<TransferOrReshardingProgress.Amount> points(
+      Optional<Long> done, Optional<Long> total) {
     return done.flatMap(
-        some -> total.map(all -> new WorkProgress.Amount(WorkProgress.Unit.POINTS, some, all)));
+        some ->
+            total.map(
+                all ->
+                    new TransferOrReshardingProgress.Amount(
+                        TransferOrReshardingProgress.Unit.POINTS, some, all)));
   }
 
   /**

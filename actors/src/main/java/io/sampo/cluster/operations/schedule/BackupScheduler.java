@@ -2,8 +2,8 @@ package io.sampo.cluster.operations.schedule;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.coordinator.ScheduledWork;
-import io.sampo.cluster.operations.schedule.StoredSchedule.GoodBackup;
-import io.sampo.cluster.operations.schedule.StoredSchedule.LastRun;
+import io.sampo.cluster.operations.schedule.StoredBackupSchedule.GoodBackup;
+import io.sampo.cluster.operations.schedule.StoredBackupSchedule.LastRun;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.util.Map;
 import java.util.Objects;
@@ -29,10 +29,10 @@ public final class BackupScheduler implements ScheduledWork {
   /** The steps of a run. They report failures through their stages. */
   public interface Steps {
     /** Creates a backup, verifies it if the schedule asks for that, and returns its name. */
-    CompletionStage<String> backUp(StoredSchedule schedule);
+    CompletionStage<String> backUp(StoredBackupSchedule schedule);
 
     /** Deletes the schedule's backups beyond its retention, but never {@code newest}. */
-    CompletionStage<Void> expire(StoredSchedule schedule, String newest);
+    CompletionStage<Void> expire(StoredBackupSchedule schedule, String newest);
   }
 
   private final BackupSchedules schedules;
@@ -67,12 +67,12 @@ public final class BackupScheduler implements ScheduledWork {
         .forEach(this::start);
   }
 
-  private Stream<StoredSchedule> due(CatalogState state) {
+  private Stream<StoredBackupSchedule> due(CatalogState state) {
     var now = schedules.clock().instant();
-    return StoredSchedule.all(state).stream().filter(stored -> stored.isDue(now));
+    return StoredBackupSchedule.all(state).stream().filter(stored -> stored.isDue(now));
   }
 
-  private void start(StoredSchedule stored) {
+  private void start(StoredBackupSchedule stored) {
     running.add(stored.name());
     Optional.ofNullable(uncommitted.remove(stored.name()))
         .filter(run -> stored.lastRun().stream().allMatch(last -> last.atMillis() < run.atMillis()))
@@ -82,7 +82,7 @@ public final class BackupScheduler implements ScheduledWork {
         .whenComplete((_, _) -> running.remove(stored.name()));
   }
 
-  private CompletionStage<LastRun> run(StoredSchedule stored) {
+  private CompletionStage<LastRun> run(StoredBackupSchedule stored) {
     long started = schedules.clock().millis();
     return steps
         .backUp(stored)
@@ -93,7 +93,7 @@ public final class BackupScheduler implements ScheduledWork {
   }
 
   /** Applies the retention as it is set now. After a failure, the next run applies it again. */
-  private CompletionStage<Void> expire(StoredSchedule stored, String newest) {
+  private CompletionStage<Void> expire(StoredBackupSchedule stored, String newest) {
     return current(stored)
         .map(now -> steps.expire(now, newest))
         .orElseGet(() -> CompletableFuture.completedStage(null))
@@ -107,23 +107,23 @@ public final class BackupScheduler implements ScheduledWork {
             });
   }
 
-  private LastRun failed(StoredSchedule stored, Throwable failure) {
+  private LastRun failed(StoredBackupSchedule stored, Throwable failure) {
     var error = describe(failure);
     LOG.warn("The backup of schedule {} failed: {}", stored.name(), error);
     return new LastRun(
         stored.definition().id(),
         schedules.clock().millis(),
         error,
-        current(stored).flatMap(StoredSchedule::lastGood).orElse(null));
+        current(stored).flatMap(StoredBackupSchedule::lastGood).orElse(null));
   }
 
-  private CompletionStage<Boolean> commit(StoredSchedule stored, LastRun outcome) {
+  private CompletionStage<Boolean> commit(StoredBackupSchedule stored, LastRun outcome) {
     if (current(stored).isEmpty()) {
       return CompletableFuture.completedStage(false);
     }
     return schedules
         .propose()
-        .apply(StoredSchedule.setLastRun(stored.name(), outcome))
+        .apply(StoredBackupSchedule.setLastRun(stored.name(), outcome))
         .exceptionally(
             _ -> {
               uncommitted.put(stored.name(), outcome);
@@ -132,8 +132,8 @@ public final class BackupScheduler implements ScheduledWork {
   }
 
   /** Looks the schedule up again; empty if it was deleted during the run. */
-  private Optional<StoredSchedule> current(StoredSchedule stored) {
-    return StoredSchedule.find(schedules.catalog().state(), stored.name())
+  private Optional<StoredBackupSchedule> current(StoredBackupSchedule stored) {
+    return StoredBackupSchedule.find(schedules.catalog().state(), stored.name())
         .filter(now -> now.definition().id().equals(stored.definition().id()));
   }
 

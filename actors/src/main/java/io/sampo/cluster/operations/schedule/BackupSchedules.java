@@ -33,7 +33,9 @@ public record BackupSchedules(
   public List<ScheduleStatus> list() {
     var state = catalog.state();
     var now = clock.instant();
-    return StoredSchedule.all(state).stream().map(stored -> stored.status(state, now)).toList();
+    return StoredBackupSchedule.all(state).stream()
+        .map(stored -> stored.status(state, now))
+        .toList();
   }
 
   /** Creates or replaces a schedule. A replaced one keeps its backups and its last run. */
@@ -44,15 +46,17 @@ public record BackupSchedules(
       throw new RejectedException(rejection.get());
     }
     var definition =
-        StoredSchedule.find(state, name)
-            .map(StoredSchedule::definition)
-            .map(old -> new StoredSchedule.Definition(old.id(), old.createdMillis(), schedule))
-            .orElseGet(() -> new StoredSchedule.Definition(ids.get(), clock.millis(), schedule));
-    return propose.apply(StoredSchedule.setDefinition(name, definition));
+        StoredBackupSchedule.find(state, name)
+            .map(StoredBackupSchedule::definition)
+            .map(
+                old -> new StoredBackupSchedule.Definition(old.id(), old.createdMillis(), schedule))
+            .orElseGet(
+                () -> new StoredBackupSchedule.Definition(ids.get(), clock.millis(), schedule));
+    return propose.apply(StoredBackupSchedule.setDefinition(name, definition));
   }
 
   private Optional<Rejection> rejection(CatalogState state, String name, BackupSchedule schedule) {
-    if (!StoredSchedule.isValidName(name)) {
+    if (!StoredBackupSchedule.isValidName(name)) {
       return Optional.of(
           new Rejection.BadInput("A schedule name has 1 to 64 ASCII letters, digits, `-` or `_`"));
     }
@@ -61,8 +65,8 @@ public record BackupSchedules(
         return Optional.of(Rejection.NotFound.collection(collection));
       }
     }
-    if (StoredSchedule.find(state, name).isEmpty()
-        && StoredSchedule.all(state).size() >= MAX_SCHEDULES) {
+    if (StoredBackupSchedule.find(state, name).isEmpty()
+        && StoredBackupSchedule.all(state).size() >= MAX_SCHEDULES) {
       return Optional.of(
           new Rejection.BadRequest("There can be at most " + MAX_SCHEDULES + " backup schedules"));
     }
@@ -78,11 +82,11 @@ public record BackupSchedules(
 
   /** Deletes a schedule. Its backups remain, and no longer expire. */
   public CompletionStage<Boolean> delete(String name) {
-    if (StoredSchedule.find(catalog.state(), name).isEmpty()) {
+    if (StoredBackupSchedule.find(catalog.state(), name).isEmpty()) {
       throw new RejectedException(new Rejection.NotFound("Backup schedule " + name + " not found"));
     }
     return propose
-        .apply(StoredSchedule.setDefinition(name, null))
-        .thenCompose(_ -> propose.apply(StoredSchedule.setLastRun(name, null)));
+        .apply(StoredBackupSchedule.setDefinition(name, null))
+        .thenCompose(_ -> propose.apply(StoredBackupSchedule.setLastRun(name, null)));
   }
 }

@@ -3,7 +3,7 @@ package io.sampo.cluster.operations.snapshot;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
-import io.sampo.cluster.operations.schedule.StoredSchedule;
+import io.sampo.cluster.operations.schedule.StoredBackupSchedule;
 import io.sampo.cluster.operations.snapshot.BackupDescriptor.CollectionBackup;
 import io.sampo.cluster.operations.snapshot.ReplicaFilePinner.PinnedShard;
 import io.sampo.shard.actor.SystemClockScheduler;
@@ -59,7 +59,7 @@ record BackupCreator(
       CompletableFuture<Boolean> byOwner) {}
 
   /** Backs up the named collections, or all if none is named. */
-  BackupsApi.Backup create(List<String> named, Optional<StoredSchedule> schedule) {
+  BackupsApi.Backup create(List<String> named, Optional<StoredBackupSchedule> schedule) {
     schedule.ifPresent(_ -> requireNoRestore());
     long started = clock.millis();
     var pinned = pin(named);
@@ -68,7 +68,7 @@ record BackupCreator(
           new BackupsApi.Origin(
               started,
               clock.millis(),
-              schedule.map(StoredSchedule::name).orElse(null),
+              schedule.map(StoredBackupSchedule::name).orElse(null),
               schedule.map(stored -> stored.definition().id()).orElse(null));
       schedule.ifPresent(_ -> requireNoRestore());
       var descriptor = describe(pinned, origin);

@@ -2,7 +2,7 @@ package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.operations.schedule.BackupSchedules;
-import io.sampo.cluster.operations.schedule.StoredSchedule;
+import io.sampo.cluster.operations.schedule.StoredBackupSchedule;
 import io.sampo.cluster.operations.snapshot.BackupsApi.Backup;
 import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaId;
@@ -77,7 +77,7 @@ final class BackupService implements BackupsApi {
     return exclusively(() -> creator.create(collections, Optional.empty()));
   }
 
-  CompletionStage<Backup> create(StoredSchedule stored) {
+  CompletionStage<Backup> create(StoredBackupSchedule stored) {
     return exclusively(() -> creator.create(stored.schedule().collections(), Optional.of(stored)));
   }
 

@@ -1,7 +1,7 @@
 package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.cluster.operations.schedule.BackupScheduler;
-import io.sampo.cluster.operations.schedule.StoredSchedule;
+import io.sampo.cluster.operations.schedule.StoredBackupSchedule;
 import io.sampo.cluster.operations.snapshot.BackupsApi.Backup;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 /** The steps of a scheduled run: create, verify, and apply the retention. */
 record ScheduledBackups(BackupService backups) implements BackupScheduler.Steps {
   @Override
-  public CompletionStage<String> backUp(StoredSchedule stored) {
+  public CompletionStage<String> backUp(StoredBackupSchedule stored) {
     var created = backups.create(stored).thenApply(Backup::name);
     return stored.schedule().verify() ? created.thenCompose(this::verified) : created;
   }
@@ -35,7 +35,7 @@ record ScheduledBackups(BackupService backups) implements BackupScheduler.Steps 
   }
 
   @Override
-  public CompletionStage<Void> expire(StoredSchedule stored, String newest) {
+  public CompletionStage<Void> expire(StoredBackupSchedule stored, String newest) {
     return backups
         .list()
         .thenCompose(

@@ -54,7 +54,7 @@ class CollectionOverviewBuilderTest {
     return new CollectionOverviewBuilder(CatalogFixtures.entry(TWO_SHARDS), alive, reports).total();
   }
 
-  private static WorkProgress resharding(boolean up, PeerStatsReport report) {
+  private static TransferOrReshardingProgress resharding(boolean up, PeerStatsReport report) {
     var before =
         CatalogFixtures.with(Collections.nCopies(2, Map.of(1L, ReplicaState.ACTIVE)), List.of());
     var entry =
@@ -63,7 +63,7 @@ class CollectionOverviewBuilderTest {
                 before,
                 new CatalogCommand.StartResharding(
                     COLLECTION_ID, new UUID(1, 1), up, null, List.of(ONE))));
-    return new WorkProgress(
+    return new TransferOrReshardingProgress(
         Duration.ofSeconds(10),
         new CollectionOverviewBuilder(entry, Set.of(ONE), Map.of(ONE, report))
             .migrated(Objects.requireNonNull(entry.resharding())));

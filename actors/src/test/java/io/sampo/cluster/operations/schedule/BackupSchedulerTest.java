@@ -128,13 +128,13 @@ class BackupSchedulerTest implements BackupScheduler.Steps {
   }
 
   @Override
-  public CompletionStage<String> backUp(StoredSchedule schedule) {
+  public CompletionStage<String> backUp(StoredBackupSchedule schedule) {
     runs.add(new CompletableFuture<>());
     return runs.getLast();
   }
 
   @Override
-  public CompletionStage<Void> expire(StoredSchedule schedule, String newest) {
+  public CompletionStage<Void> expire(StoredBackupSchedule schedule, String newest) {
     expiredAfter.add(newest);
     return CompletableFuture.completedStage(null);
   }

@@ -10,7 +10,7 @@ import io.sampo.cluster.data.collection.routing.PeerReadLatencyReport;
 import io.sampo.cluster.operations.overview.ClusterOverview;
 import io.sampo.cluster.operations.overview.CollectionOverview;
 import io.sampo.cluster.operations.overview.PeerResources;
-import io.sampo.cluster.operations.overview.WorkProgress;
+import io.sampo.cluster.operations.overview.TransferOrReshardingProgress;
 import io.sampo.http.json.JsonEnumNames;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.shard.ShardStatusAndSize;
@@ -133,10 +133,11 @@ public final class ClusterOverviewJsonWriter {
         new TransferProgress(TransferProgress.Stage.TRANSFERRING, Duration.ZERO, Optional.empty());
     var progress = known.getOrDefault(transfer.number(), justStarted);
     ClusterStatusWriter.transfer(transfer, fields);
-    progress(JsonEnumNames.of(progress.stage()), WorkProgress.of(progress), fields);
+    progress(JsonEnumNames.of(progress.stage()), TransferOrReshardingProgress.of(progress), fields);
   }
 
-  private static void progress(String stage, WorkProgress progress, JsonObjectWriter fields)
+  private static void progress(
+      String stage, TransferOrReshardingProgress progress, JsonObjectWriter fields)
       throws IOException {
     var amount = progress.amount();
     fields
@@ -145,9 +146,13 @@ public final class ClusterOverviewJsonWriter {
             "progress",
             to ->
                 to.field("elapsed_sec", seconds(progress.elapsed()))
-                    .field("unit", amount.map(WorkProgress.Amount::unit).orElse(null))
-                    .field("done", amount.map(WorkProgress.Amount::done).orElse(null))
-                    .field("total", amount.map(WorkProgress.Amount::total).orElse(null))
+                    .field(
+                        "unit", amount.map(TransferOrReshardingProgress.Amount::unit).orElse(null))
+                    .field(
+                        "done", amount.map(TransferOrReshardingProgress.Amount::done).orElse(null))
+                    .field(
+                        "total",
+                        amount.map(TransferOrReshardingProgress.Amount::total).orElse(null))
                     .field(
                         "eta_sec",
                         progress.remaining().map(ClusterOverviewJsonWriter::seconds).orElse(null)));

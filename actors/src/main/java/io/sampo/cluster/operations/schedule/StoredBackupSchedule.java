@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * A schedule in the cluster metadata. Its definition and its last run have separate keys, so that a
  * finishing run cannot undo an operator's change.
  */
-public record StoredSchedule(String name, Definition definition, Optional<LastRun> lastRun) {
+public record StoredBackupSchedule(String name, Definition definition, Optional<LastRun> lastRun) {
   private static final String DEFINITIONS = "sampo/backups/schedules/";
   private static final String RUNS = "sampo/backups/runs/";
   private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
@@ -63,7 +63,7 @@ public record StoredSchedule(String name, Definition definition, Optional<LastRu
   }
 
   /** Returns all schedules, sorted by name. */
-  static List<StoredSchedule> all(CatalogState state) {
+  static List<StoredBackupSchedule> all(CatalogState state) {
     return state.keys().keySet().stream()
         .filter(key -> key.startsWith(DEFINITIONS))
         .sorted()
@@ -71,13 +71,13 @@ public record StoredSchedule(String name, Definition definition, Optional<LastRu
         .toList();
   }
 
-  static Optional<StoredSchedule> find(CatalogState state, String name) {
+  static Optional<StoredBackupSchedule> find(CatalogState state, String name) {
     var lastRun = read(state, RUNS + name, LastRun.class);
     return read(state, DEFINITIONS + name, Definition.class)
         .filter(_ -> isValidName(name))
         .map(
             found ->
-                new StoredSchedule(
+                new StoredBackupSchedule(
                     name, found, lastRun.filter(run -> found.id().equals(run.id()))));
   }
 

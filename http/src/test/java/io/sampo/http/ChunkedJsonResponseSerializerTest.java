@@ -9,7 +9,7 @@ import io.sampo.storage.model.Reservation;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class PagedJsonSerializerTest {
+class ChunkedJsonResponseSerializerTest {
   private static final String TEXT = "x".repeat(3 << 20);
 
   private static Reservation reservation(long budgetBytes) {
@@ -21,10 +21,10 @@ class PagedJsonSerializerTest {
     var page = JsonFragmentWriter.of(out -> out.writeString(TEXT));
     var memory = reservation(8 << 20);
 
-    assertThat(new PagedJsonSerializer(page, memory).text().utf8String())
+    assertThat(new ChunkedJsonResponseSerializer(page, memory).text().utf8String())
         .isEqualTo('"' + TEXT + '"');
     assertThat(memory.bytes()).isGreaterThanOrEqualTo(TEXT.length());
-    assertThatThrownBy(() -> new PagedJsonSerializer(page, reservation(2 << 20)))
+    assertThatThrownBy(() -> new ChunkedJsonResponseSerializer(page, reservation(2 << 20)))
         .hasMessageStartingWith("Too large");
   }
 }

@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
  * Serializes a JSON response one page of results at a time. Only the current page is in memory, and
  * its bytes count against the request's memory reservation. Not thread-safe.
  */
-final class PagedJsonSerializer {
-  private static final Logger LOG = LoggerFactory.getLogger(PagedJsonSerializer.class);
+final class ChunkedJsonResponseSerializer {
+  private static final Logger LOG = LoggerFactory.getLogger(ChunkedJsonResponseSerializer.class);
 
   /**
    * Size of an HTTP response chunk. The first chunk of each result page is not counted against the
@@ -45,7 +45,7 @@ final class PagedJsonSerializer {
   private @Nullable Supplier<CompletionStage<JsonFragmentWriter>> next;
 
   /** Serializes the first page of results. Throws if the memory budget cannot cover it. */
-  PagedJsonSerializer(JsonFragmentWriter first, Reservation reservation) {
+  ChunkedJsonResponseSerializer(JsonFragmentWriter first, Reservation reservation) {
     memory = ChildMemoryReservation.buffered(reservation);
     try {
       generator = Payloads.JSON.createGenerator(new Sink());
@@ -96,7 +96,7 @@ final class PagedJsonSerializer {
     memory.shrink(memory.bytes());
     return load.get()
         .thenAccept(this::write)
-        .whenComplete(PagedJsonSerializer::logFailure)
+        .whenComplete(ChunkedJsonResponseSerializer::logFailure)
         .thenApply(
             _ -> Optional.of(chunks.isEmpty() ? ByteString.emptyByteString() : chunks.remove()));
   }

@@ -8,7 +8,7 @@ import java.util.Optional;
  * The progress of a shard transfer or a resharding. {@code amount} is empty if only the elapsed
  * time is known.
  */
-public record WorkProgress(Duration elapsed, Optional<Amount> amount) {
+public record TransferOrReshardingProgress(Duration elapsed, Optional<Amount> amount) {
   public enum Unit {
     POINTS,
     BYTES
@@ -21,8 +21,8 @@ public record WorkProgress(Duration elapsed, Optional<Amount> amount) {
     }
   }
 
-  public static WorkProgress of(TransferProgress transfer) {
-    return new WorkProgress(
+  public static TransferOrReshardingProgress of(TransferProgress transfer) {
+    return new TransferOrReshardingProgress(
         transfer.took(),
         transfer
             .records()
