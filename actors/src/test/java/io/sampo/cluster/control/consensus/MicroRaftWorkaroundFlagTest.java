@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Shows that each MicroRaft workaround is needed: a member behaves correctly with all of them, and
@@ -45,7 +44,7 @@ class MicroRaftWorkaroundFlagTest {
   private static final UUID CLUSTER = new UUID(1, 2);
   private static final Duration LIMIT = Duration.ofSeconds(5);
   private static final long MILLI = 1_000_000;
-  private static final int ENOUGH_SEEDS = 1000;
+  private static final int ENOUGH_SEEDS = 5000;
 
   private final EventScheduler scheduler = new EventScheduler();
   private final CrashingDisk disk = new CrashingDisk();
@@ -658,24 +657,23 @@ class MicroRaftWorkaroundFlagTest {
   }
 
   /**
-   * Covers the workarounds whose absence shows within a few seeds. Check the others with {@code
-   * ./dev sim --without GUARD}.
+   * For rare violations, the search starts at the seed that {@code ./dev sim --without GUARD}
+   * finds. Check the other workarounds with that command too.
    */
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "FAIL_STOP",
-        "STUCK_FOLLOWER",
-        "CONTRADICTED_SUFFIX",
-        "CLOSE_SNAPSHOTS",
-        "LOST_CANDIDACY",
-        "DEMOTED_CANDIDATE",
-        "FORCED_VOTES"
-      })
-  void theSimulationDetectsADisabledWorkaround(String what) {
+  @CsvSource({
+    "FAIL_STOP,1",
+    "STUCK_FOLLOWER,1",
+    "CONTRADICTED_SUFFIX,1",
+    "CLOSE_SNAPSHOTS,1",
+    "LOST_CANDIDACY,81",
+    "DEMOTED_CANDIDATE,1",
+    "FORCED_VOTES,1674"
+  })
+  void theSimulationDetectsADisabledWorkaround(String what, long firstSeed) {
     var faulty = RaftSimulation.InjectedBug.without(what);
 
-    assertThat(LongStream.rangeClosed(1, ENOUGH_SEEDS))
+    assertThat(LongStream.range(firstSeed, firstSeed + ENOUGH_SEEDS))
         .anyMatch(
             seed ->
                 new RaftSimulation(seed, RaftSimulation.STEPS, faulty, null)
