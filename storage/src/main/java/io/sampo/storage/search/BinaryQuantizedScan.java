@@ -90,7 +90,7 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
 
   @Override
   public long costNanos() {
-    return SearchCostModel.codes(blocks, store.scoringCostBytes(), !plan.matchesAll());
+    return SearchCostModel.codes(blocks, store.scoringCostBytes());
   }
 
   @Override

@@ -119,9 +119,7 @@ final class ColdSegmentQuantizedScan implements SegmentSearchStrategy {
     for (var target : targets.values()) {
       long blocks =
           Math.min(views.get(target.segment()).bound() / BLOCK, target.filter().estimate().max());
-      nanos +=
-          SearchCostModel.codes(
-              blocks, target.vectors().rows().scoringCostBytes(), !target.filter().matchesAll());
+      nanos += SearchCostModel.codes(blocks, target.vectors().rows().scoringCostBytes());
     }
     return nanos;
   }

@@ -410,14 +410,14 @@ public final class SearchPlan {
             view.bound() / BinaryQuantizedBlockEncoder.BLOCK,
             filter.candidates() == null ? Long.MAX_VALUE : matching.max());
     long least =
-        Math.min(
-            rows.costNanos(),
-            SearchCostModel.codes(blocks, dense.rows().scoringCostBytes(), !filter.matchesAll()));
+        Math.min(rows.costNanos(), SearchCostModel.codes(blocks, dense.rows().scoringCostBytes()));
     var few = filter.candidates();
     var own = graph == null ? null : graph.rankingVectors();
     if (own != null && few != null) {
       var estimates = scan(dense, few, own);
-      if (estimates.costNanos() < least) {
+      // The filter lookups count only between scans, because a graph search has them too.
+      long lookupNanos = blocks * SearchCostModel.FILTERED_BLOCK_NANOS;
+      if (estimates.costNanos() < Math.min(rows.costNanos(), least + lookupNanos)) {
         return new OversampleAndRescoreSearch(
             estimates, widened(own), dense, query.vector(), segment);
       }

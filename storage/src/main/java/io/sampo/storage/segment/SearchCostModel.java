@@ -15,7 +15,7 @@ public final class SearchCostModel {
   public static final long RANDOM_ROW_NANOS = 150;
 
   /** Nanoseconds to look up the rows of one binary-quantized block in a filter's bitmap. */
-  private static final long FILTERED_BLOCK_NANOS = 120;
+  public static final long FILTERED_BLOCK_NANOS = 120;
 
   private SearchCostModel() {}
 
@@ -34,9 +34,9 @@ public final class SearchCostModel {
   }
 
   /** Estimates the nanoseconds to scan binary-quantized 32-row blocks and rescore a few rows. */
-  public static long codes(long blocks, long strideBytes, boolean isFiltered) {
-    double blockNanos = 30 + strideBytes * 0.08 + (isFiltered ? FILTERED_BLOCK_NANOS : 0);
-    return (long) (blocks * blockNanos + 20_000 + 100 * strideBytes * RANDOM_BYTE_NANOS);
+  public static long codes(long blocks, long strideBytes) {
+    return (long)
+        (blocks * (30 + strideBytes * 0.08) + 20_000 + 100 * strideBytes * RANDOM_BYTE_NANOS);
   }
 
   /**
