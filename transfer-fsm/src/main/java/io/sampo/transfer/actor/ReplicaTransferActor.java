@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
  * actor derives its first stage from the committed state of the target.
  */
 public abstract sealed class ReplicaTransferActor extends TransferActor
-    permits StreamRecordsActor, SnapshotTransferActor, WalDeltaTransferActor, ReplicatePointsActor {
+    permits StreamRecordsActor, SnapshotActor, WalDeltaActor, ReplicatePointsActor {
   final Transfer transfer;
   final ReplicaState targetState;
   final ShardTransferClusterClient port;
@@ -36,8 +36,8 @@ public abstract sealed class ReplicaTransferActor extends TransferActor
       return new ReplicatePointsActor(transfer, targetState, port);
     }
     return switch (transfer.method()) {
-      case WAL_DELTA -> new WalDeltaTransferActor(transfer, targetState, port);
-      case SNAPSHOT -> new SnapshotTransferActor(transfer, targetState, port);
+      case WAL_DELTA -> new WalDeltaActor(transfer, targetState, port);
+      case SNAPSHOT -> new SnapshotActor(transfer, targetState, port);
       // Both methods copy all points here. Resharding spawns its own actors instead.
       case STREAM_RECORDS, RESHARDING_STREAM_RECORDS ->
           new StreamRecordsActor(transfer, targetState, port);
