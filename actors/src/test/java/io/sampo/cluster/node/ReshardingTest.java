@@ -6,6 +6,7 @@ import static io.sampo.shard.model.ReplicaState.RESHARDING;
 import static io.sampo.shard.model.ReplicaState.RESHARDING_SCALE_DOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
@@ -107,8 +108,20 @@ class ReshardingTest {
   }
 
   private void reshard(TestNode asked, int shards, @Nullable ShardKey key) {
+    catchUp(asked);
     ask(asked, ReshardingControlRequest.Start.to(shards, key));
     ask(asked, new ReshardingControlRequest.Await(ReshardingControlRequest.Step.FINISHED, null));
+  }
+
+  /** Waits for the newest catalog, because a peer validates a request against its own copy. */
+  private void catchUp(TestNode asked) {
+    for (var peer : peers) {
+      get(catalog(asked).await(catalog(peer).state().index(), Duration.ofSeconds(60)));
+    }
+  }
+
+  private static Catalog catalog(TestNode peer) {
+    return peer.node().metadataPlane().metadata().catalog();
   }
 
   private static void ask(TestNode asked, ReshardingControlRequest change) {
@@ -117,11 +130,14 @@ class ReshardingTest {
 
   /** Starts a resharding, tries to abort it, and waits for its end. The abort may come too late. */
   private void giveUp(TestNode asked, boolean up) {
+    catchUp(asked);
     ask(asked, new ReshardingControlRequest.Start(up, null, null, null, null));
     try {
       ask(asked, new ReshardingControlRequest.Abort());
     } catch (CompletionException e) {
-      assertThat(e).hasMessageContaining("read hash ring has been committed already");
+      assertThat(e.getMessage())
+          .containsAnyOf(
+              "read hash ring has been committed already", "resharding is not in progress");
     }
     get(asked.node().collections().cleanShard("c", new ShardId(0), true, null));
     assertThat(get(asked.node().cluster().collection("c")).resharding()).isNull();
@@ -151,7 +167,6 @@ class ReshardingTest {
       reshard(peers.get(1), 4, null);
       assertThat(shards(peers.get(1))).isEqualTo(4);
       giveUp(holder(0), false);
-      Polling.await(() -> get(peers.get(0).node().cluster().collection("c")).resharding() == null);
       reshard(peers.get(0), 5, null);
       load.goOn(30);
       reshard(peers.get(2), 2, null);
