@@ -60,7 +60,8 @@ record BackupCreator(
 
   /** Backs up the named collections, or all if none is named. */
   BackupsApi.Backup create(List<String> named, Optional<StoredBackupSchedule> schedule) {
-    schedule.ifPresent(_ -> requireNoRestore());
+    // A scheduled backup of half-restored collections could expire the backup being restored.
+    schedule.ifPresent(_ -> peers.requireNoRestore());
     long started = clock.millis();
     var pinned = pin(named);
     try {
@@ -70,7 +71,7 @@ record BackupCreator(
               clock.millis(),
               schedule.map(StoredBackupSchedule::name).orElse(null),
               schedule.map(stored -> stored.definition().id()).orElse(null));
-      schedule.ifPresent(_ -> requireNoRestore());
+      schedule.ifPresent(_ -> peers.requireNoRestore());
       var descriptor = describe(pinned, origin);
       var backup =
           sweeper.protecting(
@@ -89,15 +90,6 @@ record BackupCreator(
       return backup;
     } finally {
       pinned.shards().forEach(PinnedShard::close);
-    }
-  }
-
-  /**
-   * A scheduled backup of half-restored collections could expire the backup that is being restored.
-   */
-  private void requireNoRestore() {
-    if (peers.askOthers(new BackupRequest.IsRestoring()).byPeer().containsValue(true)) {
-      throw new RejectedException(new Rejection.Precondition("a backup is being restored"));
     }
   }
 

@@ -59,6 +59,7 @@ final class BackupRestorer {
   void restore(String backup, List<String> named) {
     restoring = true;
     try (var run = new Run(backup, read(backup, named))) {
+      peers.requireNoRestore();
       var plans = run.validate(restorer.catalog().state(), true);
       restorer.restore(plans, run.descriptor.aliases(), run, SNAPSHOT_PRIORITY);
     } catch (BadSnapshotException e) {

@@ -89,9 +89,11 @@ record ReplicaSetInstaller(Catalog catalog, MetadataCommandClient gateway, Backu
       if (replicas.size() < placement.size() && !replicas.containsKey(peer.value())) {
         startTransfer(id, first, peer);
       }
-      // A replica is the source of one transfer at a time.
-      awaitInSync(id);
+      // A replica is the source of one transfer at a time. If that fails, the next peer still gets
+      // its copy.
+      await(id, TRANSFER_TIMEOUT, () -> !isTransferring(id));
     }
+    awaitInSync(id);
   }
 
   private void startTransfer(ReplicaId id, PeerId from, PeerId to) {

@@ -3,9 +3,6 @@ package io.sampo.cluster.operations.snapshot;
 import io.sampo.cluster.operations.schedule.BackupScheduler;
 import io.sampo.cluster.operations.schedule.StoredBackupSchedule;
 import io.sampo.cluster.operations.snapshot.BackupsApi.Backup;
-import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
-import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -19,19 +16,17 @@ record ScheduledBackups(BackupService backups) implements BackupScheduler.Steps 
     return stored.schedule().verify() ? created.thenCompose(this::verified) : created;
   }
 
-  /** Deletes a backup that cannot be restored, so that it never displaces a good one. */
+  /** Deletes a backup whose verification fails, so that it never displaces a good one. */
   private CompletionStage<String> verified(String backup) {
     return backups
         .verify(backup)
         .thenApply(_ -> backup)
         .exceptionallyCompose(
             failure ->
-                FutureExceptionUnwrapper.cause(failure) instanceof RejectedException e
-                        && e.rejection() instanceof Rejection.BadInput
-                    ? backups
-                        .delete(backup)
-                        .thenCompose(_ -> CompletableFuture.failedStage(failure))
-                    : CompletableFuture.failedStage(failure));
+                backups
+                    .delete(backup)
+                    .exceptionally(_ -> false)
+                    .thenCompose(_ -> CompletableFuture.failedStage(failure)));
   }
 
   @Override
@@ -51,15 +46,21 @@ record ScheduledBackups(BackupService backups) implements BackupScheduler.Steps 
 
   /**
    * Selects from backups that are sorted by age. {@code newest} stays even if a clock has sorted it
-   * elsewhere.
+   * elsewhere. The last one stays too, so that two overlapping runs do not delete each other's
+   * backups.
    */
   static List<String> expired(
       List<Backup> oldestFirst, UUID schedule, long keepLast, String newest) {
-    return oldestFirst.reversed().stream()
-        .filter(backup -> backup.origin() != null && schedule.equals(backup.origin().scheduleId()))
-        .map(Backup::name)
+    var own =
+        oldestFirst.reversed().stream()
+            .filter(
+                backup -> backup.origin() != null && schedule.equals(backup.origin().scheduleId()))
+            .map(Backup::name)
+            .toList();
+    return own.stream()
         .filter(name -> !name.equals(newest))
         .skip(keepLast - 1)
+        .filter(name -> !name.equals(own.getFirst()))
         .toList();
   }
 }

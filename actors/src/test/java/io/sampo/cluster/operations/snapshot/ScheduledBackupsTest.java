@@ -23,7 +23,15 @@ class ScheduledBackupsTest {
 
     assertThat(ScheduledBackups.expired(all, OWN, 3, "c")).isEmpty();
     assertThat(ScheduledBackups.expired(all, OWN, 2, "c")).containsExactly("a");
-    assertThat(ScheduledBackups.expired(all, OWN, 1, "a")).containsExactly("c", "b");
+    assertThat(ScheduledBackups.expired(all, OWN, 1, "a")).containsExactly("b");
+  }
+
+  @Test
+  void overlappingRunsLeaveABackup() {
+    var all = List.of(backup("a", OWN), backup("b", OWN));
+
+    assertThat(ScheduledBackups.expired(all, OWN, 1, "a")).isEmpty();
+    assertThat(ScheduledBackups.expired(all, OWN, 1, "b")).containsExactly("a");
   }
 
   private static BackupsApi.Backup backup(String name, @Nullable UUID schedule) {
