@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Simulates resharding under faults, with fixed seeds. {@code ./dev sim resharding} runs other
@@ -60,6 +61,15 @@ class ReshardingSimTest {
   @Test
   void aWalDeltaDoesNotKeepPointsOfOtherShards() {
     assertThat(run(4675, Set.of()).reshardings()).isPositive();
+  }
+
+  /**
+   * In these seeds, a peer misses the removal of a shard whose id a later resharding uses again.
+   */
+  @ParameterizedTest
+  @ValueSource(longs = {1192, 1606, 2025, 2353, 3570, 3622, 4562, 4610})
+  void aNewShardDoesNotKeepForeignPointsOfItsPredecessor(long seed) {
+    assertThat(run(seed, Set.of()).reshardings()).isPositive();
   }
 
   /**

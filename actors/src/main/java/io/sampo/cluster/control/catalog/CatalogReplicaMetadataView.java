@@ -62,7 +62,8 @@ public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMeta
     return catalog
         .state()
         .collection(id.collection())
-        .filter(entry -> entry.ring() != 0 && entry.shardIds().contains(id.shard()))
+        .filter(entry -> entry.ring() != 0 || entry.resharding() != null)
+        .filter(entry -> entry.shardIds().contains(id.shard()))
         .map(entry -> ring(entry, id.shard()));
   }
 

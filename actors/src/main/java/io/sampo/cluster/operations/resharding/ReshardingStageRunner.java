@@ -103,7 +103,7 @@ final class ReshardingStageRunner {
                 peer -> port.awaitGraphs(peer, entry.replica(shard))));
   }
 
-  /** Activates all replicas of the new shards together, while they are still empty. */
+  /** Activates all replicas of the new shards together, before any point migrates. */
   private CompletionStage<Void> open(List<ShardId> shards) {
     var unopened = new LinkedHashMap<PeerId, List<ShardId>>();
     for (var shard : shards) {
@@ -152,6 +152,16 @@ final class ReshardingStageRunner {
     var source = source(shard);
     return port.clean(source, id)
         .thenCompose(_ -> each(others(shard), peer -> port.pull(peer, id, source)));
+  }
+
+  /**
+   * Deletes the points that a new shard does not own. A peer that missed the removal of an earlier
+   * shard with the same id still has that shard's points, so every replica is scanned.
+   */
+  private CompletionStage<Void> cleanEachReplica(ShardId shard) {
+    return gather(shard)
+        .thenCompose(_ -> each(others(shard), peer -> port.clean(peer, entry.replica(shard))))
+        .thenCompose(_ -> clean(shard));
   }
 
   /** Returns the peers with an in-sync replica of the shard, except the migration source. */
@@ -243,6 +253,7 @@ final class ReshardingStageRunner {
             _ ->
                 rings.change().up()
                     ? byPeer(rings.sourceShards(), this::clean)
+                        .thenCompose(_ -> byPeer(rings.targetShards(), this::cleanEachReplica))
                     : CompletableFuture.<Void>completedFuture(null))
         .thenCompose(_ -> end());
   }

@@ -192,6 +192,8 @@ class ReshardingStageRunnerTest {
             "1 cleans 0",
             "2 gets from 1 what it has of 0",
             "2 cleans 1",
+            "1 knows 6",
+            "1 cleans 2",
             "EndResharding");
     assertThat(CatalogFixtures.entry(state).resharding()).isNull();
   }
