@@ -67,6 +67,7 @@ class MonitoringFaultTest {
     var replicated = ReplicatedCollection.create(cluster, 1, 3, 1);
     var unreplicated = ReplicatedCollection.create(cluster, 3, 1, 1);
     send("PUT", "/quotas", "{'enabled':true,'max_disk_usage_percent':100}");
+    send("PUT", "/backups/schedules/daily", "{'interval_sec':86400}");
     try (var prometheus = new Prometheus(folder, FILES.resolve("alerts.yaml"), cluster)) {
       cluster.awaitTrue("Prometheus", TIMEOUT, prometheus::isReady);
       awaitHealthy(prometheus);
