@@ -7,7 +7,6 @@ import io.sampo.cluster.control.consensus.RaftMemberStatus;
 import io.sampo.cluster.control.coordinator.Coordinator;
 import io.sampo.cluster.control.coordinator.CoordinatorRequest;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
-import io.sampo.cluster.control.coordinator.ProtocolVersionCheck;
 import io.sampo.cluster.control.coordinator.RelayingCoordinatorClient;
 import io.sampo.cluster.control.coordinator.ScheduledWork;
 import io.sampo.cluster.control.formation.ControlPlane;
@@ -91,7 +90,7 @@ final class ClusterMetadataServices implements MetadataServices {
   private final boolean joined;
   private final PeerRemovedMarkerFile removal;
   private final RemoteCallMetricsRecorder calls;
-  private final ProtocolVersionCheck readers;
+  private final ClusterProtocolVersionCheck readers;
   private final TransferRateLimiter throttle;
   private final ClusterMembershipView peers;
   private final PeerShardRequestClient remote;
@@ -127,10 +126,10 @@ final class ClusterMetadataServices implements MetadataServices {
     this.transport = transport;
     this.setup = setup;
     this.joined = joined;
+    this.readers = new ClusterProtocolVersionCheck(self, metadata, network, settings.storagePath());
     this.registered = new RegisteredPeers(self, metadata, network);
     this.heartbeats = new HeartbeatExchange(liveness, registered);
     this.throttle = new TransferRateLimiter(setup.transferBytesPerSecond(), settings.nanoTime());
-    this.readers = new ClusterProtocolVersionCheck(self, metadata, network);
     this.calls = new RemoteCallMetricsRecorder(settings.clock(), settings.nanoTime());
     this.peers =
         new HeartbeatMembershipView(
@@ -208,10 +207,11 @@ final class ClusterMetadataServices implements MetadataServices {
                 new MembershipChangePlanner(
                     setup.maxVoters(),
                     setup.failureTimeout(),
-                    registered::isUpgraded,
+                    readers::isUpgraded,
                     settings.nanoTime()),
                 peer -> peers().isAlive(peer),
-                care::replace),
+                care::replace,
+                readers::store),
             joins);
     this.removal = removal;
     this.removed = removal.isSet();
@@ -278,6 +278,11 @@ final class ClusterMetadataServices implements MetadataServices {
   @Override
   public void supervise(ScheduledWork work, Executor executor) {
     scheduled = work;
+  }
+
+  @Override
+  public void pauseBalancingWhile(Supplier<CompletionStage<Boolean>> isRestoring) {
+    care.pauseBalancingWhile(isRestoring);
   }
 
   @Override

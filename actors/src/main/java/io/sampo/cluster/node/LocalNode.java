@@ -112,6 +112,7 @@ public final class LocalNode {
     var counts = new SnapshotOperationCounters();
     telemetry = factory.telemetry(openings, counts);
     snapshots = factory.snapshots(apis, counts);
+    context.plane().pauseBalancingWhile(snapshots::isAnyPeerRestoring);
     health = factory.health(cluster, snapshots.backups().schedules());
   }
 

@@ -87,6 +87,9 @@ interface MetadataServices {
     return PeerBroadcastClient.STANDALONE;
   }
 
+  /** Tells the balancer how to find out whether any peer is running a restore. */
+  default void pauseBalancingWhile(Supplier<CompletionStage<Boolean>> isRestoring) {}
+
   /** Starts running the work whenever it is due, until {@code executor} is shut down. */
   void supervise(ScheduledWork work, Executor executor);
 

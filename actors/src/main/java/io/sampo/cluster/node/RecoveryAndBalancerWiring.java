@@ -38,6 +38,8 @@ final class RecoveryAndBalancerWiring {
   private final ClusterMembershipView peers;
   private final Function<CatalogCommand, CompletionStage<Boolean>> propose;
   private volatile @Nullable Balancer balancer;
+  private volatile Supplier<CompletionStage<Boolean>> isRestoring =
+      () -> CompletableFuture.completedStage(false);
 
   RecoveryAndBalancerWiring(
       PeerId self,
@@ -76,12 +78,17 @@ final class RecoveryAndBalancerWiring {
                 peers::isRemoved,
                 propose,
                 uses,
+                () -> isRestoring.get(),
                 splitter(balance),
                 settings.nanoTime(),
                 executor));
     started.start();
     balancer = started;
     return started;
+  }
+
+  void pauseBalancingWhile(Supplier<CompletionStage<Boolean>> isRestoring) {
+    this.isRestoring = isRestoring;
   }
 
   RaftVoterLiveness voters(RaftGroup group) {

@@ -92,9 +92,14 @@ public final class PeerNetwork implements AutoCloseable {
    * returns the oldest supported version.
    */
   public int protocolOf(PeerAddress peer) {
+    return announcedProtocol(peer).orElse(PeerProtocolVersions.MIN_SUPPORTED);
+  }
+
+  /** Returns the version that a peer announced when it last connected to this process. */
+  public Optional<Integer> announcedProtocol(PeerAddress peer) {
     return peer.equals(self)
-        ? PeerProtocolVersions.CURRENT
-        : protocols.getOrDefault(peer, PeerProtocolVersions.MIN_SUPPORTED);
+        ? Optional.of(PeerProtocolVersions.CURRENT)
+        : Optional.ofNullable(protocols.get(peer));
   }
 
   /**

@@ -2,9 +2,16 @@ package io.sampo.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyFixtures;
+import io.sampo.cluster.data.collection.api.NewShardKey;
+import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
+import io.sampo.cluster.operations.schedule.BackupSchedule;
+import io.sampo.cluster.operations.schedule.ScheduleStatus;
 import io.sampo.cluster.operations.snapshot.BackupsApi.Backup;
 import io.sampo.cluster.operations.snapshot.RestoreOptions;
 import io.sampo.cluster.operations.snapshot.ShardCollectionOrNodeRef;
@@ -30,12 +37,14 @@ import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.NewCollection;
 import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.ShardingMethod;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.schema.WalConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +52,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,6 +65,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class BackupsTest {
   private static final int POINTS = 2000;
+
+  /** The interval of a schedule that runs only when it is created. */
+  private static final long ONCE = Duration.ofDays(366).toSeconds();
 
   @TempDir Path folder;
 
@@ -240,6 +255,147 @@ class BackupsTest {
             .isEqualTo(POINTS);
       }
     }
+  }
+
+  @Test
+  @Tag("long")
+  void aBackupDoesNotExpireUntilItsFailedRestoreIsRepeated() {
+    try (var node = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0)) {
+      create(node, "c");
+      write(node, "c", 0, POINTS, 1);
+      var before = points(node, "c");
+      runSchedule(node, ONCE, false);
+      var backup = backups(node).getFirst();
+      var files = folder.resolve("peer-1/snapshots/backups/files").toFile();
+      var hidden = folder.resolve("hidden").toFile();
+      var staged = folder.resolve("peer-1/snapshots/tmp/unfinished");
+      deleteAndOnRecreation(
+          node,
+          () -> {
+            LocalDisk.INSTANCE
+                .list(staged)
+                .forEach(name -> LocalDisk.INSTANCE.delete(staged.resolve(name)));
+            return files.renameTo(hidden);
+          });
+      assertThatThrownBy(() -> restore(node, backup)).isInstanceOf(CompletionException.class);
+      assertThat(hidden.renameTo(files)).isTrue();
+
+      assertThat(runSchedule(node, 1, false).lastError()).isNull();
+      restore(node, backup);
+
+      assertThat(points(node, "c")).isEqualTo(before);
+      runSchedule(node, 1, false); // may have applied its retention before the restore
+      runSchedule(node, 1, false);
+      assertThat(backups(node)).doesNotContain(backup);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aScheduledBackupThatFailsItsVerificationIsDeleted() throws IOException {
+    try (var node = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0)) {
+      create(node, "c");
+      write(node, "c", 0, POINTS, 1);
+      var manual = backup(node);
+      damageOne(folder.resolve("peer-1/snapshots/backups/files/0"));
+
+      assertThat(runSchedule(node, ONCE, true).lastError()).contains("is damaged");
+      assertThat(backups(node)).containsExactly(manual);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aRestoreIsRejectedWhileAnotherPeerRunsOne() {
+    try (var first = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0);
+        var second =
+            TestNode.start(folder, 2, FreePortAllocator.next(), Optional.of(first.uri()), 0)) {
+      create(first, "c");
+      var ofFirst = backup(first);
+      var ofSecond = backup(second);
+      var rejection =
+          deleteAndOnRecreation(first, () -> catchThrowable(() -> restore(second, ofSecond)));
+
+      restore(first, ofFirst);
+
+      assertThat(TestNode.get(rejection)).hasMessageContaining("a backup is being restored");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aRestoreFailsIfAReshardingStartsMeanwhile() {
+    try (var node = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0)) {
+      node.create(16, 1, null);
+      write(node, "c", 0, POINTS, 1);
+      var backup = backup(node);
+      TestNode.get(node.node().collections().delete("c", null));
+      catalog(node)
+          .await(
+              state ->
+                  state
+                      .resolve("c")
+                      .filter(entry -> entry.shardIds().stream().allMatch(entry::hasActive))
+                      .isPresent(),
+              Duration.ofMinutes(1))
+          .thenCompose(
+              _ ->
+                  node.node()
+                      .collections()
+                      .reshard("c", ReshardingControlRequest.Start.to(20, null), null));
+
+      assertThatThrownBy(() -> restore(node, backup))
+          .hasMessageFindingMatch("during its restore|changes just now");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aBackupLeavesOutAShardKeyThatStillUsesItsFallback() {
+    try (var node = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0)) {
+      var collections = node.node().collections();
+      node.create(1, 1, ShardingMethod.CUSTOM);
+      TestNode.get(
+          collections.createShardKey(
+              "c", new NewShardKey(ShardKeyFixtures.A, 1, 1, null, null), null));
+      TestNode.get(
+          collections.createShardKey(
+              "c",
+              new NewShardKey(ShardKeyFixtures.SEVEN, 1, 1, null, ReplicaState.PARTIAL),
+              null));
+
+      var backup = backup(node);
+      TestNode.get(collections.delete("c", null));
+      restore(node, backup);
+
+      assertThat(collections.shardKeys("c")).contains(List.of(ShardKeyFixtures.A));
+    }
+  }
+
+  /** Deletes collection {@code c}. The restore that creates it again waits for the action. */
+  private static <T> CompletionStage<T> deleteAndOnRecreation(TestNode peer, Supplier<T> action) {
+    TestNode.get(peer.node().collections().delete("c", null));
+    var created = new CompletableFuture<CollectionEntry>();
+    catalog(peer).listenToCollections(state -> state.resolve("c").ifPresent(created::complete));
+    return created.thenApply(_ -> action.get());
+  }
+
+  /** Sets a schedule that keeps one backup, and waits for the end of its next run. */
+  private static ScheduleStatus runSchedule(TestNode peer, long intervalSec, boolean verify) {
+    var schedules = peer.node().snapshots().backups().schedules();
+    var lastRun = "sampo/backups/runs/s";
+    var before = catalog(peer).state().keys().get(lastRun);
+    TestNode.get(schedules.put("s", new BackupSchedule(List.of(), intervalSec, 0, 1, verify)));
+    TestNode.get(
+        catalog(peer)
+            .await(
+                state -> !Objects.equals(before, state.keys().get(lastRun)),
+                Duration.ofMinutes(1)));
+    return schedules.list().getFirst();
+  }
+
+  private static Catalog catalog(TestNode peer) {
+    return peer.node().metadataPlane().metadata().catalog();
   }
 
   private static CollectionEntry entry(TestNode peer) {

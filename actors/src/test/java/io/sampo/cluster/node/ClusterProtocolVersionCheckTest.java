@@ -15,12 +15,15 @@ import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.storage.model.PeerId;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ClusterProtocolVersionCheckTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -29,8 +32,7 @@ class ClusterProtocolVersionCheckTest {
   private final TestPeer there = TestPeer.start();
   private final ClusterStateHolder metadata = new ClusterStateHolder(ClusterState.EMPTY);
   private final MetadataStateMachine state = new MetadataStateMachine(new MemoryStore(), metadata);
-  private final ClusterProtocolVersionCheck readers =
-      new ClusterProtocolVersionCheck(new PeerId(1), metadata, here.network());
+  @TempDir Path storage;
 
   @AfterEach
   void close() {
@@ -45,17 +47,51 @@ class ClusterProtocolVersionCheckTest {
 
   @Test
   void aPeerReadsAllOnlyWhenItHasSaidSo() throws Exception {
+    var readers = versions(here);
     announce(1, member(1), here.uri());
     assertThat(readers.unsupportedBy(PeerProtocolVersions.CURRENT)).isEmpty();
 
     announce(2, member(2), there.uri());
     assertThat(readers.unsupportedBy(PeerProtocolVersions.CURRENT)).contains("2 at " + there.uri());
 
+    connect();
+    assertThat(readers.unsupportedBy(PeerProtocolVersions.CURRENT)).isEmpty();
+  }
+
+  @Test
+  void theVersionOfAnUnreachablePeerSurvivesARestart() throws Exception {
+    announce(1, member(2), there.uri());
+    connect();
+    versions(here).store();
+
+    try (var restarted = TestPeer.start()) {
+      var versions = versions(restarted);
+      assertThat(versions.isUpgraded(member(2))).isTrue();
+      assertThat(versions.unsupportedBy(PeerProtocolVersions.CURRENT)).isEmpty();
+
+      var rejoined = MemberId.of(new PeerId(2), 1);
+      announce(2, rejoined, there.uri());
+      assertThat(versions.isUpgraded(rejoined)).isFalse();
+    }
+  }
+
+  @Test
+  void aDamagedFileIsIgnored() throws Exception {
+    announce(1, member(2), there.uri());
+    Files.writeString(storage.resolve("peer_protocols"), "\0\0ä\n2 99999999999\n");
+
+    assertThat(versions(here).isUpgraded(member(2))).isFalse();
+  }
+
+  private ClusterProtocolVersionCheck versions(TestPeer peer) {
+    return new ClusterProtocolVersionCheck(new PeerId(1), metadata, peer.network(), storage);
+  }
+
+  private void connect() throws Exception {
     there.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
     here.network()
         .ask(there.network().address(), PeerRpcService.JOIN, new byte[0], PATIENCE)
         .toCompletableFuture()
         .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-    assertThat(readers.unsupportedBy(PeerProtocolVersions.CURRENT)).isEmpty();
   }
 }

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.placement.HashRing;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.UpdateOperation;
 import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;
 import java.util.HashSet;
@@ -13,6 +16,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -74,6 +79,50 @@ class DroppedBeforeReshardingTest {
     }
     assertThat(shown(other)).containsAll(own);
     assertThat(alone.life().replicas.readable(SHARD).isPresent()).isEqualTo(again);
+  }
+
+  @Test
+  void theShardOfAnAbortedReshardingDoesNotReviveDeletedPoints() {
+    var cluster = new SimulatedCluster(new SplittableRandom(1), 3, 1000, 1, Set.of(), null);
+    var source = cluster.peers().getFirst();
+    var alone = cluster.peers().getLast();
+    var added = new ReplicaId(SHARD.collection(), new ShardId(1));
+    ReplicationSimulation.begin(cluster, 2, 1);
+    var points = write(cluster, source);
+    source
+        .process()
+        .run(() -> source.life().gateway.execute(addShard(alone), Duration.ofSeconds(5)));
+    BooleanSupplier filled =
+        () ->
+            alone
+                .life()
+                .replicas
+                .readable(added)
+                .filter(shard -> !shard.alive().isEmpty())
+                .isPresent();
+    cluster.time().run(5 * SECOND, filled);
+    assertThat(filled.getAsBoolean()).isTrue();
+    cluster.isolate(alone);
+    ask(
+        cluster,
+        source,
+        new CatalogCommand.AbortResharding(SHARD.collection(), 0, "a peer is down"));
+    source.write(new UpdateOperation.DeletePoints(List.copyOf(points)), () -> {});
+    cluster.pass(Duration.ofMinutes(11).toNanos());
+    // The flush after another write purges the expired tombstones.
+    source.write(new UpdateOperation.DeletePoints(List.of(PointId.num(WRITES))), () -> {});
+    cluster.pass(10 * SECOND);
+    ask(cluster, source, addShard(source));
+
+    cluster.network().heal();
+    cluster.pass(10 * SECOND);
+
+    assertThat(source.life().replicas.readable(added).orElseThrow().alive()).isEmpty();
+  }
+
+  private static CatalogCommand addShard(SimulatedPeer peer) {
+    return new CatalogCommand.StartResharding(
+        SHARD.collection(), peer.newId(), true, null, List.of(peer.id()));
   }
 
   private static Set<PointId> shown(SimulatedPeer peer) {

@@ -145,13 +145,18 @@ final class SimulatedPeer {
 
   /** Upserts the point into the first shard through this peer, bypassing the invariant checker. */
   void upsert(PointId point, Consumer<PointId> acknowledged) {
-    var update = new UpdateOperation.Upsert(List.of(new Point(point, Map.of(), Payload.EMPTY)));
+    write(
+        new UpdateOperation.Upsert(List.of(new Point(point, Map.of(), Payload.EMPTY))),
+        () -> acknowledged.accept(point));
+  }
+
+  void write(UpdateOperation update, Runnable acknowledged) {
     life.process.run(
         () ->
             life.routes
                 .router(ReplicationSimulation.SHARD)
                 .write(new ShardWriteRequest.Schema(update), WriteOptions.WAIT)
-                .thenAccept(_ -> acknowledged.accept(point)));
+                .thenRun(acknowledged));
   }
 
   /** Applies committed metadata, if the peer is healthy and the state is not older than its own. */

@@ -68,6 +68,8 @@ public final class MembershipService implements AutoCloseable {
    * @param cluster the cluster id
    * @param alive tests whether a peer is reachable
    * @param replace requests replacements for the replicas of a lost peer
+   * @param storeVersions persists the peers' protocol versions, which the planner needs after a
+   *     restart
    */
   public record Dependencies(
       RaftGroup group,
@@ -78,7 +80,8 @@ public final class MembershipService implements AutoCloseable {
       UUID cluster,
       MembershipChangePlanner planner,
       Predicate<PeerId> alive,
-      Function<PeerId, CompletionStage<Boolean>> replace) {}
+      Function<PeerId, CompletionStage<Boolean>> replace,
+      Runnable storeVersions) {}
 
   /**
    * Starts the join handler and the membership thread.
@@ -114,6 +117,7 @@ public final class MembershipService implements AutoCloseable {
 
   /** Attempts the next membership change, and returns true if more work may follow soon. */
   private boolean step() throws InterruptedException {
+    dependencies.storeVersions().run();
     var view = dependencies.group().view();
     var state = dependencies.metadata().state();
     var change = dependencies.planner().next(view, state.peers(), state.catalog());

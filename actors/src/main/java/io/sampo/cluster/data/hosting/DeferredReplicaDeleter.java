@@ -73,9 +73,9 @@ public final class DeferredReplicaDeleter {
    * A removed replica that stays open until another replica has all its operations.
    *
    * @param since the catalog index at which it was removed
-   * @param found true if it was found on disk at startup
+   * @param mayBeStale true if the removal may have happened long before this peer learned of it
    */
-  private record Leaving(LocalReplicaAssignment replica, long since, boolean found) {}
+  private record Leaving(LocalReplicaAssignment replica, long since, boolean mayBeStale) {}
 
   /** Creates the tracker; {@code executor} sends removed replicas' writes to other peers. */
   public DeferredReplicaDeleter(
@@ -106,6 +106,7 @@ public final class DeferredReplicaDeleter {
       Runnable over) {
     var next = new HashMap<ReplicaId, LocalReplicaAssignment>();
     assigned.forEach(replica -> next.put(replica.id(), replica));
+    var previous = state;
     state = now;
     leaving.keySet().removeIf(id -> next.containsKey(id) || complete(id).isEmpty());
     var before = wanted;
@@ -114,12 +115,27 @@ public final class DeferredReplicaDeleter {
       if (!next.containsKey(id) && !complete(id).isEmpty() && !peers.isRemoved()) {
         var dead =
             new LocalReplicaAssignment(id, gone.folder(), gone.config(), ReplicaState.DEAD, false);
-        leaving.put(id, new Leaving(dead, now.index(), before == null));
+        leaving.put(
+            id,
+            new Leaving(dead, now.index(), before == null || mayBeRecreated(id, previous, now)));
         later(id, 1, over);
       }
     }
     wanted = next;
     return leaving.values().stream().map(Leaving::replica).toList();
+  }
+
+  /**
+   * Returns true if this peer has missed the end of a resharding that was adding or removing the
+   * shard, and the start of another one. The shard's id may then belong to a new shard.
+   */
+  private static boolean mayBeRecreated(ReplicaId id, CatalogState previous, CatalogState now) {
+    long latest = now.collection(id.collection()).map(CollectionEntry::lastResharding).orElse(0L);
+    return previous
+        .collection(id.collection())
+        .map(CollectionEntry::resharding)
+        .filter(missed -> missed.changes(id.shard().value()) && missed.number() != latest)
+        .isPresent();
   }
 
   /** Returns the other peers with an Active replica; empty if the shard was deleted. */
@@ -165,7 +181,7 @@ public final class DeferredReplicaDeleter {
             (now, failure) -> {
               if (failure != null) {
                 later(id, attempt + 1, over);
-              } else if (leaves.found() && isTooOldToSync(now)) {
+              } else if (leaves.mayBeStale() && isTooOldToSync(now)) {
                 end(id, over);
               } else {
                 handOver(leaves, attempt, over);

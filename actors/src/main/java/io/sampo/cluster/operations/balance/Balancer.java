@@ -92,6 +92,7 @@ public final class Balancer {
    * @param propose submits a command to the coordinator; completes once the local catalog has
    *     applied it
    * @param uses fetches replica sizes and search load from all peers
+   * @param isRestoring asks all peers whether they are restoring a backup or snapshot
    * @param executor runs tasks that may block on other peers
    */
   public record Dependencies(
@@ -104,6 +105,7 @@ public final class Balancer {
       BooleanSupplier removed,
       Function<CatalogCommand, CompletionStage<Boolean>> propose,
       Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
+      Supplier<CompletionStage<Boolean>> isRestoring,
       ShardSplitter splitter,
       LongSupplier nanoTime,
       Executor executor) {}
@@ -204,6 +206,23 @@ public final class Balancer {
     }
     var plan = BalancePlanner.plan(now.layout(spreads), spreads, MAX_PLANNED_STEPS);
     idle = plan.isEmpty() ? now : null;
+    if (!spreads || plan.isEmpty()) {
+      return startSteps(plan, now);
+    }
+    // A restore drops replicas on purpose, so only lost and draining peers are handled meanwhile.
+    return dependencies
+        .isRestoring()
+        .get()
+        .thenCompose(
+            restoring ->
+                startSteps(
+                    restoring
+                        ? BalancePlanner.plan(now.layout(false), false, MAX_PLANNED_STEPS)
+                        : plan,
+                    now));
+  }
+
+  private CompletionStage<Void> startSteps(List<BalanceStep> plan, BalancerClusterSnapshot now) {
     var startable =
         new TransferThrottle(now.transfers(), dependencies.settings().transfers()).next(plan);
     return all(
@@ -255,7 +274,14 @@ public final class Balancer {
       dependencies
           .uses()
           .get()
-          .thenAccept(told -> dependencies.splitter().startNext(before, weigh(told)));
+          .thenApply(this::weigh)
+          .thenAcceptBoth(
+              dependencies.isRestoring().get(),
+              (sizes, restoring) -> {
+                if (!restoring) {
+                  dependencies.splitter().startNext(before, sizes);
+                }
+              });
     }
   }
 

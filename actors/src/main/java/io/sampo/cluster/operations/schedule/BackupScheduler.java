@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.coordinator.ScheduledWork;
 import io.sampo.cluster.operations.schedule.StoredBackupSchedule.GoodBackup;
 import io.sampo.cluster.operations.schedule.StoredBackupSchedule.LastRun;
+import io.sampo.shard.replication.PerKeyTaskQueue;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.util.Map;
 import java.util.Objects;
@@ -38,6 +39,9 @@ public final class BackupScheduler implements ScheduledWork {
   private final BackupSchedules schedules;
   private final Steps steps;
   private final Set<String> running = ConcurrentHashMap.newKeySet();
+
+  /** Runs wait here for each other, instead of on the threads that snapshots need too. */
+  private final PerKeyTaskQueue<Steps> turns = new PerKeyTaskQueue<>();
 
   /**
    * Outcomes whose commit failed, by schedule name. The commit is retried instead of the backup.
@@ -77,7 +81,7 @@ public final class BackupScheduler implements ScheduledWork {
     Optional.ofNullable(uncommitted.remove(stored.name()))
         .filter(run -> stored.lastRun().stream().allMatch(last -> last.atMillis() < run.atMillis()))
         .map(CompletableFuture::completedStage)
-        .orElseGet(() -> run(stored))
+        .orElseGet(() -> turns.take(steps, () -> run(stored)))
         .thenCompose(outcome -> commit(stored, outcome))
         .whenComplete((_, _) -> running.remove(stored.name()));
   }

@@ -175,7 +175,7 @@ final class BackupPeers {
 
   /** Throws if another peer that is up is restoring a backup. */
   void requireNoRestore() {
-    if (askOthers(new BackupRequest.IsRestoring()).byPeer().containsValue(true)) {
+    if (askOthers(new BackupRequest.IsRestoring(false)).byPeer().containsValue(true)) {
       throw new RejectedException(new Rejection.Precondition("a backup is being restored"));
     }
   }

@@ -36,6 +36,7 @@ record BackupRepository(SnapshotStore store, TemporaryFiles temporary, MemoryBud
 
   private static final Logger LOG = LoggerFactory.getLogger(BackupRepository.class);
   private static final String DAMAGED = ROOT + "/damaged";
+  private static final String RESTORING = ROOT + "/restoring";
   private static final DateTimeFormatter SECOND =
       DateTimeFormatter.ofPattern("yyyy-MM-dd-HH-mm-ss", Locale.ROOT);
 
@@ -136,15 +137,35 @@ record BackupRepository(SnapshotStore store, TemporaryFiles temporary, MemoryBud
 
   /** Makes the next backup store the file again instead of depending on the damaged copy. */
   void markDamaged(String key) {
-    try {
-      store.write(DAMAGED + "/" + key, new byte[0]);
-    } catch (StorageException | RejectedException e) {
-      LOG.warn("Cannot mark backup file {} as damaged: {}", key, e.getMessage());
-    }
+    writeMarker(DAMAGED + "/" + key);
   }
 
   void unmarkDamaged(String key) {
     removeMarker(DAMAGED + "/" + key);
+  }
+
+  /** Records that a restore of the backup has begun to change collections. */
+  void markRestoring(String backup) {
+    writeMarker(RESTORING + "/" + backup);
+  }
+
+  void unmarkRestoring(String backup) {
+    if (hasUnfinishedRestore(backup)) {
+      removeMarker(RESTORING + "/" + backup);
+    }
+  }
+
+  boolean hasUnfinishedRestore(String backup) {
+    return names(RESTORING).contains(backup);
+  }
+
+  /** Only warns of a failure, because restores work with credentials that cannot write. */
+  private void writeMarker(String name) {
+    try {
+      store.write(name, new byte[0]);
+    } catch (StorageException | RejectedException e) {
+      LOG.warn("Cannot write {}: {}", name, e.getMessage());
+    }
   }
 
   /** Only warns of a failure, because backups work with credentials that cannot delete. */

@@ -21,6 +21,7 @@ import java.util.UUID;
   @JsonSubTypes.Type(name = "restore", value = BackupRequest.Restore.class),
   @JsonSubTypes.Type(name = "verify", value = BackupRequest.Verify.class),
   @JsonSubTypes.Type(name = "delete", value = BackupRequest.Delete.class),
+  @JsonSubTypes.Type(name = "expire", value = BackupRequest.Expire.class),
   @JsonSubTypes.Type(name = "catalog_index", value = BackupRequest.CatalogIndex.class),
   @JsonSubTypes.Type(name = "is_restoring", value = BackupRequest.IsRestoring.class),
   @JsonSubTypes.Type(name = "upload", value = BackupRequest.Upload.class),
@@ -88,8 +89,11 @@ sealed interface BackupRequest<R> {
   /** Deletes a backup from the peer's store. */
   record Delete(String backup) implements BooleanRequest {}
 
-  /** Asks whether the peer is leading the restore of a backup. */
-  record IsRestoring() implements BooleanRequest {}
+  /** Deletes a backup that is past its retention, unless a restore still needs it. */
+  record Expire(String backup) implements BooleanRequest {}
+
+  /** Asks whether the peer is leading the restore of a backup or, optionally, a snapshot. */
+  record IsRestoring(boolean snapshotsToo) implements BooleanRequest {}
 
   /** Requests the index of the peer's catalog. */
   record CatalogIndex() implements BackupRequest<Long> {

@@ -61,12 +61,14 @@ final class BackupRestorer {
     try (var run = new Run(backup, read(backup, named))) {
       peers.requireNoRestore();
       var plans = run.validate(restorer.catalog().state(), true);
+      repository.markRestoring(backup);
       restorer.restore(plans, run.descriptor.aliases(), run, SNAPSHOT_PRIORITY);
     } catch (BadSnapshotException e) {
       throw BackupRepository.broken(backup, e);
     } finally {
       restoring = false;
     }
+    repository.unmarkRestoring(backup);
   }
 
   boolean isRestoring() {

@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 
 /**
@@ -29,7 +28,7 @@ final class BackupService implements BackupsApi {
   private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(30);
 
   private final SnapshotService.Dependencies node;
-  private final Lock restoreLock;
+  private final RestoreLock restoreLock;
   private final SoleReplicaFiles files;
   private final BackupRepository repository;
   private final BackupSweeper sweeper;
@@ -38,16 +37,12 @@ final class BackupService implements BackupsApi {
   private final BackupCreator creator;
   private final BackupRestorer restorer;
 
-  /**
-   * Creates the service; {@code restoreLock} serializes the restores and backups that this peer
-   * leads.
-   */
   BackupService(
       SnapshotService.Dependencies node,
       BackupRepository repository,
       ReplicaFilePinner pinner,
       SnapshotRestorer snapshots,
-      Lock restoreLock) {
+      RestoreLock restoreLock) {
     this.node = node;
     this.restoreLock = restoreLock;
     this.repository = repository;
@@ -112,6 +107,20 @@ final class BackupService implements BackupsApi {
     return route(backup, new BackupRequest.Delete(backup));
   }
 
+  CompletionStage<Boolean> isAnyPeerRestoring() {
+    return shortTask(
+        () ->
+            restoreLock.isRestoring()
+                || peers
+                    .askOthers(new BackupRequest.IsRestoring(true))
+                    .byPeer()
+                    .containsValue(true));
+  }
+
+  CompletionStage<Boolean> expire(String backup) {
+    return route(backup, new BackupRequest.Expire(backup));
+  }
+
   @Override
   public CompletionStage<Verification> verify(String backup) {
     return route(backup, new BackupRequest.Verify(backup));
@@ -157,11 +166,16 @@ final class BackupService implements BackupsApi {
           shortTask(() -> new BackupRequest.Listing(repository.list(known)));
       case BackupRequest.Has(var backup) -> shortTask(() -> repository.find(backup).isPresent());
       case BackupRequest.Restore(var backup, var collections) ->
-          exclusively(done(() -> restorer.restore(backup, collections)))
+          CompletableFuture.runAsync(
+                  () -> restoreLock.restore(() -> restorer.restore(backup, collections)),
+                  node.longTasks())
               .thenCompose(_ -> propagated());
       case BackupRequest.Verify(var backup) -> exclusively(() -> restorer.verify(backup));
       case BackupRequest.Delete(var backup) -> exclusively(done(() -> sweeper.delete(backup)));
-      case BackupRequest.IsRestoring() -> shortTask(restorer::isRestoring);
+      case BackupRequest.Expire(var backup) -> exclusively(done(() -> sweeper.expire(backup)));
+      case BackupRequest.IsRestoring(var snapshotsToo) ->
+          CompletableFuture.completedStage(
+              snapshotsToo ? restoreLock.isRestoring() : restorer.isRestoring());
       case BackupRequest.CatalogIndex() -> shortTask(() -> node.catalog().state().index());
       case BackupRequest.Upload upload -> fileTask(() -> creator.upload(upload));
       case BackupRequest.ReadChunk chunk -> shortTask(() -> staging.read(chunk));
@@ -206,15 +220,6 @@ final class BackupService implements BackupsApi {
   }
 
   private <T> CompletionStage<T> exclusively(Supplier<T> work) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          restoreLock.lock();
-          try {
-            return work.get();
-          } finally {
-            restoreLock.unlock();
-          }
-        },
-        node.longTasks());
+    return CompletableFuture.supplyAsync(() -> restoreLock.exclusively(work), node.longTasks());
   }
 }

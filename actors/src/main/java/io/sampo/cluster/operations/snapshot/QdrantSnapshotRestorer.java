@@ -20,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.Set;
-import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -35,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 record QdrantSnapshotRestorer(
     SnapshotRestorer restorer,
-    Lock restoring,
+    RestoreLock restoring,
     ShardCollectionOrNodeRef scope,
     RestoreOptions options) {
   private static final Logger LOG = LoggerFactory.getLogger(QdrantSnapshotRestorer.class);
@@ -56,15 +55,13 @@ record QdrantSnapshotRestorer(
           group.validate();
         }
       }
-      restoring.lock();
-      try {
-        for (var plan : plans(header)) {
-          write(plan, data);
-        }
-        restorer.restoreAliases(header.aliases());
-      } finally {
-        restoring.unlock();
-      }
+      restoring.restore(
+          () -> {
+            for (var plan : plans(header)) {
+              write(plan, data);
+            }
+            restorer.restoreAliases(header.aliases());
+          });
     } catch (BadSnapshotException e) {
       throw SnapshotRestorer.broken(e);
     }
@@ -153,6 +150,8 @@ record QdrantSnapshotRestorer(
     long points = 0;
     for (var group : groups(plan, data)) {
       points += group.write(target, plan.content(), restorer.restoration());
+      SnapshotCollectionResolver.requireNotReshardedSince(
+          target.entry(), restorer.catalog().state());
     }
     LOG.info(
         "Restored {} points from a Qdrant snapshot into collection {}", points, plan.collection());

@@ -2,11 +2,15 @@ package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.cluster.operations.resharding.ReshardingHashRings;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * The shards that a snapshot or backup takes: those that serve reads. During a resharding they hold
@@ -17,12 +21,29 @@ final class ReadableShards {
 
   static List<ShardId> of(CollectionEntry entry) {
     var rings = ReshardingHashRings.of(entry);
+    var unfilled =
+        entry.keys().stream()
+            .filter(key -> awaitsPoints(entry, key))
+            .flatMap(key -> key.shardIds().stream())
+            .collect(Collectors.toSet());
     return entry.shardIds().stream()
+        .filter(shard -> !unfilled.contains(shard))
         .filter(
             shard ->
                 rings.stream()
                     .allMatch(both -> !both.concerns(shard) || both.readers().contains(shard)))
         .toList();
+  }
+
+  /**
+   * Returns true if the key's points are still in its fallback key, until {@code replicate_points}
+   * has copied them.
+   */
+  private static boolean awaitsPoints(CollectionEntry entry, ShardKeyEntry key) {
+    return key.shards().stream()
+        .map(shard -> entry.shards().getOrDefault(shard, Map.of()).values())
+        .allMatch(
+            states -> !states.isEmpty() && states.stream().allMatch(ReplicaState.PARTIAL::equals));
   }
 
   /**

@@ -125,7 +125,7 @@ record RestorePlan(String collection, Content content, int place, List<Integer> 
   }
 
   /** Rejects a snapshot whose vector configuration or sharding differs from the collection's. */
-  private static void compare(CollectionEntry entry, Content content) {
+  static void compare(CollectionEntry entry, Content content) {
     SnapshotCollectionResolver.requireNotResharding(entry);
     if (!NewVector.of(entry.config().params()).equals(NewVector.of(content.config().params()))) {
       throw incompatible("its vectors differ");

@@ -38,7 +38,7 @@ record ScheduledBackups(BackupService backups) implements BackupScheduler.Steps 
               CompletionStage<Boolean> deleted = CompletableFuture.completedStage(true);
               for (var name :
                   expired(all, stored.definition().id(), stored.schedule().keepLast(), newest)) {
-                deleted = deleted.thenCompose(_ -> backups.delete(name));
+                deleted = deleted.thenCompose(_ -> backups.expire(name));
               }
               return deleted.thenAccept(_ -> {});
             });

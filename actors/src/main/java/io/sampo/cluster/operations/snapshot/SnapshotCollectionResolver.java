@@ -26,6 +26,18 @@ final class SnapshotCollectionResolver {
     }
   }
 
+  /**
+   * Fails a restore that began with {@code entry}, if its points may now belong in other shards.
+   */
+  static void requireNotReshardedSince(CollectionEntry entry, CatalogState now) {
+    if (!ReadableShards.areUnchanged(entry, now)) {
+      throw new RejectedException(
+          new Rejection.Precondition(
+              "a resharding of collection %s started during its restore, which may have left points in the wrong shards"
+                  .formatted(entry.name())));
+    }
+  }
+
   static void require(CollectionEntry entry, ShardId shard) {
     if (!entry.shards().containsKey(shard.value())) {
       throw new RejectedException(new Rejection.NotFound("shard " + shard + " not found"));

@@ -75,6 +75,7 @@ record SnapshotHeader(
                   key ->
                       new ShardKeyEntry(
                           key.key(), key.shards().stream().filter(readable::contains).toList()))
+              .filter(key -> !key.shards().isEmpty())
               .toList(),
           readable.size(),
           shards,

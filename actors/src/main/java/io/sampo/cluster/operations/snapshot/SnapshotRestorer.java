@@ -174,6 +174,11 @@ record SnapshotRestorer(
   /** Creates the missing collection, shard keys, replicas and payload indexes. */
   Target prepare(RestorePlan wanted, RestoreOptions recovery) {
     var content = wanted.content();
+    // The collection may have changed while the files were downloaded.
+    catalog
+        .state()
+        .resolve(wanted.collection())
+        .ifPresent(entry -> RestorePlan.compare(entry, content));
     boolean othersCount =
         recovery.priority() == RestoreOptions.Priority.REPLICA
             && collections.exists(wanted.collection());
@@ -181,9 +186,10 @@ record SnapshotRestorer(
     wanted
         .shards()
         .forEach(shard -> lost.revive(before, RestorePlan.target(before, content, shard)));
-    return new Target(
-        ensureIndexes(before, content, othersCount),
-        shard -> othersCount && hasRemoteActiveReplica(before, shard));
+    var indexed = ensureIndexes(before, content, othersCount);
+    SnapshotCollectionResolver.requireNotResharding(indexed);
+    SnapshotCollectionResolver.requireNotReshardedSince(before, catalog.state());
+    return new Target(indexed, shard -> othersCount && hasRemoteActiveReplica(before, shard));
   }
 
   private void restore(RestorePlan wanted, RestoreSource source, RestoreOptions recovery) {
@@ -213,6 +219,7 @@ record SnapshotRestorer(
               entry, target, new RestoredPointWriter.Source(engine.view(), content.ownedBy(shard)));
         }
       }
+      SnapshotCollectionResolver.requireNotReshardedSince(entry, catalog.state());
       LOG.info("Restored shard {} of collection {}", target, entry.name());
     }
   }
@@ -239,6 +246,7 @@ record SnapshotRestorer(
         }
       }
       restoration.fill(entry, targets, points, opened.size() == targets.size());
+      SnapshotCollectionResolver.requireNotReshardedSince(entry, catalog.state());
       LOG.info("Restored shard key {} of collection {}", key.key().shown(), entry.name());
     } finally {
       opened.forEach(ShardEngine::close);

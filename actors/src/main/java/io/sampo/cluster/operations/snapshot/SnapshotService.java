@@ -46,7 +46,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -115,8 +114,7 @@ public final class SnapshotService implements SnapshotsApi {
   /** Names reserved for snapshots that are being added to the store. */
   private final Set<String> claimed = new HashSet<>();
 
-  /** Serializes restores. Two concurrent restores of one collection would mix their points. */
-  private final ReentrantLock restoring = new ReentrantLock(true);
+  private final RestoreLock restoring = new RestoreLock();
 
   private SnapshotService(Dependencies dependencies, Path frozen) {
     this.dependencies = dependencies;
@@ -172,6 +170,11 @@ public final class SnapshotService implements SnapshotsApi {
     snapshots.temporary.deleteLeftovers(dependencies.cluster().members().known());
     snapshots.backups.serve();
     return snapshots;
+  }
+
+  /** Completes with true if a peer that is up is restoring a backup or a snapshot. */
+  public CompletionStage<Boolean> isAnyPeerRestoring() {
+    return backups.isAnyPeerRestoring();
   }
 
   /** Creates the runner of the backup schedules. A node has one. */
@@ -441,12 +444,7 @@ public final class SnapshotService implements SnapshotsApi {
           scope,
           (extracted, memory) -> {
             var header = restorer.extract(scope, archive, extracted, recovery, own, memory);
-            restoring.lock();
-            try {
-              restorer.restore(scope, header, extracted, recovery);
-            } finally {
-              restoring.unlock();
-            }
+            restoring.restore(() -> restorer.restore(scope, header, extracted, recovery));
           });
     } catch (IOException e) {
       throw new UncheckedIOException(e);

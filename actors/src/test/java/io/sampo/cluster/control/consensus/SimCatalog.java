@@ -81,6 +81,7 @@ final class SimCatalog {
                 () -> false,
                 command -> CompletableFuture.completedStage(proposed.add(command)),
                 () -> CompletableFuture.completedStage(List.of()),
+                () -> CompletableFuture.completedStage(false),
                 new ShardSplitter(0, (_, _) -> CompletableFuture.completedStage(false)),
                 nanoTime,
                 Runnable::run));

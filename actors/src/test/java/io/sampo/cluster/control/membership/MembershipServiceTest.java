@@ -127,7 +127,8 @@ class MembershipServiceTest {
         gone -> {
           replaced.add(gone);
           return CompletableFuture.completedStage(true);
-        });
+        },
+        () -> {});
   }
 
   private MetadataCommandClient gateway() {

@@ -48,6 +48,14 @@ class BackupSchedulerTest implements BackupScheduler.Steps {
   }
 
   @Test
+  void schedulesThatAreDueTogetherRunInTurn() {
+    schedules.put("other", DAILY_AT_THREE);
+    assertThat(poll()).isEqualTo(1);
+    runs.getLast().complete("a");
+    assertThat(poll()).isEqualTo(2);
+  }
+
+  @Test
   void runsOncePerIntervalAndOnceAfterAnOutage() {
     assertThat(poll()).isEqualTo(1);
     runs.getLast().complete("a");

@@ -32,15 +32,18 @@ public record ReshardingAdmission(
       throw new RejectedException(
           new Rejection.BadRequest("resharding is switched off by cluster.resharding_enabled"));
     }
-    var draining = new HashSet<>(peers.alive());
-    peers.placementCandidates().forEach(draining::remove);
+    var balancing = BalancerState.of(catalog.state().keys());
+    var avoided = new HashSet<>(peers.alive());
+    peers.placementCandidates().stream()
+        .filter(peer -> !balancing.traits(peer).listener())
+        .forEach(avoided::remove);
     var command =
         ReshardingPlanner.command(
             entry,
             start,
             peers.known(),
             peers.alive(),
-            draining,
+            avoided,
             BalancerState.zones(catalog.state()),
             Objects.requireNonNullElseGet(start.uuid(), ids));
     if (command.up()) {

@@ -30,7 +30,7 @@ final class ReshardingPlanner {
    *
    * @param known all peers of the cluster
    * @param alive the peers that are currently reachable
-   * @param draining the peers that are being drained
+   * @param avoided the peers that are listeners or are being drained
    * @throws RejectedException if the coordinator would reject the command
    */
   static StartResharding command(
@@ -38,7 +38,7 @@ final class ReshardingPlanner {
       ReshardingControlRequest.Start start,
       List<PeerId> known,
       List<PeerId> alive,
-      Set<PeerId> draining,
+      Set<PeerId> avoided,
       Function<PeerId, String> zone,
       UUID name) {
     var shards = ReshardingRules.shards(entry, start.key());
@@ -62,7 +62,7 @@ final class ReshardingPlanner {
     }
     var preference =
         Comparator.comparing((PeerId peer) -> !peer.equals(wanted))
-            .thenComparing(draining::contains)
+            .thenComparing(avoided::contains)
             .thenComparing(peer -> !alive.contains(peer));
     var placement =
         up

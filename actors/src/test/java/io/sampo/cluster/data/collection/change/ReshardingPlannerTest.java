@@ -3,13 +3,18 @@ package io.sampo.cluster.data.collection.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
+import io.sampo.cluster.operations.upkeep.ShardCreationMemoryCheck;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.ShardingMethod;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -86,5 +91,35 @@ class ReshardingPlannerTest {
             new UUID(1, 1));
 
     assertThat(command.placement()).hasSize(3).allMatch(holders -> holders.contains(alone));
+  }
+
+  @Test
+  void anEmptyListenerGetsNoNewShard() {
+    var all = List.of(new PeerId(1), new PeerId(2));
+    // The admission only asks for lists of peers.
+    var peers =
+        (ClusterMembershipView)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ClusterMembershipView.class},
+                (_, _, _) -> all);
+    var state =
+        CatalogFixtures.after(
+            CatalogFixtures.withShards(2),
+            new CatalogCommand.SetKey("sampo/peer/2", "{\"listener\": true}"));
+    var admission =
+        new ReshardingAdmission(
+            new Catalog(state),
+            peers,
+            new ShardCreationMemoryCheck(MemoryBudget.unlimited()),
+            () -> new UUID(1, 1),
+            true);
+
+    var command =
+        (CatalogCommand.StartResharding)
+            admission.command(
+                CatalogFixtures.entry(state), ReshardingControlRequest.Start.to(4, null));
+
+    assertThat(command.placement()).containsOnly(List.of(new PeerId(1)));
   }
 }
