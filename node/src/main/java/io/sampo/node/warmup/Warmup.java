@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Warms up the JIT compiler by sending searches to this node. It runs once per process, on its own
- * thread, as soon as the node has a vector index. It pauses while clients are searching, because
+ * thread, as soon as the node has a vector index. It pauses while clients search often, because
  * their requests exercise the same code.
  */
 public final class Warmup implements AutoCloseable {
@@ -40,6 +40,11 @@ public final class Warmup implements AutoCloseable {
    * warm-up is idle.
    */
   private static final Duration ROUND = Duration.ofMillis(250);
+
+  /**
+   * The client searches per round that pause the warm-up. Fewer would take too long to replace it.
+   */
+  private static final int BUSY_SEARCHES = 15;
 
   private static final int MAX_SAMPLES = 64;
   private static final int MAX_SAMPLE_VALUES = 1 << 15;
@@ -170,7 +175,8 @@ public final class Warmup implements AutoCloseable {
       while (isOpen()
           && progress.needs(target.indexed())
           && (target.indexed() || access.findTarget().filter(target::equals).isPresent())) {
-        if (countClientSearches(target.indexed()) > 0 || (!target.indexed() && isUploading())) {
+        if (countClientSearches(target.indexed()) >= BUSY_SEARCHES
+            || (!target.indexed() && isUploading())) {
           pause(1);
         } else {
           round(client, target.indexed());
@@ -185,7 +191,8 @@ public final class Warmup implements AutoCloseable {
     long end = System.nanoTime() + ROUND.toNanos();
     double grpcShare = clients.grpcShare();
     int sent = 0;
-    while (System.nanoTime() - end < 0 && clients.searches() == countedClientSearches) {
+    while (System.nanoTime() - end < 0
+        && clients.searches() - countedClientSearches < BUSY_SEARCHES) {
       long start = System.nanoTime();
       sent += client.search(grpcShare);
       if (progress.indexedSearches() + sent >= SEARCHES_BEFORE_READY) {
