@@ -99,6 +99,13 @@ final class SegmentPageCachePolicy {
   }
 
   /**
+   * Applies only the cold mode to the files of a segment that has just been opened. Reads nothing.
+   */
+  static void disableReadAhead(Segment segment, VectorIndexPolicy indexing) {
+    place(segment, indexing, true, () -> true);
+  }
+
+  /**
    * Evicts, preloads or pins a segment's files as configured. May read whole files, so run it in
    * the background.
    *
@@ -140,7 +147,7 @@ final class SegmentPageCachePolicy {
     place(codes, Memory.CACHED, false, cancelled);
     var rows = segment.rows().file().whole();
     if (indexing.config().params().idTracker() != Memory.COLD) {
-      PageCacheControl.warm(rows, cancelled);
+      place(rows, Memory.CACHED, false, cancelled);
     }
     // Disable read-ahead. Search hits are scattered, so it would mostly load unneeded ids.
     PageCacheControl.cool(rows);

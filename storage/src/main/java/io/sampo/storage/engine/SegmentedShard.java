@@ -84,8 +84,11 @@ public final class SegmentedShard implements ShardEngine {
         new ShardOptimizer(writing, writer, settings, thresholds(config), new OptimizerOwner());
   }
 
-  private static MergeThresholds thresholds(CollectionConfig config) {
-    return MergeThresholds.of(config.optimizers(), Runtime.getRuntime().availableProcessors());
+  private MergeThresholds thresholds(CollectionConfig config) {
+    return MergeThresholds.of(
+        config.optimizers(),
+        Runtime.getRuntime().availableProcessors(),
+        ShardOptimizer.maxSegmentRows(settings.memory()));
   }
 
   /** Callbacks from the background optimizer, which run under the shard's lock. */
@@ -476,6 +479,11 @@ public final class SegmentedShard implements ShardEngine {
     var sealed = current.segments().stream().filter(view -> view.segment().isSealed()).toList();
     if (sealed.isEmpty()) {
       return;
+    }
+    if (isNew) {
+      // The task may wait for another shard's merge, and searches must not read ahead meanwhile.
+      sealed.forEach(
+          view -> SegmentPageCachePolicy.disableReadAhead(view.segment(), view.indexing()));
     }
     try {
       settings

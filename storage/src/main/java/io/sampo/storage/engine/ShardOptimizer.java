@@ -130,6 +130,11 @@ final class ShardOptimizer {
     idle = writing.newCondition();
   }
 
+  /** Returns the most rows whose graph build needs no more than half of the memory budget. */
+  static long maxSegmentRows(MemoryBudget memory) {
+    return memory.limitBytes() / 2 / GRAPH_HEAP_BYTES_PER_ROW;
+  }
+
   /** Returns the error of the last merge, or {@code null} if it succeeded. */
   @Nullable String error() {
     return error;

@@ -1,6 +1,10 @@
 package io.sampo.storage.model;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,5 +44,27 @@ public record Filter(
   /** Returns the conjunction of this filter and another. */
   public Filter and(Filter other) {
     return must(new Condition.Sub(this), new Condition.Sub(other));
+  }
+
+  /** Returns the top-level payload keys that the filter tests. */
+  public Set<String> rootKeys() {
+    var keys = new HashSet<String>();
+    addRootKeys(keys);
+    return keys;
+  }
+
+  private void addRootKeys(Set<String> keys) {
+    var clauses =
+        Stream.of(should, must, mustNot, minShould == null ? null : minShould.conditions());
+    for (var condition : clauses.filter(Objects::nonNull).flatMap(List::stream).toList()) {
+      switch (condition) {
+        case Condition.Field field -> keys.add(field.key().root());
+        case Condition.IsEmpty(var key) -> keys.add(key.root());
+        case Condition.IsNull(var key) -> keys.add(key.root());
+        case Condition.Nested(var key, _) -> keys.add(key.root());
+        case Condition.Sub(var inner) -> inner.addRootKeys(keys);
+        case Condition.HasId _, Condition.HasVector _, Condition.Slice _, Condition.HashIn _ -> {}
+      }
+    }
   }
 }

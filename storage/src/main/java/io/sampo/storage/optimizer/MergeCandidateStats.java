@@ -63,4 +63,8 @@ public record MergeCandidateStats(
   long liveBytes() {
     return bytes - deadBytes;
   }
+
+  int liveRows() {
+    return rows - deadRows;
+  }
 }

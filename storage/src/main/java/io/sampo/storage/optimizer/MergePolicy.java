@@ -108,19 +108,23 @@ public final class MergePolicy {
     }
     var chosen = new ArrayList<Integer>();
     long bytes = 0;
+    long rows = 0;
     for (var segment : bySize(segments, s -> s.unindexedBytes() > 0).reversed()) {
-      if (chosen.isEmpty() || bytes + segment.liveBytes() < thresholds.maxSegmentBytes()) {
+      if (chosen.isEmpty()
+          || thresholds.allows(bytes + segment.liveBytes(), rows + segment.liveRows())) {
         chosen.add(segment.number());
         bytes += segment.liveBytes();
+        rows += segment.liveRows();
       }
     }
     for (var segment : bySize(segments, s -> !s.appendable() && s.unindexedBytes() == 0)) {
       if (segment.liveBytes() > MUCH_LARGER * bytes
-          || bytes + segment.liveBytes() >= thresholds.maxSegmentBytes()) {
+          || !thresholds.allows(bytes + segment.liveBytes(), rows + segment.liveRows())) {
         break;
       }
       chosen.add(segment.number());
       bytes += segment.liveBytes();
+      rows += segment.liveRows();
     }
     return Optional.of(new MergeTask(MergeTask.Reason.INDEX, chosen));
   }
@@ -150,10 +154,12 @@ public final class MergePolicy {
     var smallestFirst = bySize(segments, segment -> !segment.appendable());
     var batch = new ArrayList<Integer>();
     long bytes = 0;
+    long rows = 0;
     for (var segment : smallestFirst) {
       bytes += segment.liveBytes();
+      rows += segment.liveRows();
       var isEnough = batch.size() >= MIN_MERGE_SEGMENTS && batch.size() > surplus;
-      if (isEnough || bytes >= thresholds.maxSegmentBytes()) {
+      if (isEnough || !thresholds.allows(bytes, rows)) {
         break;
       }
       batch.add(segment.number());

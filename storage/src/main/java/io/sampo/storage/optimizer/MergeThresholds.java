@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param vacuumRows minimum rows for a vacuum, unless the deleted rows take megabytes
  * @param targetSegments segment count above which segments are merged
  * @param maxSegmentBytes maximum size of a merged segment
+ * @param maxSegmentRows maximum rows of a merged segment, so that its graph build fits in the heap
  * @param indexingBytes unindexed vector bytes at which a graph is built; 0 disables indexing
  */
 public record MergeThresholds(
@@ -20,6 +21,7 @@ public record MergeThresholds(
     long vacuumRows,
     int targetSegments,
     long maxSegmentBytes,
+    long maxSegmentRows,
     long indexingBytes) {
   private static final int KILO = 1024;
 
@@ -33,7 +35,7 @@ public record MergeThresholds(
    *
    * @param processors the CPU count, which scales the default segment count and size
    */
-  public static MergeThresholds of(OptimizersConfig config, int processors) {
+  public static MergeThresholds of(OptimizersConfig config, int processors, long maxSegmentRows) {
     var filled = config.over(OptimizersConfig.DEFAULTS);
     var target = orElse(filled.defaultSegmentNumber(), 0);
     var maxSize =
@@ -45,7 +47,13 @@ public record MergeThresholds(
         orElse(filled.vacuumMinVectorNumber(), 0),
         target == 0 ? Math.clamp(processors / 2, 2, 8) : (int) Math.min(target, Integer.MAX_VALUE),
         bytes(maxSize),
+        maxSegmentRows,
         bytes(orElse(filled.indexingThreshold(), 0)));
+  }
+
+  /** Returns true if a merge may produce a segment of this size. */
+  boolean allows(long bytes, long rows) {
+    return bytes < maxSegmentBytes && rows <= maxSegmentRows;
   }
 
   private static long bytes(long kilobytes) {

@@ -89,7 +89,7 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
   @Override
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
     var matching = new FilterMatchingRows(view, plan, tally);
-    var bounds = new Bounds(vectors.codes(view.bound()));
+    var bounds = new Bounds(vectors.codes().upTo(vectors.first(view.bound())));
     var highest = new float[to - from];
     Arrays.fill(highest, Float.NEGATIVE_INFINITY);
     var promising = new TopRowsByEstimatedScore(Math.max(FIRST_PASS_ROWS, query.search().limit()));

@@ -9,6 +9,7 @@ import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.schema.RescoringStrategy;
 import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.GraphIndexedFieldStorage;
+import io.sampo.storage.segment.LazyBinaryQuantizedVectors;
 import io.sampo.storage.segment.MultivectorFieldStorage;
 import io.sampo.storage.segment.QuantizationPolicy;
 import io.sampo.storage.segment.RowsByPayloadValueGrouper;
@@ -151,7 +152,15 @@ public final class SearchPlan {
       return choose(multi, quantized);
     }
     var scoring = new GraphScoringMode.Multivectors(MaxSimScoring.exact(query, multi));
-    return cheapest(multi, query.search().limit(), scoring, scan(rows, multi));
+    int limit = query.search().limit();
+    var scan = scan(rows, multi);
+    var chosen = cheapest(multi, limit, scoring, scan);
+    int vectors = multi.first(view.bound());
+    boolean hasCodes =
+        chosen instanceof QuantizedMultivectorScan
+            ? catchUp(multi.codes(), vectors, rows)
+            : multi.codes().covers(vectors);
+    return hasCodes ? chosen : cheapest(multi, limit, scoring, rows);
   }
 
   private SegmentSearchStrategy choose(MultivectorFieldStorage multi, QuantizedRows quantized) {
@@ -425,10 +434,7 @@ public final class SearchPlan {
     if (rows.costNanos() == least) {
       return rows;
     }
-    // Quantize the segment a little at a time, so that no search waits long. With a selective
-    // filter, spend at most as much time as the exact scan would take.
-    long worthNanos = few != null && !filter.matchesAll() ? rows.costNanos() : Long.MAX_VALUE;
-    if (graph == null && !dense.codes().catchUp(view.bound(), worthNanos, query.deadline())) {
+    if (graph == null && !catchUp(dense.codes(), view.bound(), rows)) {
       return rows;
     }
     var table = graph == null ? dense.codes().upTo(view.bound()) : graph.table();
@@ -454,5 +460,16 @@ public final class SearchPlan {
         new QuantizedMultivectorScan(
             query, view, segment, multi, filter, multi.rowScoringNanos(query.vector()));
     return codes.costNanos() < rows.costNanos() ? codes : rows;
+  }
+
+  /**
+   * Quantizes the segment a little at a time, so that no search waits long, and returns true once
+   * all is done. With a selective filter, spends at most as much time as the exact scan would take.
+   */
+  private boolean catchUp(
+      LazyBinaryQuantizedVectors codes, int vectors, SegmentSearchStrategy exact) {
+    boolean isSelective = filter.candidates() != null && !filter.matchesAll();
+    return codes.catchUp(
+        vectors, isSelective ? exact.costNanos() : Long.MAX_VALUE, query.deadline());
   }
 }

@@ -261,18 +261,25 @@ public record ShardSearcher(
   }
 
   public List<PointId> resolve(Filter filter, Deadline deadline) {
+    var keys = filter.rootKeys();
     var ids = new ArrayList<PointId>();
     var meter = new AllocationTracker(deadline.memory());
     try (var tally = usage.tally()) {
       for (var view : segments) {
+        // Writes send these ids to all replicas, so damage must not select the wrong points.
+        view.segment().indexFiles().verify(keys);
         new FilterMatchingRows(view, FilterPlan.of(filter, view, deadline), tally)
             .forEach(
                 deadline,
                 row -> {
                   meter.charge(BYTES_PER_LISTED_ID);
+                  view.segment().rows().verify(row);
                   ids.add(view.id(row));
                 });
       }
+    } catch (StorageException e) {
+      failures.accept(e);
+      throw e;
     }
     ids.sort(null);
     return ids;

@@ -36,6 +36,6 @@ public abstract sealed class GraphIndexedFieldStorage extends VectorFieldStorage
 
   @Override
   public boolean isOutdated(VectorIndexPolicy indexing) {
-    return graphs.areOutdated(indexing);
+    return graphs.areOutdated(indexing, bytes());
   }
 }

@@ -58,14 +58,19 @@ public final class LazyBinaryQuantizedVectors {
    * @param deadline the search's deadline, of which this uses a small fraction
    */
   public boolean catchUp(int bound, long worthNanos, Deadline deadline) {
-    var codes = known;
-    if (codes != null && codes.count() >= bound) {
+    if (covers(bound)) {
       return true;
     }
     long worth = worthNanos / ((long) NANOS_PER_DIMENSION * dimension);
     long untilNanos = System.nanoTime() + deadline.allowed().toNanos() / TIMEOUT_DIVISOR;
     BooleanSupplier isLate = () -> System.nanoTime() - untilNanos >= 0;
     return extend(bound, Math.clamp(worth, MIN_BATCH, Integer.MAX_VALUE), isLate).count() >= bound;
+  }
+
+  /** Returns true if the first {@code bound} vectors are quantized. */
+  public boolean covers(int bound) {
+    var codes = known;
+    return codes != null && codes.count() >= bound;
   }
 
   private synchronized Known extend(int bound, int most, BooleanSupplier isLate) {

@@ -7,7 +7,6 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.quantization.QuantizedVectorFile;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
@@ -64,12 +63,9 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
     return (int) (store.begin(row) / strideBytes);
   }
 
-  /**
-   * Returns the binary-quantized vectors of the first {@code bound} rows. These rows must contain
-   * at least one vector.
-   */
-  public BinaryQuantizedVectorTable codes(int bound) {
-    return codes.upTo(first(bound));
+  /** Returns the 1-bit codes of the vectors of all rows, numbered as by {@link #first}. */
+  public LazyBinaryQuantizedVectors codes() {
+    return codes;
   }
 
   private float[] vector(int number) {

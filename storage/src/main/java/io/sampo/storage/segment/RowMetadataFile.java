@@ -76,7 +76,7 @@ public final class RowMetadataFile {
   }
 
   /** Verifies the checksum of the block that holds a row. */
-  void verify(int row) {
+  public void verify(int row) {
     file.verify((long) row * strideBytes, strideBytes);
   }
 

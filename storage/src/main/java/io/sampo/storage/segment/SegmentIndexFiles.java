@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -316,6 +317,24 @@ public final class SegmentIndexFiles {
               }
             });
     return modes;
+  }
+
+  /** Verifies the checksums of the payload indexes under these top-level keys, once per block. */
+  public void verify(Set<String> rootKeys) {
+    for (var field : names.keySet()) {
+      var file = file(field);
+      if (file == null || !rootKeys.contains(field.root())) {
+        continue;
+      }
+      try {
+        file.verify();
+      } catch (StorageException e) {
+        // A merge may have replaced the segment, whose files then exist only as mappings.
+        if (segment.place().disk().exists(file.path())) {
+          throw e;
+        }
+      }
+    }
   }
 
   /** Returns the file of a payload index, or {@code null} if the index is not mapped. */

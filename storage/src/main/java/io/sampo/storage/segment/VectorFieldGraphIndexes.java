@@ -123,12 +123,18 @@ public final class VectorFieldGraphIndexes {
   }
 
   /** Returns true if the graphs need a rebuild: their recall is poor or the settings changed. */
-  boolean areOutdated(VectorIndexPolicy indexing) {
+  boolean areOutdated(VectorIndexPolicy indexing, long bytes) {
     var built = main;
     if (built == null) {
       return false;
     }
     var wanted = indexing.graph(field);
+    if (wanted != null
+        && wanted.coded() != built.settings().coded()
+        && indexing.graphFor(field, bytes) == null) {
+      // Below the indexing threshold, a conversion of the layout would drop the graph.
+      return false;
+    }
     var beside = groups;
     return !built.settings().equals(wanted)
         || !Objects.equals(

@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -163,6 +167,23 @@ class ScrubberTest {
         .isInstanceOf(StorageException.class);
 
     assertOutOfService("vectors-0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"index-0", "rows"})
+  void aWriteDoesNotSelectItsPointsThroughADamagedFile(String name) throws IOException {
+    rig.apply(
+        new UpdateOperation.CreateFieldIndex(
+            JsonPath.of("n"), FieldSchema.of(FieldSchema.FieldType.INTEGER)));
+    rig.flush();
+    flipBit(name);
+    restart();
+    var filter =
+        Filter.ALL.and(Filter.mustNot(Condition.Field.match("n", new Condition.Match.Int(7))));
+
+    assertThatThrownBy(() -> rig.engine().view().resolve(filter, EngineHarness.LATE))
+        .isInstanceOf(StorageException.class);
+    assertOutOfService(name);
   }
 
   @Test

@@ -137,6 +137,7 @@ class SegmentPageCachePolicyTest {
     try (var rig = indexed(config(null, true, Memory.COLD))) {
       assertThat(vectors(rig).flags()).contains(READ_AT_RANDOM);
       rig.reopen();
+      assertThat(graph(rig).flags()).as("before any background work").contains(READ_AT_RANDOM);
       rig.runBackground();
       assertThat(vectors(rig).flags()).contains(READ_AT_RANDOM);
       assertThat(vectors(rig).resident()).isZero();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class BulkUploadDetectorTest {
   private static final long MIB = 1L << 20;
   private static final MergeThresholds THRESHOLDS =
-      new MergeThresholds(true, 0.2, 1000, 2, 400 * MIB, 10 * MIB);
+      new MergeThresholds(true, 0.2, 1000, 2, 400 * MIB, Long.MAX_VALUE, 10 * MIB);
   private static final MergeTask INDEX = new MergeTask(MergeTask.Reason.INDEX, List.of(1));
 
   private final BulkUploadDetector tracker = new BulkUploadDetector();

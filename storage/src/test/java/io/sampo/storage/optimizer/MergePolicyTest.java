@@ -8,13 +8,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MergePolicyTest {
   private static final long MB = 1 << 20;
 
   /** Thresholds with a target of 2 segments and a maximum segment size of 500 MB. */
-  private static final MergeThresholds TWO = MergeThresholds.of(OptimizersConfig.DEFAULTS, 2);
+  private static final MergeThresholds TWO =
+      MergeThresholds.of(OptimizersConfig.DEFAULTS, 2, Long.MAX_VALUE);
 
   private static MergeCandidateStats sealed(int number, int rows, int dead, long bytes) {
     return new MergeCandidateStats(number, false, rows, dead, bytes, bytes * dead / rows, 0, false);
@@ -34,9 +37,12 @@ class MergePolicyTest {
   @Test
   void thresholdsFollowTheMachineWhereTheUserSaysNothing() {
     assertThat(TWO)
-        .isEqualTo(new MergeThresholds(true, 0.2, 1000, 2, 2 * 256_000L * 1024, 10_000L * 1024));
-    assertThat(MergeThresholds.of(OptimizersConfig.UNSET, 64).targetSegments()).isEqualTo(8);
-    assertThat(MergeThresholds.of(OptimizersConfig.UNSET, 64).maxSegmentBytes())
+        .isEqualTo(
+            new MergeThresholds(
+                true, 0.2, 1000, 2, 2 * 256_000L * 1024, Long.MAX_VALUE, 10_000L * 1024));
+    assertThat(MergeThresholds.of(OptimizersConfig.UNSET, 64, Long.MAX_VALUE).targetSegments())
+        .isEqualTo(8);
+    assertThat(MergeThresholds.of(OptimizersConfig.UNSET, 64, Long.MAX_VALUE).maxSegmentBytes())
         .isEqualTo(16 * 256_000L * 1024);
   }
 
@@ -45,7 +51,7 @@ class MergePolicyTest {
     var off =
         new OptimizersConfig(
             null, null, null, null, null, null, null, new OptimizationThreads.Fixed(0), null);
-    assertThat(MergeThresholds.of(off, 2).enabled()).isFalse();
+    assertThat(MergeThresholds.of(off, 2, Long.MAX_VALUE).enabled()).isFalse();
     assertThat(TWO.enabled()).isTrue();
   }
 
@@ -112,6 +118,19 @@ class MergePolicyTest {
             new MergeTask(MergeTask.Reason.VACUUM, List.of(3)),
             new MergeTask(MergeTask.Reason.INDEX, List.of(1)),
             new MergeTask(MergeTask.Reason.SETTINGS, List.of(2)));
+  }
+
+  @Test
+  void noMergeHasMoreRowsThanAGraphBuildCanHold() {
+    var small = MergeThresholds.of(OptimizersConfig.DEFAULTS, 2, 20_000);
+    var unindexed =
+        IntStream.range(0, 3)
+            .mapToObj(n -> new MergeCandidateStats(n, false, 9000, 0, 20 * MB, 0, 20 * MB, false));
+    var indexed = IntStream.range(3, 7).mapToObj(n -> sealed(n, 9000, 0, 20 * MB));
+
+    assertThat(MergePolicy.all(Stream.concat(unindexed, indexed).toList(), small))
+        .extracting(MergeTask::segments)
+        .containsExactly(List.of(2, 1), List.of(0, 3));
   }
 
   @Test

@@ -129,4 +129,25 @@ class IndexSettingsTest {
       assertThat(graph.settings().ef()).isEqualTo(64);
     }
   }
+
+  /** An upgrade changes the default layout in the same way. */
+  @Test
+  void aChangeOfTheLayoutWaitsWhileIndexingIsOff() {
+    var inline = new HnswConfig(null, null, null, null, null, null, true, null);
+    var compact = config(64, 10_000, HnswConfig.UNSET, null);
+    var off = new OptimizersConfig(null, null, null, null, null, 0L, null, null, null);
+    try (var shard = new EngineHarness(folder, config(64, 10_000, inline, null))) {
+      insert(shard, 0, 300, 64);
+
+      shard.engine().configure(compact.withOptimizers(off));
+      shard.runBackground();
+      assertThat(graphs(shard)).extracting(graph -> graph.settings().coded()).containsExactly(true);
+
+      shard.engine().configure(compact);
+      shard.runBackground();
+      assertThat(graphs(shard))
+          .extracting(graph -> graph.settings().coded())
+          .containsExactly(false);
+    }
+  }
 }

@@ -20,6 +20,7 @@ import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
+import io.sampo.storage.segment.MultivectorFieldStorage;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
@@ -112,9 +113,16 @@ class QuantizedMultivectorScanTest {
           .isEqualTo(compared(rig, EXACT));
       rig.runBackground();
       rig.apply(new UpdateOperation.DeletePoints(List.of(PointId.num(3), PointId.num(9))));
-      assertThat(recall(rig, Filter.ALL)).isGreaterThan(0.98);
       var third = LongStream.range(0, POINTS / 3).mapToObj(id -> PointId.num(3 * id));
       var filter = Filter.must(new Condition.HasId(third.collect(Collectors.toSet())));
+      search(rig, multi(), filter, SearchParams.DEFAULT);
+      var stored =
+          (MultivectorFieldStorage) rig.engine().view().segments().getFirst().segment().vectors(0);
+      assertThat(stored.codes().covers(stored.first(POINTS)))
+          .as("all quantized by one filtered search")
+          .isFalse();
+
+      assertThat(recall(rig, Filter.ALL)).isGreaterThan(0.98);
       assertThat(recall(rig, filter)).isGreaterThan(0.98);
       if (distance != Distance.MANHATTAN) {
         assertThat(compared(rig, SearchParams.DEFAULT)).isLessThan(compared(rig, EXACT) / 2);
