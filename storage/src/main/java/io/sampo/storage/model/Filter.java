@@ -1,9 +1,7 @@
 package io.sampo.storage.model;
 
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,25 +44,22 @@ public record Filter(
     return must(new Condition.Sub(this), new Condition.Sub(other));
   }
 
-  /** Returns the top-level payload keys that the filter tests. */
-  public Set<String> rootKeys() {
-    var keys = new HashSet<String>();
-    addRootKeys(keys);
-    return keys;
+  /** Returns true if the filter may be evaluated with the payload index of this field. */
+  public boolean mayUseIndex(JsonPath indexed) {
+    return Stream.of(should, must, mustNot, minShould == null ? null : minShould.conditions())
+        .filter(Objects::nonNull)
+        .flatMap(List::stream)
+        .anyMatch(condition -> mayUseIndex(condition, indexed));
   }
 
-  private void addRootKeys(Set<String> keys) {
-    var clauses =
-        Stream.of(should, must, mustNot, minShould == null ? null : minShould.conditions());
-    for (var condition : clauses.filter(Objects::nonNull).flatMap(List::stream).toList()) {
-      switch (condition) {
-        case Condition.Field field -> keys.add(field.key().root());
-        case Condition.IsEmpty(var key) -> keys.add(key.root());
-        case Condition.IsNull(var key) -> keys.add(key.root());
-        case Condition.Nested(var key, _) -> keys.add(key.root());
-        case Condition.Sub(var inner) -> inner.addRootKeys(keys);
-        case Condition.HasId _, Condition.HasVector _, Condition.Slice _, Condition.HashIn _ -> {}
-      }
-    }
+  private static boolean mayUseIndex(Condition condition, JsonPath indexed) {
+    return switch (condition) {
+      case Condition.Field field -> field.key().equals(indexed);
+      case Condition.IsEmpty(var key) -> key.equals(indexed);
+      case Condition.IsNull(var key) -> key.equals(indexed);
+      case Condition.Nested(var key, _) -> key.root().equals(indexed.root());
+      case Condition.Sub(var inner) -> inner.mayUseIndex(indexed);
+      case Condition.HasId _, Condition.HasVector _, Condition.Slice _, Condition.HashIn _ -> false;
+    };
   }
 }

@@ -102,16 +102,18 @@ public final class MergePolicy {
    */
   private static Optional<MergeTask> index(
       List<MergeCandidateStats> segments, MergeThresholds thresholds) {
-    if (thresholds.indexingBytes() == 0
-        || segments.stream().noneMatch(s -> s.unindexedBytes() >= thresholds.indexingBytes())) {
+    var due = bySize(segments, s -> s.unindexedBytes() >= thresholds.indexingBytes());
+    if (thresholds.indexingBytes() == 0 || due.isEmpty()) {
       return Optional.empty();
     }
-    var chosen = new ArrayList<Integer>();
-    long bytes = 0;
-    long rows = 0;
-    for (var segment : bySize(segments, s -> s.unindexedBytes() > 0).reversed()) {
-      if (chosen.isEmpty()
-          || thresholds.allows(bytes + segment.liveBytes(), rows + segment.liveRows())) {
+    // Without a segment that is due, the output might get no graph, and the merge would repeat.
+    var first = due.getLast();
+    var chosen = new ArrayList<>(List.of(first.number()));
+    long bytes = first.liveBytes();
+    long rows = first.liveRows();
+    for (var segment :
+        bySize(segments, s -> s.unindexedBytes() > 0 && !s.equals(first)).reversed()) {
+      if (thresholds.allows(bytes + segment.liveBytes(), rows + segment.liveRows())) {
         chosen.add(segment.number());
         bytes += segment.liveBytes();
         rows += segment.liveRows();

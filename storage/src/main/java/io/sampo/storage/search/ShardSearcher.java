@@ -261,13 +261,12 @@ public record ShardSearcher(
   }
 
   public List<PointId> resolve(Filter filter, Deadline deadline) {
-    var keys = filter.rootKeys();
     var ids = new ArrayList<PointId>();
     var meter = new AllocationTracker(deadline.memory());
     try (var tally = usage.tally()) {
       for (var view : segments) {
         // Writes send these ids to all replicas, so damage must not select the wrong points.
-        view.segment().indexFiles().verify(keys);
+        view.segment().indexFiles().verify(filter::mayUseIndex);
         new FilterMatchingRows(view, FilterPlan.of(filter, view, deadline), tally)
             .forEach(
                 deadline,

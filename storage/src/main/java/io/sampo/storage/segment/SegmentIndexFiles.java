@@ -15,12 +15,12 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -319,11 +319,11 @@ public final class SegmentIndexFiles {
     return modes;
   }
 
-  /** Verifies the checksums of the payload indexes under these top-level keys, once per block. */
-  public void verify(Set<String> rootKeys) {
+  /** Verifies the checksums of the payload indexes of these fields, once per block. */
+  public void verify(Predicate<JsonPath> fields) {
     for (var field : names.keySet()) {
       var file = file(field);
-      if (file == null || !rootKeys.contains(field.root())) {
+      if (file == null || !fields.test(field)) {
         continue;
       }
       try {

@@ -134,6 +134,13 @@ class MergePolicyTest {
   }
 
   @Test
+  void aLargeSegmentWithFewVectorsDoesNotDisplaceOneThatNeedsAGraph() {
+    var payloads = new MergeCandidateStats(1, false, 9000, 0, 490 * MB, 0, MB, false);
+    var vectors = new MergeCandidateStats(2, false, 9000, 0, 20 * MB, 0, 20 * MB, false);
+    assertThat(plan(payloads, vectors)).containsExactly(2);
+  }
+
+  @Test
   void everyPlanEndsAndKeepsTheLargestSize() {
     for (long seed = 0; seed < 200; seed++) {
       var random = new Random(seed);
