@@ -264,6 +264,7 @@ class BackupsTest {
       create(node, "c");
       write(node, "c", 0, POINTS, 1);
       var before = points(node, "c");
+      create(node, "d");
       runSchedule(node, ONCE, false);
       var backup = backups(node).getFirst();
       var files = folder.resolve("peer-1/snapshots/backups/files").toFile();
@@ -279,6 +280,7 @@ class BackupsTest {
           });
       assertThatThrownBy(() -> restore(node, backup)).isInstanceOf(CompletionException.class);
       assertThat(hidden.renameTo(files)).isTrue();
+      restore(node, backup, "d");
 
       assertThat(runSchedule(node, 1, false).lastError()).isNull();
       restore(node, backup);

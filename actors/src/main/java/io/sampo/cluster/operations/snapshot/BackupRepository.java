@@ -11,6 +11,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -144,19 +146,24 @@ record BackupRepository(SnapshotStore store, TemporaryFiles temporary, MemoryBud
     removeMarker(DAMAGED + "/" + key);
   }
 
-  /** Records that a restore of the backup has begun to change collections. */
-  void markRestoring(String backup) {
-    writeMarker(RESTORING + "/" + backup);
+  /** Records that a restore of the backup has begun to change a collection. Returns the marker. */
+  String markRestoring(String backup, String collection) {
+    var marker =
+        "%s/%s.%s"
+            .formatted(
+                RESTORING,
+                backup,
+                UUID.nameUUIDFromBytes(collection.getBytes(StandardCharsets.UTF_8)));
+    writeMarker(marker);
+    return marker;
   }
 
-  void unmarkRestoring(String backup) {
-    if (hasUnfinishedRestore(backup)) {
-      removeMarker(RESTORING + "/" + backup);
-    }
-  }
-
-  boolean hasUnfinishedRestore(String backup) {
-    return names(RESTORING).contains(backup);
+  /** Returns the markers of the collections whose restore from the backup has not finished. */
+  List<String> unfinishedRestores(String backup) {
+    return store.list(RESTORING).stream()
+        .filter(file -> file.shortName().startsWith(backup + "."))
+        .map(StoredFile::name)
+        .toList();
   }
 
   /** Only warns of a failure, because restores work with credentials that cannot write. */

@@ -10,6 +10,7 @@ import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -57,18 +58,19 @@ final class BackupRestorer {
 
   /** Restores the named collections, or all if none is named. */
   void restore(String backup, List<String> named) {
+    var markers = new ArrayList<String>();
     restoring = true;
     try (var run = new Run(backup, read(backup, named))) {
       peers.requireNoRestore();
       var plans = run.validate(restorer.catalog().state(), true);
-      repository.markRestoring(backup);
+      plans.forEach(plan -> markers.add(repository.markRestoring(backup, plan.collection())));
       restorer.restore(plans, run.descriptor.aliases(), run, SNAPSHOT_PRIORITY);
     } catch (BadSnapshotException e) {
       throw BackupRepository.broken(backup, e);
     } finally {
       restoring = false;
     }
-    repository.unmarkRestoring(backup);
+    markers.forEach(repository::removeMarker);
   }
 
   boolean isRestoring() {
