@@ -46,6 +46,11 @@ public final class Warmup implements AutoCloseable {
    */
   private static final int BUSY_SEARCHES = 15;
 
+  /** An idle warm-up pauses this many times as long as it works, but at most a minute. */
+  private static final int IDLE_PAUSE_FACTOR = 200;
+
+  private static final int MAX_IDLE_ROUNDS = 240;
+
   private static final int MAX_SAMPLES = 64;
   private static final int MAX_SAMPLE_VALUES = 1 << 15;
 
@@ -76,6 +81,7 @@ public final class Warmup implements AutoCloseable {
   private WarmupProgress progress = WarmupProgress.NONE;
   private long countedClientSearches;
   private long countedClientUpdates;
+  private long lastLookupNanos;
 
   /**
    * Creates a warm-up that has not started.
@@ -145,6 +151,7 @@ public final class Warmup implements AutoCloseable {
   }
 
   private void step() throws IOException, InterruptedException {
+    long startNanos = System.nanoTime();
     var target = node.warmup().findTarget();
     if (target.isEmpty() || !target.get().indexed()) {
       warm.complete(null);
@@ -153,8 +160,12 @@ public final class Warmup implements AutoCloseable {
       search(target.get());
     } else {
       countClientSearches(false);
-      // Pause longer with many collections: choosing one to search inspects every replica.
-      pause(1 + node.telemetry().collectionCount() / 10);
+      // Choosing a target inspects every replica, and a node without a graph repeats that forever.
+      // The lower of two timings ignores a single delay, such as a garbage collection.
+      long lookupNanos = System.nanoTime() - startNanos;
+      long pauseNanos = IDLE_PAUSE_FACTOR * Math.min(lookupNanos, lastLookupNanos);
+      lastLookupNanos = lookupNanos;
+      pause(Math.clamp(pauseNanos / ROUND.toNanos(), 1, MAX_IDLE_ROUNDS));
     }
   }
 

@@ -137,9 +137,7 @@ public final class SegmentStatsCollector {
   /** Returns the number of live points with at least one value in the field's index. */
   static long points(SegmentView view, JsonPath field) {
     return BaseOrDeltaPayloadIndex.of(view, field).stream()
-        .mapToLong(
-            part ->
-                part.indexes().pointsWithValue(field, entry -> part.matches(entry, view::isAlive)))
+        .mapToLong(part -> part.pointsWithValue(field))
         .sum();
   }
 }

@@ -96,6 +96,18 @@ public record BaseOrDeltaPayloadIndex(SegmentView view, SegmentPayloadIndexes in
     return row >= 0 && rows.test(row);
   }
 
+  /** Counts the live points with a value. */
+  public long pointsWithValue(JsonPath field) {
+    if (kind == Kind.ALL_ROWS) {
+      // No scan is needed if every row has a value, or none is deleted.
+      long rows = indexes.rowsWithValue(field, view.bound());
+      if (rows == view.bound() || view.live() == view.bound()) {
+        return Math.min(rows, view.live());
+      }
+    }
+    return indexes.pointsWithValue(field, entry -> matches(entry, view::isAlive));
+  }
+
   /** Maps rows to the index entries that hold their current payload values. */
   public RoaringBitmap entriesOf(RoaringBitmap rows) {
     var versions = view.payloads();

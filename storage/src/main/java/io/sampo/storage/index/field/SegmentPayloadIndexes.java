@@ -407,4 +407,13 @@ public final class SegmentPayloadIndexes {
     }
     return count;
   }
+
+  /**
+   * Returns the number of rows below {@code bound}, live or deleted, with a value in the field's
+   * index.
+   */
+  public long rowsWithValue(JsonPath field, int bound) {
+    var rows = query(field, FieldIndex::indexed);
+    return rows == null ? 0 : rows.rangeCardinality(0, bound);
+  }
 }
