@@ -9,16 +9,21 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Works around two MicroRaft election bugs: a follower that never starts an election, and a leader
- * that does not step down after losing its quorum. Confined to the Raft thread.
+ * Works around three MicroRaft election bugs: a follower that never starts an election, a candidate
+ * that never gives up, and a leader that does not step down after losing its quorum. Confined to
+ * the Raft thread.
  */
 final class MicroRaftElectionBugWorkarounds {
+  /** The elections that a candidate may lose in a row before it needs a new pre-vote. */
+  private static final int MAX_LOST_ELECTIONS = 3;
+
   private final RaftNodeImpl node;
   private final MicroRaftMemberId self;
   private final FollowerProgress followers;
   private final Set<MicroRaftWorkaroundFlag> guards;
   private final RaftCounters counters;
   private final RaftState state;
+  private int termBeforeCandidacy;
 
   MicroRaftElectionBugWorkarounds(
       RaftNodeImpl node,
@@ -32,6 +37,7 @@ final class MicroRaftElectionBugWorkarounds {
     this.guards = guards;
     this.counters = counters;
     this.state = node.state();
+    this.termBeforeCandidacy = state.term();
   }
 
   /**
@@ -47,6 +53,22 @@ final class MicroRaftElectionBugWorkarounds {
     if (guards.contains(MicroRaftWorkaroundFlag.LEFT_BY_VOTERS) && hasLostQuorum()) {
       counters.hit(MicroRaftWorkaroundFlag.LEFT_BY_VOTERS);
       node.toFollower(state.term());
+    }
+    limitCandidacy();
+  }
+
+  /**
+   * Makes a candidate that keeps losing a follower again. It keeps its vote for the current term.
+   */
+  private void limitCandidacy() {
+    if (guards.contains(MicroRaftWorkaroundFlag.ENDLESS_CANDIDACY)
+        && state.role() == RaftRole.CANDIDATE
+        && state.term() - termBeforeCandidacy > MAX_LOST_ELECTIONS) {
+      counters.hit(MicroRaftWorkaroundFlag.ENDLESS_CANDIDACY);
+      node.toFollower(state.term());
+    }
+    if (state.role() != RaftRole.CANDIDATE) {
+      termBeforeCandidacy = state.term();
     }
   }
 

@@ -122,7 +122,14 @@ enum MicroRaftWorkaroundFlag {
    * A voter that a log entry demotes still stands for election and counts its own vote, so it can
    * win without a majority. Fixed in {@link InboundRaftMessageFilter}.
    */
-  DEMOTED_CANDIDATE;
+  DEMOTED_CANDIDATE,
+
+  /**
+   * MicroRaft bug: a candidate repeats its election without a pre-vote. If it was removed
+   * meanwhile, it raises the term forever, and the members that adopt it depose every leader. Fixed
+   * in {@link MicroRaftElectionBugWorkarounds}.
+   */
+  ENDLESS_CANDIDACY;
 
   static final Set<MicroRaftWorkaroundFlag> ALL =
       Set.copyOf(EnumSet.allOf(MicroRaftWorkaroundFlag.class));

@@ -668,6 +668,7 @@ class MicroRaftWorkaroundFlagTest {
     "CLOSE_SNAPSHOTS,1",
     "LOST_CANDIDACY,81",
     "DEMOTED_CANDIDATE,1",
+    "ENDLESS_CANDIDACY,5072",
     "FORCED_VOTES,1674"
   })
   void theSimulationDetectsADisabledWorkaround(String what, long firstSeed) {
