@@ -1,5 +1,7 @@
 """Haystack: a document store and its retrievers in a pipeline, over REST and gRPC."""
 
+import no_telemetry  # noqa: F401
+
 from haystack import Document, Pipeline
 from haystack.dataclasses import SparseEmbedding
 from haystack.document_stores.types import DuplicatePolicy

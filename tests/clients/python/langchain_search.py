@@ -1,5 +1,7 @@
 """LangChain: a vector store with hybrid search, over REST and gRPC."""
 
+import no_telemetry  # noqa: F401
+
 from langchain_core.embeddings import Embeddings
 from langchain_qdrant import QdrantVectorStore, RetrievalMode, SparseEmbeddings, SparseVector
 from qdrant_client import models

@@ -1,5 +1,7 @@
 """LlamaIndex: an index over a vector store with hybrid search, over REST and gRPC."""
 
+import no_telemetry  # noqa: F401
+
 from llama_index.core import Document, StorageContext, VectorStoreIndex
 from llama_index.core.embeddings import BaseEmbedding
 from llama_index.core.vector_stores import FilterOperator, MetadataFilter, MetadataFilters

@@ -1,5 +1,7 @@
 """The official Python client: the scenario over REST and gRPC."""
 
+import no_telemetry  # noqa: F401
+
 import json
 import os
 from pathlib import Path

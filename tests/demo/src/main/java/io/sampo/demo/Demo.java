@@ -28,6 +28,10 @@ import net.sf.extjwnl.dictionary.Dictionary;
  * animals by description. It uses LangChain4j's Qdrant store and has no code specific to Sampo.
  */
 public final class Demo {
+  static {
+    Telemetry.disable();
+  }
+
   private static final String COLLECTION = "animals";
   private static final int DIMENSION = 384;
   private static final int BATCH = 64;
