@@ -66,6 +66,13 @@ final class ImportCommand extends ClientCommand {
   @Option(names = "--parallel", paramLabel = "N", description = "Batches in flight. Default: 4")
   private int parallel = 4;
 
+  @Option(
+      names = "--consistency",
+      paramLabel = "LEVEL",
+      description =
+          "Read consistency on a source server: a number of replicas, majority, quorum or all. Default: 1")
+  private @Nullable String consistency;
+
   @Mixin private Confirmation confirmation = new Confirmation();
   @Mixin private LongOperationRunner operation = new LongOperationRunner();
 
@@ -80,6 +87,15 @@ final class ImportCommand extends ClientCommand {
     if (parallel < 1 || parallel > MAX_PARALLEL) {
       throw CommandFailure.usage(
           "--parallel must be from 1 to " + MAX_PARALLEL, "The default is 4.");
+    }
+    if (consistency != null && !consistency.matches("[1-9]\\d{0,8}|majority|quorum|all")) {
+      throw CommandFailure.usage(
+          "--consistency must be a positive number, majority, quorum or all", "The default is 1.");
+    }
+    if (consistency != null && !isFromServer()) {
+      throw CommandFailure.usage(
+          "--consistency needs a server as SOURCE",
+          "Snapshots and folders hold one replica of a shard.");
     }
     var report =
         operation.awaitWithDisplay(
@@ -111,12 +127,24 @@ final class ImportCommand extends ClientCommand {
     return CommandExitCode.DIFFERENT;
   }
 
+  private boolean isFromServer() {
+    return source.contains("://");
+  }
+
+  private static void warn(Session session, ProgressDisplay display, String warning) {
+    display.hide();
+    session.terminal().note("warning: " + warning);
+  }
+
   private ImportReport openAndImport(Session session, Poller poller, ProgressDisplay display)
       throws CommandFailure, ImportException, InterruptedException {
-    if (source.contains("://")) {
+    if (isFromServer()) {
       try (var client = sourceOptions.client(source, session)) {
         return importFrom(
-            ImportRestClient.connect(Side.SOURCE, client, poller), session, poller, display);
+            ImportRestClient.connect(Side.SOURCE, client, poller, Optional.ofNullable(consistency)),
+            session,
+            poller,
+            display);
       }
     }
     var path = Path.of(source);
@@ -127,7 +155,9 @@ final class ImportCommand extends ClientCommand {
     }
     var temporary =
         session.environment().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir"));
-    try (var files = FileImportSource.open(path, Path.of(temporary))) {
+    try (var files =
+        FileImportSource.open(
+            path, collections, Path.of(temporary), warning -> warn(session, display, warning))) {
       return importFrom(files, session, poller, display);
     }
   }
@@ -135,10 +165,10 @@ final class ImportCommand extends ClientCommand {
   private ImportReport importFrom(
       ImportSource from, Session session, Poller poller, ProgressDisplay display)
       throws CommandFailure, ImportException, InterruptedException {
-    var target = ImportRestClient.connect(Side.TARGET, session.client(), poller);
+    var target = ImportRestClient.connect(Side.TARGET, session.client(), poller, Optional.empty());
     var plan = ImportPlan.of(from, target, collections, Optional.ofNullable(newName));
     display.hide();
-    plan.warnings().forEach(warning -> session.terminal().note("warning: " + warning));
+    plan.warnings().forEach(warning -> warn(session, display, warning));
     if (!verify && !plan.overwrites().isEmpty()) {
       confirmation.require(
           session,

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * An import source that reads from disk: a Qdrant snapshot, a Sampo snapshot or a Qdrant storage
@@ -41,10 +42,13 @@ public final class FileImportSource extends ImportSource implements AutoCloseabl
   /**
    * Opens a snapshot or storage folder for import.
    *
+   * @param requested the names or aliases of the collections to import; empty for all
    * @param temporary the directory in which a scratch folder is created; the scratch folder is
    *     deleted on close or when a signal stops the process
    */
-  public static FileImportSource open(Path path, Path temporary) throws ImportException {
+  public static FileImportSource open(
+      Path path, List<String> requested, Path temporary, Consumer<String> onWarning)
+      throws ImportException {
     var cleanup = new ArrayDeque<Runnable>();
     try {
       var real = path.toRealPath();
@@ -52,7 +56,7 @@ public final class FileImportSource extends ImportSource implements AutoCloseabl
       var data =
           (UnpackedSnapshot.canOpen(real) && !QdrantStorageReader.isSnapshot(real))
               ? SampoSnapshotImportReader.open(real, scratch, cleanup::push)
-              : QdrantImportReader.open(real, scratch, cleanup::push);
+              : QdrantImportReader.open(real, requested, scratch, onWarning, cleanup::push);
       return new FileImportSource(real, data, cleanup);
     } catch (BadSnapshotException | IOException | RejectedException | StorageException e) {
       cleanup.forEach(Runnable::run);

@@ -25,20 +25,26 @@ public final class ImportRestClient extends ImportSource {
   private final Side side;
   private final RestClient client;
   private final Poller poller;
+  private final Optional<String> consistency;
 
-  private ImportRestClient(Side side, RestClient client, Poller poller) {
+  private ImportRestClient(
+      Side side, RestClient client, Poller poller, Optional<String> consistency) {
     this.side = side;
     this.client = client;
     this.poller = poller;
+    this.consistency = consistency;
   }
 
   /**
    * Connects to a server and verifies its address and API key. The check is not retried, so that a
    * wrong setting is reported immediately.
+   *
+   * @param consistency the read consistency for points; empty for the server's default
    */
-  public static ImportRestClient connect(Side side, RestClient client, Poller poller)
+  public static ImportRestClient connect(
+      Side side, RestClient client, Poller poller, Optional<String> consistency)
       throws ImportException, InterruptedException {
-    var server = new ImportRestClient(side, client, poller);
+    var server = new ImportRestClient(side, client, poller, consistency);
     try {
       client.get("/collections");
     } catch (AdminException e) {
@@ -166,9 +172,13 @@ public final class ImportRestClient extends ImportSource {
   PointJsonCodec.Page readPoints(String path, JsonNode request, int maxBytes)
       throws ImportException, InterruptedException {
     var body = PointJsonCodec.utf8(request.toString());
+    var query =
+        consistency
+            .map(value -> (path.contains("?") ? "&" : "?") + "consistency=" + value)
+            .orElse("");
     try {
       return PointJsonCodec.readResponse(
-          retry(() -> client.exchange("POST", path, body, maxBytes)));
+          retry(() -> client.exchange("POST", path + query, body, maxBytes)));
     } catch (IOException e) {
       throw failure(Kind.BAD_RESPONSE, "Invalid response from " + path + ": " + e.getMessage());
     }

@@ -35,13 +35,23 @@ final class QdrantImportReader {
    * Opens a Qdrant snapshot or storage folder. Cleanup actions are passed to {@code onClose}, and
    * the caller must run them in reverse order.
    */
-  static SourceCollectionsAndAliases open(Path path, Path scratch, Consumer<Runnable> onClose)
+  static SourceCollectionsAndAliases open(
+      Path path,
+      List<String> requested,
+      Path scratch,
+      Consumer<String> onWarning,
+      Consumer<Runnable> onClose)
       throws BadSnapshotException {
     var budget = new MemoryBudget(Runtime.getRuntime().maxMemory() / 2, MemoryBudget.MAX_WAIT);
     var data =
         QdrantStorageReader.open(
-            path, scratch, QdrantJsonReader.INSTANCE, budget.open(MemoryBudget.Use.REQUEST));
+            path,
+            requested,
+            scratch,
+            QdrantJsonReader.INSTANCE,
+            budget.open(MemoryBudget.Use.REQUEST));
     onClose.accept(data::close);
+    data.warnings().forEach(onWarning);
     var collections = new ArrayList<FileBackedCollection>();
     for (var collection : data.collections()) {
       var indexes = new TreeMap<String, JsonNode>();

@@ -55,7 +55,7 @@ record QdrantCollectionReader(
     var local = new ArrayList<Integer>();
     var missing = new ArrayList<Integer>();
     shardIds(config.get("params"), keyOfShard.keySet())
-        .forEach(id -> (hasInSyncReplica(shard(id)) ? local : missing).add(id));
+        .forEach(id -> (hasInSyncReplica(id) ? local : missing).add(id));
     requireNoOtherShards(local.size() + missing.size());
     var indexes = indexes(local);
     var schema = new QdrantCollectionSchema(config, indexes, context.json());
@@ -64,6 +64,14 @@ record QdrantCollectionReader(
             .map(id -> new QdrantShard(id, keyOfShard.get(id), shard(id), schema, context))
             .toList();
     return new QdrantCollection(name, config.toMap(), plain(indexes), keys, shards, missing);
+  }
+
+  /**
+   * Returns the name of the file that is next to a shard's folder while Qdrant replaces its
+   * content. Qdrant serves nothing from such a shard, whatever its replica state.
+   */
+  static String initializingFlag(String shard) {
+    return "shard_" + shard + ".initializing";
   }
 
   private SourceFolder shard(int id) {
@@ -129,7 +137,11 @@ record QdrantCollectionReader(
    * Returns true if the shard folder holds an in-sync replica. Every Qdrant peer has a folder for
    * every shard, but the folder has data only if the peer hosts a replica.
    */
-  private boolean hasInSyncReplica(SourceFolder shard) {
+  private boolean hasInSyncReplica(int id) {
+    if (folder.find(initializingFlag(Integer.toString(id))).isPresent()) {
+      return false;
+    }
+    var shard = shard(id);
     if (shard.names().isEmpty()) {
       throw UnreadableQdrantDataException.missing("shard " + shard.path());
     }

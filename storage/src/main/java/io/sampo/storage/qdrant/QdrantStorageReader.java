@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -53,10 +54,14 @@ public final class QdrantStorageReader implements AutoCloseable {
   private final QdrantReaderDependencies context;
   private final List<QdrantCollection> collections = new ArrayList<>();
   private final Map<String, String> aliases = new TreeMap<>();
+  private final List<String> required;
+  private final List<String> warnings = new ArrayList<>();
   private final Kind kind;
 
-  private QdrantStorageReader(Path source, Path scratch, QdrantJson json, Reservation memory) {
+  private QdrantStorageReader(
+      Path source, List<String> required, Path scratch, QdrantJson json, Reservation memory) {
     var tables = new AtomicLong();
+    this.required = List.copyOf(required);
     this.scratch = scratch;
     this.heap = new ImportMemoryTracker(memory);
     this.context =
@@ -64,11 +69,16 @@ public final class QdrantStorageReader implements AutoCloseable {
             json, memory, () -> scratch.resolve("ids-" + tables.incrementAndGet()));
     try {
       LocalDisk.INSTANCE.createFolder(scratch);
+      requireInitialized(source);
       var root =
           ImmutableFileOperations.isFolder(source)
               ? new DiskFolder("", source, arena)
               : TarArchiveOpener.open(source, scratch, arena, heap);
       this.kind = read(root).or(() -> readBelow(root)).orElseThrow(QdrantStorageReader::notQdrant);
+      // Qdrant can retain the alias of a deleted collection.
+      aliases
+          .values()
+          .retainAll(collections.stream().map(QdrantCollection::name).collect(Collectors.toSet()));
     } catch (RuntimeException e) {
       close();
       throw e;
@@ -85,8 +95,19 @@ public final class QdrantStorageReader implements AutoCloseable {
    */
   public static QdrantStorageReader open(
       Path source, Path scratch, QdrantJson json, Reservation memory) throws BadSnapshotException {
+    return open(source, List.of(), scratch, json, memory);
+  }
+
+  /**
+   * Opens a source for some of its collections. Others are left out if they are unreadable.
+   *
+   * @param required names or aliases; empty for all
+   */
+  public static QdrantStorageReader open(
+      Path source, List<String> required, Path scratch, QdrantJson json, Reservation memory)
+      throws BadSnapshotException {
     return UnreadableQdrantDataException.checked(
-        () -> new QdrantStorageReader(source, scratch, json, memory));
+        () -> new QdrantStorageReader(source, required, scratch, json, memory));
   }
 
   /**
@@ -123,11 +144,26 @@ public final class QdrantStorageReader implements AutoCloseable {
     return Collections.unmodifiableMap(aliases);
   }
 
+  /** Returns a message for each folder or required shard that was skipped. */
+  public List<String> warnings() {
+    return Collections.unmodifiableList(warnings);
+  }
+
   @Override
   public void close() {
     heap.close();
     arena.close();
     LocalDisk.INSTANCE.delete(scratch);
+  }
+
+  private static void requireInitialized(Path source) {
+    var name = String.valueOf(source.getFileName());
+    if (name.matches("\\d+")
+        && ImmutableFileOperations.isFile(
+            source.resolveSibling(QdrantCollectionReader.initializingFlag(name)))) {
+      throw new UnreadableQdrantDataException(
+          "it is a shard that Qdrant has not finished restoring");
+    }
   }
 
   private Optional<Kind> read(SourceFolder root) {
@@ -138,7 +174,7 @@ public final class QdrantStorageReader implements AutoCloseable {
     if (root.has(QdrantCollectionReader.CONFIG)) {
       var config = ParsedJsonValue.json(root.file(QdrantCollectionReader.CONFIG), heap);
       if (config.get("collections_mapping").isNull()) {
-        collections.add(files(root).read(""));
+        readCollection("", () -> root);
         return Optional.of(Kind.COLLECTION);
       }
       readFullSnapshot(root, config);
@@ -163,29 +199,49 @@ public final class QdrantStorageReader implements AutoCloseable {
   }
 
   private void readFullSnapshot(SourceFolder root, ParsedJsonValue config) {
-    for (var entry : new TreeMap<>(config.get("collections_mapping").members()).entrySet()) {
-      var snapshot = TarIndex.open(root.file(entry.getValue().text()), heap);
-      collections.add(files(snapshot).read(entry.getKey()));
-    }
     readAliases(config.get("collections_aliases"));
+    new TreeMap<>(config.get("collections_mapping").members())
+        .forEach(
+            (name, file) ->
+                readCollection(name, () -> TarIndex.open(root.file(file.text()), heap)));
   }
 
   private void readStorage(SourceFolder root) {
+    readAliases(ParsedJsonValue.jsonOrNull(root.folder("aliases"), "data.json", heap));
     var parent = root.folder("collections");
     for (var name : parent.names()) {
-      if (!parent.folder(name).names().isEmpty()) {
-        collections.add(files(parent.folder(name)).read(name));
+      var folder = parent.folder(name);
+      if (folder.has(QdrantCollectionReader.CONFIG)) {
+        readCollection(name, () -> folder);
+      } else if (!folder.names().isEmpty()) {
+        warnings.add(
+            "Skipping %s, as Qdrant does: it has no config.json.".formatted(folder.path()));
       }
     }
-    readAliases(ParsedJsonValue.jsonOrNull(root.folder("aliases"), "data.json", heap));
   }
 
-  /** Reads the aliases, skipping those whose collection no longer exists. */
+  private void readCollection(String name, Supplier<SourceFolder> folder) {
+    boolean isRequired =
+        name.isEmpty()
+            || required.isEmpty()
+            || required.stream().anyMatch(given -> aliases.getOrDefault(given, given).equals(name));
+    try {
+      var collection = files(folder.get()).read(name);
+      collections.add(collection);
+      if (isRequired && !collection.missingShards().isEmpty()) {
+        warnings.add(
+            "Skipping shards %s%s: they are on other peers, out of sync or half restored."
+                .formatted(collection.missingShards(), name.isEmpty() ? "" : " of '" + name + "'"));
+      }
+    } catch (UnreadableQdrantDataException e) {
+      if (isRequired) {
+        throw e;
+      }
+    }
+  }
+
   private void readAliases(ParsedJsonValue stored) {
     stored.members().forEach((alias, collection) -> aliases.put(alias, collection.text()));
-    aliases
-        .values()
-        .retainAll(collections.stream().map(QdrantCollection::name).collect(Collectors.toSet()));
   }
 
   private QdrantCollectionReader files(SourceFolder folder) {

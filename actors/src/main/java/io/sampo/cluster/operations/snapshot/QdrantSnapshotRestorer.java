@@ -48,6 +48,7 @@ record QdrantSnapshotRestorer(
     }
     var json = ServiceLoader.load(QdrantJson.class).findFirst().orElseThrow();
     try (var data = QdrantStorageReader.open(archive, scratch, json, memory)) {
+      data.warnings().forEach(LOG::warn);
       var header = header(data, json);
       SnapshotHeaderValidator.check(header);
       for (var plan : plans(header)) {
@@ -155,13 +156,5 @@ record QdrantSnapshotRestorer(
     }
     LOG.info(
         "Restored {} points from a Qdrant snapshot into collection {}", points, plan.collection());
-    var missing = data.collections().get(plan.place()).missingShards();
-    if (!missing.isEmpty()) {
-      LOG.warn(
-          "The snapshot has no in-sync replica of shards {} of collection {}; restore the snapshots"
-              + " of Qdrant's other peers too",
-          missing,
-          plan.collection());
-    }
   }
 }

@@ -68,7 +68,7 @@ public record QdrantSegmentMetadata(SourceFolder folder, long version, ParsedJso
     boolean hasDatabase = outer.has("db_backup") || folder.has("CURRENT");
     if (Set.of("in_memory", "on_disk").contains(payloads)
         || (hasDatabase && !version.isNull() && !IdTracker.exists(folder))) {
-      throw UnreadableQdrantDataException.unsupported(folder.path(), "RocksDB");
+      throw UnreadableQdrantDataException.rocksDb(folder.path());
     }
     if (!Set.of("mmap", "in_ram_mmap").contains(payloads)) {
       throw UnreadableQdrantDataException.unsupported(

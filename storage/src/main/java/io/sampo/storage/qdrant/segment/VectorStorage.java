@@ -46,8 +46,7 @@ record VectorStorage(
               () ->
                   FixedSizeRecordReader.inGraph(
                       folder(segment, "vector_index", name).file("links_comp_vec.bin"), bytes);
-          case "Memory" ->
-              throw UnreadableQdrantDataException.unsupported(segment.path(), "RocksDB");
+          case "Memory" -> throw UnreadableQdrantDataException.rocksDb(segment.path());
           default -> throw unknownType(segment, type);
         };
     if (folder.names().isEmpty() && params.get("index").get("type").text().equals("plain")) {
@@ -79,7 +78,7 @@ record VectorStorage(
                   new SparseVectorStorageFormat(),
                   new Gridstore(folder.folder("store"), heap)::get,
                   deletedRows(folder));
-      case "on_disk" -> throw UnreadableQdrantDataException.unsupported(segment.path(), "RocksDB");
+      case "on_disk" -> throw UnreadableQdrantDataException.rocksDb(segment.path());
       default -> throw unknownType(segment, type);
     };
   }

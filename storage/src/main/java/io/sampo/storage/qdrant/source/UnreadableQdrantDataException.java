@@ -33,9 +33,15 @@ public final class UnreadableQdrantDataException extends RuntimeException {
    */
   public static UnreadableQdrantDataException unsupported(String path, String format) {
     return new UnreadableQdrantDataException(
-        ("%s uses %s, which this version of Sampo does not read. Load the data in Qdrant, and copy"
-                + " it from the running server with `sampo import URL`")
+        ("%s uses %s, which this version of Sampo does not read. Load the data in the version of"
+                + " Qdrant that wrote it, and copy it from the running server with `sampo import URL`")
             .formatted(subject(path), printable(format)));
+  }
+
+  /** Reports data in RocksDB, which current versions of Qdrant cannot load either. */
+  public static UnreadableQdrantDataException rocksDb(String path) {
+    return new UnreadableQdrantDataException(
+        unsupported(path, "RocksDB").getMessage() + ". Qdrant 1.18 and later cannot load it");
   }
 
   /**
