@@ -73,7 +73,7 @@ tls:
   cert: null
   # The certificate's private key: RSA or EC, unencrypted.
   key: null
-  # The CA that signs the certificates of peers and clients.
+  # The CA that signs the certificates of peers and clients. Also trusted for snapshot URLs and S3.
   ca_cert: null
   # Seconds after which the files are reloaded. `null` disables reloading.
   cert_ttl: 3600
@@ -121,7 +121,7 @@ storage:
     s3_config:
       # Name of the bucket. Required for `s3`.
       bucket: null
-      # Prefix of all object keys.
+      # Prefix of all object keys. Qdrant's start with its `snapshots_path`, such as `snapshots`.
       prefix: null
       # If unset, `AWS_REGION`, then `AWS_DEFAULT_REGION`, then `us-east-1`.
       region: null

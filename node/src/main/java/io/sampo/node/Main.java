@@ -3,6 +3,7 @@ package io.sampo.node;
 import io.sampo.node.cli.OperatorCommands;
 import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
+import io.sampo.node.outbound.HttpProxy;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.Security;
@@ -15,6 +16,7 @@ public final class Main {
 
   /** Starts a node and returns; its actor system keeps the process alive. */
   public static void main(String[] arguments) throws InterruptedException {
+    HttpProxy.allowTunnelAuthentication();
     switch (CommandLineParser.parse(arguments, System.getenv())) {
       case CommandLineParser.Outcome.RunCommand() -> System.exit(OperatorCommands.run(arguments));
       case CommandLineParser.Outcome.PrintAndExit(var text) -> System.out.println(text);

@@ -28,6 +28,7 @@ import io.sampo.node.config.PeerUri;
 import io.sampo.node.config.PekkoConfig;
 import io.sampo.node.config.ServiceSettings;
 import io.sampo.node.config.StorageSettings;
+import io.sampo.node.outbound.OutboundConnector;
 import io.sampo.node.telemetry.HostTelemetryReader;
 import io.sampo.node.telemetry.MemoryAndDiskUsageMeter;
 import io.sampo.node.telemetry.ProcessTelemetryReader;
@@ -78,7 +79,8 @@ final class ModuleSettingsFactory {
             storage.snapshotsPath(),
             settings.service().fetchesSnapshots(),
             storage.snapshotsBucket(),
-            storage.linksSnapshots()),
+            storage.linksSnapshots(),
+            new OutboundConnector(settings.outbound(), System::nanoTime)),
         storage.defaults(),
         storage.maxCollections(),
         storage.searchTimeout(),

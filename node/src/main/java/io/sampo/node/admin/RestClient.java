@@ -6,9 +6,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.node.admin.AdminException.Kind;
+import io.sampo.node.outbound.HttpProxy;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.ProtocolException;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -50,6 +52,7 @@ public final class RestClient implements AutoCloseable {
 
   private final String base;
   private final Optional<String> apiKey;
+  private final Optional<HttpProxy> proxy;
   private final Duration requestTimeout;
   private final HttpClient http;
 
@@ -60,15 +63,21 @@ public final class RestClient implements AutoCloseable {
    * @param tls empty for the JDK's trust store and no client certificate
    */
   public RestClient(
-      URI base, Optional<String> apiKey, Optional<SSLContext> tls, Duration requestTimeout) {
+      URI base,
+      Optional<String> apiKey,
+      Optional<SSLContext> tls,
+      Optional<HttpProxy> proxy,
+      Duration requestTimeout) {
     this.base = base.toString().replaceFirst("/+$", "");
     this.apiKey = apiKey;
+    this.proxy = proxy;
     this.requestTimeout = requestTimeout;
     var builder =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(CONNECT_TIMEOUT);
     tls.ifPresent(builder::sslContext);
+    proxy.map(HttpProxy::address).map(ProxySelector::of).ifPresent(builder::proxy);
     this.http = builder.build();
   }
 
@@ -130,14 +139,18 @@ public final class RestClient implements AutoCloseable {
   private HttpRequest.Builder request(String path) {
     var request = HttpRequest.newBuilder(URI.create(base + path));
     apiKey.ifPresent(key -> request.header("api-key", key));
+    // The JDK sends this header only to the proxy.
+    proxy
+        .flatMap(HttpProxy::authorization)
+        .ifPresent(value -> request.header("Proxy-Authorization", value));
     return request;
   }
 
   private JsonNode send(HttpRequest.Builder request, Duration timeout)
       throws AdminException, InterruptedException {
     var response = receive(request, timeout, MAX_RESPONSE_BYTES);
-    var body = parse(response.body());
-    if (response.statusCode() != 200 || !body.has("result")) {
+    var body = response.statusCode() == 200 ? parse(response.body()) : MissingNode.getInstance();
+    if (!body.has("result")) {
       throw failure(response);
     }
     return body.path("result");
@@ -165,11 +178,14 @@ public final class RestClient implements AutoCloseable {
   private AdminException transportFailure(ExecutionException failure) {
     var causes = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause).toList();
     var reason = causes.getLast().getMessage();
-    var target = reason == null ? base : base + ": " + reason;
+    var route = base + proxy.map(via -> " through the proxy " + via).orElse("");
+    var target = reason == null ? route : route + ": " + reason;
     for (var cause : causes.reversed()) {
       switch (cause) {
         case UnresolvedAddressException _ -> {
-          return new AdminException(Kind.UNREACHABLE, "Cannot resolve the host of " + base);
+          return new AdminException(
+              Kind.UNREACHABLE,
+              "Cannot resolve the host of " + proxy.map(via -> "the proxy " + via).orElse(base));
         }
         case ConnectException _, HttpConnectTimeoutException _ -> {
           return new AdminException(Kind.UNREACHABLE, "Cannot connect to " + target);
@@ -191,6 +207,11 @@ public final class RestClient implements AutoCloseable {
   }
 
   private static AdminException failure(HttpResponse<byte[]> response) {
+    if (response.statusCode() == 407) {
+      // The response to a failed CONNECT has no body to read.
+      return new AdminException(
+          Kind.DENIED, "The proxy requires a valid user and password in HTTP_PROXY or HTTPS_PROXY");
+    }
     var error = parse(response.body()).at("/status/error");
     var kind =
         switch (response.statusCode()) {

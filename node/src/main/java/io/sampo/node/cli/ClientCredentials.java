@@ -1,8 +1,11 @@
 package io.sampo.node.cli;
 
 import io.sampo.node.admin.RestClient;
+import io.sampo.node.outbound.ProxyVariables;
 import io.sampo.node.tls.ClientSslContexts;
+import io.sampo.node.tls.SystemAuthorities;
 import java.io.IOException;
+import java.net.MalformedURLException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -33,7 +36,12 @@ record ClientCredentials(
   /** Validates the options, reads their files and creates a client. */
   RestClient client(URI base, Map<String, String> environment, Duration requestTimeout)
       throws CommandFailure {
-    return new RestClient(base, key(environment), tls(base, environment), requestTimeout);
+    try {
+      var proxy = ProxyVariables.of(environment).select(base);
+      return new RestClient(base, key(environment), tls(base, environment), proxy, requestTimeout);
+    } catch (MalformedURLException e) {
+      throw CommandFailure.usage(describe(e), "Correct it, or add the server to NO_PROXY.");
+    }
   }
 
   private Optional<String> key(Map<String, String> environment) throws CommandFailure {
@@ -71,10 +79,10 @@ record ClientCredentials(
           "A client certificate and its private key are needed together",
           names.in("Pass both --client-cert and --client-key."));
     }
-    if (authority.isEmpty() && certificate.isEmpty()) {
-      return Optional.empty();
-    }
     if (base.getScheme().equals("http")) {
+      if (authority.isEmpty() && certificate.isEmpty()) {
+        return Optional.empty();
+      }
       throw CommandFailure.usage(
           "Certificates are given, but " + base + " is not encrypted",
           "Use an https:// URL, or remove the certificate options and variables.");
@@ -82,7 +90,8 @@ record ClientCredentials(
     try {
       var identity =
           certificate.map(chain -> new ClientSslContexts.Identity(chain, key.orElseThrow()));
-      return Optional.of(ClientSslContexts.create(authority, identity));
+      return Optional.of(
+          ClientSslContexts.create(authority, SystemAuthorities.of(environment), identity));
     } catch (IOException | GeneralSecurityException e) {
       throw CommandFailure.usage(
           "Cannot load the TLS files: " + describe(e),

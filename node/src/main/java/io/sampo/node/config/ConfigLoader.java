@@ -6,6 +6,8 @@ import io.sampo.cluster.operations.balance.BalanceSettings;
 import io.sampo.cluster.operations.diagnostics.RuntimeLoggingConfigurator.Format;
 import io.sampo.cluster.operations.upkeep.QuotaConfig;
 import io.sampo.node.config.StorageSettings.Fsync;
+import io.sampo.node.outbound.OutboundSettings;
+import io.sampo.node.outbound.ProxyVariables;
 import io.sampo.transfer.model.TransferMethod;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,7 +78,10 @@ public final class ConfigLoader {
             log(merged, workingFolder),
             storage(merged, workingFolder, bucket),
             service(merged, workingFolder),
-            cluster(merged, workingFolder)),
+            cluster(merged, workingFolder),
+            new OutboundSettings(
+                ProxyVariables.of(environment),
+                TlsConfig.ofOutbound(merged, workingFolder, environment))),
         notes,
         warnings(merged),
         errors);

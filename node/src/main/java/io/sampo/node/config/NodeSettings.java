@@ -1,5 +1,11 @@
 package io.sampo.node.config;
 
+import io.sampo.node.outbound.OutboundSettings;
+
 /** All validated settings of a node. */
 public record NodeSettings(
-    LogSettings log, StorageSettings storage, ServiceSettings service, ClusterSettings cluster) {}
+    LogSettings log,
+    StorageSettings storage,
+    ServiceSettings service,
+    ClusterSettings cluster,
+    OutboundSettings outbound) {}

@@ -1,7 +1,10 @@
 package io.sampo.node.config;
 
 import io.sampo.node.config.ClusterSettings.Tls;
+import io.sampo.node.tls.ClientSslContexts;
+import io.sampo.node.tls.OutboundTls;
 import io.sampo.node.tls.PemFileReader;
+import io.sampo.node.tls.SystemAuthorities;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +12,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Reads and validates the PEM files of the {@code tls} section. */
@@ -98,6 +102,21 @@ final class TlsConfig {
                     : Optional.empty(),
                 reload(from)))
         : Optional.empty();
+  }
+
+  /**
+   * Returns the TLS files for snapshot URLs and S3. As in Qdrant, a node that requires client
+   * certificates presents its own.
+   */
+  static OutboundTls.Settings ofOutbound(
+      MergedConfig from, Path workingFolder, Map<String, String> environment) {
+    return new OutboundTls.Settings(
+        SystemAuthorities.of(environment),
+        from.optionalText("tls.ca_cert").map(_ -> file(from, workingFolder, "tls.ca_cert")),
+        ofClients(from, workingFolder)
+            .filter(tls -> tls.clients().isPresent())
+            .map(tls -> new ClientSslContexts.Identity(tls.certificate(), tls.key())),
+        reload(from));
   }
 
   private static Path file(MergedConfig from, Path workingFolder, String key) {

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
-import java.util.Optional;
+import java.util.Collection;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManager;
@@ -33,16 +33,12 @@ final class PemKeyStores {
     return factory.getKeyManagers();
   }
 
-  /**
-   * Returns trust managers that accept only the CAs in the file. Without a file they trust no CA.
-   */
-  static TrustManager[] trustManagers(Optional<Path> authority)
+  /** Returns trust managers that accept only these CAs. */
+  static TrustManager[] trustManagers(Collection<X509Certificate> authorities)
       throws IOException, GeneralSecurityException {
     var store = empty();
-    if (authority.isPresent()) {
-      for (var certificate : PemFileReader.certificates(authority.get())) {
-        store.setCertificateEntry("authority-" + store.size(), certificate);
-      }
+    for (var certificate : authorities) {
+      store.setCertificateEntry("authority-" + store.size(), certificate);
     }
     var factory = TrustManagerFactory.getInstance("PKIX");
     factory.init(store);

@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,11 +16,21 @@ import org.slf4j.LoggerFactory;
 final class ReloadingSslContext {
   private static final Logger LOG = LoggerFactory.getLogger(ReloadingSslContext.class);
 
-  private final Files files;
+  private final Loader loader;
   private final Optional<Duration> reload;
   private final LongSupplier nanoTime;
   private SSLContext context;
+  private SSLSocketFactory socketFactory;
   private long readNanos;
+
+  /** Builds a context from the current files. */
+  interface Loader {
+    SSLContext load() throws IOException, GeneralSecurityException;
+
+    default String describe() {
+      return "the TLS files";
+    }
+  }
 
   /**
    * The PEM files of a context.
@@ -27,7 +39,23 @@ final class ReloadingSslContext {
    * @param key its private key
    * @param authority one or more CA certificates; empty if clients present no certificate
    */
-  record Files(Path certificate, Path key, Optional<Path> authority) {}
+  record Files(Path certificate, Path key, Optional<Path> authority) implements Loader {
+    @Override
+    public String describe() {
+      return certificate + " and its key";
+    }
+
+    @Override
+    public SSLContext load() throws IOException, GeneralSecurityException {
+      var context = SSLContext.getInstance("TLS");
+      context.init(
+          PemKeyStores.keyManagers(certificate, key),
+          PemKeyStores.trustManagers(
+              authority.isPresent() ? PemFileReader.certificates(authority.get()) : List.of()),
+          null);
+      return context;
+    }
+  }
 
   /**
    * Loads the files.
@@ -35,12 +63,13 @@ final class ReloadingSslContext {
    * @param reload interval after which a new connection reloads them; empty for never. If reloading
    *     fails, the old ones stay in use.
    */
-  ReloadingSslContext(Files files, Optional<Duration> reload, LongSupplier nanoTime)
+  ReloadingSslContext(Loader loader, Optional<Duration> reload, LongSupplier nanoTime)
       throws IOException, GeneralSecurityException {
-    this.files = files;
+    this.loader = loader;
     this.reload = reload;
     this.nanoTime = nanoTime;
-    this.context = read(files);
+    this.context = loader.load();
+    this.socketFactory = context.getSocketFactory();
     this.readNanos = nanoTime.getAsLong();
   }
 
@@ -50,24 +79,20 @@ final class ReloadingSslContext {
     if (reload.isPresent() && now - readNanos >= reload.get().toNanos()) {
       readNanos = now;
       try {
-        context = read(files);
-        LOG.debug("Reloaded {}", files.certificate());
+        context = loader.load();
+        socketFactory = context.getSocketFactory();
+        LOG.debug("Reloaded {}", loader.describe());
       } catch (IOException | GeneralSecurityException e) {
         LOG.warn(
-            "Cannot reload {} and its key; keeping the previous ones: {}",
-            files.certificate(),
-            e.toString());
+            "Cannot reload {}; keeping the previous ones: {}", loader.describe(), e.toString());
       }
     }
     return context;
   }
 
-  private static SSLContext read(Files files) throws IOException, GeneralSecurityException {
-    var context = SSLContext.getInstance("TLS");
-    context.init(
-        PemKeyStores.keyManagers(files.certificate(), files.key()),
-        PemKeyStores.trustManagers(files.authority()),
-        null);
-    return context;
+  /** Returns the same factory until a reload, because the JDK pools connections per factory. */
+  synchronized SSLSocketFactory socketFactory() {
+    get();
+    return socketFactory;
   }
 }

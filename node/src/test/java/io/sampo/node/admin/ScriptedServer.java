@@ -38,7 +38,9 @@ public final class ScriptedServer implements AutoCloseable {
     }
     server.createContext("/", this::respond);
     server.start();
-    client = new RestClient(url(), Optional.empty(), Optional.empty(), Duration.ofMinutes(1));
+    client =
+        new RestClient(
+            url(), Optional.empty(), Optional.empty(), Optional.empty(), Duration.ofMinutes(1));
   }
 
   public URI url() {

@@ -21,6 +21,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -73,12 +74,18 @@ record BackupCreator(
               schedule.map(stored -> stored.definition().id()).orElse(null));
       schedule.ifPresent(_ -> peers.requireNoRestore());
       var descriptor = describe(pinned, origin);
+      var keys =
+          pinned.shards().stream()
+              .flatMap(BackupCreator::files)
+              .map(ShardSnapshotFileEntry::key)
+              .collect(Collectors.toSet());
       var backup =
           sweeper.protecting(
               descriptor,
+              keys,
               pending -> {
                 long added = storeNewFiles(pinned.shards(), pending);
-                requireStored(pinned.shards());
+                requireStored(keys);
                 return repository.publish(
                     descriptor.withAddedBytes(added), peers.self(), clock.instant());
               });
@@ -258,11 +265,8 @@ record BackupCreator(
   }
 
   /** Guards against deletions that ignore pending backups, such as those of an earlier release. */
-  private void requireStored(List<PinnedShard> shards) {
-    var stored = repository.keys(BackupDescriptor.SHARED_POOL);
-    if (!shards.stream()
-        .flatMap(BackupCreator::files)
-        .allMatch(file -> stored.contains(file.key()))) {
+  private void requireStored(Set<String> keys) {
+    if (!repository.keys(BackupDescriptor.SHARED_POOL).containsAll(keys)) {
       throw new RejectedException(
           new Rejection.Internal("files of the backup have disappeared from the store; try again"));
     }

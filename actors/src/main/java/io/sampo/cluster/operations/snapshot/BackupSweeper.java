@@ -1,12 +1,15 @@
 package io.sampo.cluster.operations.snapshot;
 
+import io.sampo.cluster.operations.snapshot.SnapshotStore.Removal;
 import io.sampo.cluster.operations.snapshot.SnapshotStore.StoredFile;
 import io.sampo.shard.port.Scheduler;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -19,35 +22,38 @@ import org.slf4j.LoggerFactory;
  * Deletes the data files that no backup needs, while other peers or clusters write to the same
  * store. Methods block.
  *
- * <p>A running backup stores its descriptor in {@code pending/} and then waits for the markers in
- * {@code sweeps/}. A sweep writes its marker and then reads {@code pending/}. At least one of them
- * sees the other, so a backup does not reuse a file that is about to be deleted.
+ * <p>A running backup stores its descriptor in {@code pending/} and then waits for the {@link
+ * SweepMarkers}. A sweep writes its marker and then reads {@code pending/}. At least one of them
+ * sees the other, so a backup does not reuse a file that is about to be deleted. For the same
+ * reason a deletion is retried only under a new marker, and one without a response leaves its
+ * marker behind.
  */
 record BackupSweeper(BackupRepository repository, Scheduler scheduler, Supplier<UUID> ids) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSweeper.class);
   private static final String PENDING = BackupRepository.ROOT + "/pending";
-  private static final String SWEEPS = BackupRepository.ROOT + "/sweeps";
 
-  /** How long a sweep may delete files before it needs a new marker. */
-  private static final Duration SWEEP_LEASE = Duration.ofSeconds(10);
+  /** Keeps a marker below 40 kB. */
+  private static final int MAX_KEYS_PER_LEASE = 1000;
 
-  /** A marker that lasts this long belongs to a peer that has died. */
-  private static final Duration SWEEP_TIMEOUT = SWEEP_LEASE.multipliedBy(3);
+  /** Consecutive leases that may delete nothing. With backoff they span two minutes. */
+  private static final int MAX_ATTEMPTS = 10;
+
+  private static final Duration FIRST_BACKOFF = Duration.ofMillis(250);
 
   /** The age at which a pending backup counts as abandoned. Its pinned files expire then too. */
   private static final Duration PENDING_TIMEOUT = Duration.ofDays(1);
 
-  private static final Duration POLL = Duration.ofMillis(200);
-
   /**
    * Runs {@code work} while no file of the descriptor is deleted, and passes it the id for {@link
    * #isPending}.
+   *
+   * @param keys the keys of the descriptor's files
    */
-  <T> T protecting(BackupDescriptor descriptor, Function<UUID, T> work) {
+  <T> T protecting(BackupDescriptor descriptor, Set<String> keys, Function<UUID, T> work) {
     var id = ids.get();
     repository.store().write(pending(id), descriptor.toBytes());
     try {
-      awaitSweeps();
+      markers().await(keys, repository.store().find(pending(id)).orElseThrow().written());
       return work.apply(id);
     } finally {
       repository.removeMarker(pending(id));
@@ -63,14 +69,8 @@ record BackupSweeper(BackupRepository repository, Scheduler scheduler, Supplier<
     return PENDING + "/" + id + BackupRepository.SUFFIX;
   }
 
-  private void awaitSweeps() {
-    var markers = new ArrayList<>(repository.store().list(SWEEPS));
-    long start = scheduler.nanoTime();
-    while (!markers.isEmpty() && isWithin(SWEEP_TIMEOUT, start)) {
-      scheduler.pause(POLL).join();
-      markers.removeIf(marker -> repository.store().find(marker.name()).isEmpty());
-    }
-    markers.forEach(marker -> repository.removeMarker(marker.name()));
+  private SweepMarkers markers() {
+    return new SweepMarkers(repository, scheduler);
   }
 
   /** Deletes a backup, unless an interrupted restore of it has yet to be repeated. */
@@ -98,10 +98,20 @@ record BackupSweeper(BackupRepository repository, Scheduler scheduler, Supplier<
     var sweep = new Sweep(pool, repository.keys(pool), new HashSet<>());
     // Reading all descriptors can take longer than a lease, so it is done first.
     spare(sweep, BackupRepository.ROOT);
-    for (int before = Integer.MAX_VALUE;
-        !sweep.unneeded().isEmpty() && sweep.unneeded().size() < before; ) {
-      before = sweep.unneeded().size();
+    int failures = 0;
+    while (!sweep.unneeded().isEmpty()) {
+      int before = sweep.unneeded().size();
       deleteWithinLease(sweep);
+      if (sweep.unneeded().size() < before) {
+        failures = 0;
+      } else if (++failures < MAX_ATTEMPTS) {
+        scheduler.pause(FIRST_BACKOFF.multipliedBy(1L << (failures - 1))).join();
+      } else {
+        throw new RejectedException(
+            new Rejection.Internal(
+                "backup %s is deleted, but the store keeps failing to delete its files; the next deletion of a backup removes them"
+                    .formatted(backup)));
+      }
     }
   }
 
@@ -110,21 +120,33 @@ record BackupSweeper(BackupRepository repository, Scheduler scheduler, Supplier<
 
   private void deleteWithinLease(Sweep sweep) {
     var store = repository.store();
-    var marker = SWEEPS + "/" + ids.get();
+    var id = ids.get();
+    var keys = sweep.unneeded().stream().limit(MAX_KEYS_PER_LEASE).toList();
     long start = scheduler.nanoTime();
-    store.write(marker, new byte[0]);
+    var marker = markers().write(id, keys);
+    var last = Removal.DONE;
     try {
       store.find(marker).map(StoredFile::written).ifPresent(this::removeAbandoned);
       // In this order, because a backup is published before it stops being pending.
       spare(sweep, PENDING);
       spare(sweep, BackupRepository.ROOT);
-      for (var keys = sweep.unneeded().iterator();
-          keys.hasNext() && isWithin(SWEEP_LEASE, start);
-          keys.remove()) {
-        store.remove(BackupRepository.dataFile(sweep.pool(), keys.next()));
+      var left = keys.stream().filter(sweep.unneeded()::contains).toList().iterator();
+      while (last == Removal.DONE && left.hasNext() && isWithin(SweepMarkers.LEASE, start)) {
+        var key = left.next();
+        last = store.tryRemove(BackupRepository.dataFile(sweep.pool(), key));
+        switch (last) {
+          case DONE -> sweep.unneeded().remove(key);
+          case FAILED -> LOG.debug("The store failed to delete backup file {}", key);
+          case UNKNOWN -> {
+            LOG.warn("The store did not confirm the deletion of backup file {}", key);
+            markers().write(id, List.of(key));
+          }
+        }
       }
     } finally {
-      repository.removeMarker(marker);
+      if (last != Removal.UNKNOWN) {
+        repository.removeMarker(marker);
+      }
     }
   }
 

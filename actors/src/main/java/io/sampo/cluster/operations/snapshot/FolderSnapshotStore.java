@@ -9,6 +9,7 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -24,6 +25,9 @@ import java.util.Optional;
  */
 record FolderSnapshotStore(Path folder) implements SnapshotStore {
   private static final Disk DISK = LocalDisk.INSTANCE;
+
+  /** Allows for a pause of the process or of a shared volume. */
+  private static final Duration MAX_REMOVAL_DELAY = Duration.ofSeconds(20);
 
   /**
    * Opens the store. On a case-insensitive file system, a folder such as {@code Books} is renamed
@@ -133,6 +137,11 @@ record FolderSnapshotStore(Path folder) implements SnapshotStore {
     var file = places(name).getFirst();
     DISK.createFolder(file.resolveSibling(""));
     return file;
+  }
+
+  @Override
+  public Duration maxRemovalDelay() {
+    return MAX_REMOVAL_DELAY;
   }
 
   @Override

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param timeout the connect and read timeout
  */
-record HttpSnapshotDownloader(Duration timeout) {
+record HttpSnapshotDownloader(HttpConnector connector, Duration timeout) {
   /** A download must leave 1/20 of the disk free for live data; this constant is the divisor. */
   private static final int RESERVED_SHARE = 20;
 
@@ -87,8 +87,7 @@ record HttpSnapshotDownloader(Duration timeout) {
           new Rejection.BadInput("api_key contains a line break or another control character"));
     }
     try {
-      var connection =
-          (HttpURLConnection) LenientUrlParser.withoutUser(from).toURL().openConnection();
+      var connection = connector.open(LenientUrlParser.withoutUser(from));
       connection.setInstanceFollowRedirects(false);
       connection.setConnectTimeout(Math.toIntExact(timeout.toMillis()));
       connection.setReadTimeout(Math.toIntExact(timeout.toMillis()));

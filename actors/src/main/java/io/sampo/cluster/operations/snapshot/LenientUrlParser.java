@@ -67,12 +67,12 @@ public final class LenientUrlParser {
   }
 
   /** Returns the host of a URL that passes {@link #isHttp}. */
-  static String host(URI url) {
+  public static String host(URI url) {
     return server(url).replaceFirst(":\\d*$", "");
   }
 
   /** Returns the URL's port, or -1 if it has none. */
-  static int port(URI url) {
+  public static int port(URI url) {
     var server = SERVER.matcher(server(url));
     var port = server.matches() ? server.group("port") : null;
     return port == null || port.isEmpty() ? -1 : Integer.parseInt(port);
@@ -84,20 +84,24 @@ public final class LenientUrlParser {
   }
 
   /** The {@code Authorization} header for the user and password in a URL, if it has them. */
-  static Optional<String> basicAuthorization(URI url) {
+  public static Optional<String> basicAuthorization(URI url) {
+    return credentials(url)
+        .map(text -> text.getBytes(StandardCharsets.ISO_8859_1))
+        .map(bytes -> "Basic " + Base64.getEncoder().encodeToString(bytes));
+  }
+
+  /** Returns the decoded {@code user:password} of a URL, with one character per byte. */
+  public static Optional<String> credentials(URI url) {
     var authority = Objects.requireNonNullElse(url.getRawAuthority(), "");
     int end = authority.lastIndexOf('@');
     if (end <= 0) {
       return Optional.empty();
     }
     var user = authority.substring(0, end);
-    // Decode as Latin-1, so that each percent escape yields exactly one byte.
-    var bytes =
+    return Optional.of(
         URLDecoder.decode(
-                (user.contains(":") ? user : user + ":").replace("+", "%2B"),
-                StandardCharsets.ISO_8859_1)
-            .getBytes(StandardCharsets.ISO_8859_1);
-    return Optional.of("Basic " + Base64.getEncoder().encodeToString(bytes));
+            (user.contains(":") ? user : user + ":").replace("+", "%2B"),
+            StandardCharsets.ISO_8859_1));
   }
 
   /** Appends a path to a URL, preserving its query. */

@@ -4,13 +4,13 @@ import java.net.URI;
 import java.time.Duration;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.SdkServiceClientConfiguration;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.http.SdkHttpRequest;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.retries.api.RetryStrategy;
@@ -26,28 +26,33 @@ final class S3ClientFactory {
 
   private static final int MAX_BACKOFF_FACTOR = 120;
   private static final Duration READ_TIMEOUT = Duration.ofMinutes(1);
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
   private S3ClientFactory() {}
 
   /** Builds an S3 client that connects lazily. */
-  static S3Client of(S3BucketSettings settings, Duration firstBackoff) {
+  static S3Client of(S3BucketSettings settings, HttpConnector connector, Duration firstBackoff) {
     var region = Region.of(settings.region());
     var client =
         S3Client.builder()
             .region(region)
-            .credentialsProvider(S3CredentialsProviders.of(settings.credentials(), region))
+            .credentialsProvider(
+                S3CredentialsProviders.of(settings.credentials(), region, connector))
             .defaultsMode(DefaultsMode.STANDARD)
             // Not every S3-compatible service supports the optional checksums.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .overrideConfiguration(config -> config.retryStrategy(retries(firstBackoff)))
-            .httpClientBuilder(
-                UrlConnectionHttpClient.builder()
-                    .connectionTimeout(CONNECT_TIMEOUT)
-                    .socketTimeout(READ_TIMEOUT));
+            .httpClient(AwsHttpClients.create(connector, READ_TIMEOUT));
     settings.endpoint().ifPresent(endpoint -> sendTo(endpoint, client));
     return client.build();
+  }
+
+  /** An SDK plugin that limits a request to one attempt. */
+  static void disableRetries(SdkServiceClientConfiguration.Builder request) {
+    request.overrideConfiguration(
+        request.overrideConfiguration().toBuilder()
+            .retryStrategy(AwsRetryStrategy.doNotRetry())
+            .build());
   }
 
   private static RetryStrategy retries(Duration firstBackoff) {

@@ -10,7 +10,6 @@ import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvide
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.exception.SdkClientException;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentialsProvider;
@@ -24,7 +23,7 @@ final class S3CredentialsProviders {
 
   private S3CredentialsProviders() {}
 
-  static AwsCredentialsProvider of(S3Credentials source, Region region) {
+  static AwsCredentialsProvider of(S3Credentials source, Region region, HttpConnector connector) {
     return switch (source) {
       case S3Credentials.Keys(var key, var secret, var token) ->
           StaticCredentialsProvider.create(
@@ -32,7 +31,7 @@ final class S3CredentialsProviders {
                   ? AwsSessionCredentials.create(key, secret, token.get())
                   : AwsBasicCredentials.create(key, secret));
       case S3Credentials.WebIdentity identity ->
-          named("role " + identity.roleArn(), webIdentity(identity, region));
+          named("role " + identity.roleArn(), webIdentity(identity, region, connector));
       case S3Credentials.ContainerRole() ->
           named("the container's role", ContainerCredentialsProvider.builder().build());
       case S3Credentials.InstanceRole(var endpoint) ->
@@ -45,16 +44,13 @@ final class S3CredentialsProviders {
   }
 
   private static AwsCredentialsProvider webIdentity(
-      S3Credentials.WebIdentity identity, Region region) {
+      S3Credentials.WebIdentity identity, Region region, HttpConnector connector) {
     var sts =
         StsClient.builder()
             .region(region)
             .defaultsMode(DefaultsMode.STANDARD)
             .credentialsProvider(AnonymousCredentialsProvider.create())
-            .httpClientBuilder(
-                UrlConnectionHttpClient.builder()
-                    .connectionTimeout(STS_TIMEOUT)
-                    .socketTimeout(STS_TIMEOUT));
+            .httpClient(AwsHttpClients.create(connector, STS_TIMEOUT));
     identity.endpoint().ifPresent(sts::endpointOverride);
     return StsWebIdentityTokenFileCredentialsProvider.builder()
         .stsClient(sts.build())

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -41,9 +42,15 @@ record S3SnapshotStore(S3BucketSettings settings, S3Client client) implements Sn
   private static final Set<ObjectStorageClass> ARCHIVES =
       EnumSet.of(ObjectStorageClass.GLACIER, ObjectStorageClass.DEEP_ARCHIVE);
 
-  static S3SnapshotStore open(S3BucketSettings settings) {
+  /**
+   * Covers the 15 minutes for which S3 accepts a signed request, and the 18 that all attempts of
+   * {@link #remove} can take, with which release 0.2.0 deletes data files.
+   */
+  private static final Duration MAX_REMOVAL_DELAY = Duration.ofMinutes(20);
+
+  static S3SnapshotStore open(S3BucketSettings settings, HttpConnector connector) {
     return new S3SnapshotStore(
-        settings, S3ClientFactory.of(settings, S3ClientFactory.FIRST_BACKOFF));
+        settings, S3ClientFactory.of(settings, connector, S3ClientFactory.FIRST_BACKOFF));
   }
 
   @Override
@@ -237,6 +244,37 @@ record S3SnapshotStore(S3BucketSettings settings, S3Client client) implements Sn
     callS3(() -> client.deleteObject(request -> request.bucket(settings.bucket()).key(key(name))));
   }
 
+  @Override
+  public Removal tryRemove(String name) {
+    try {
+      client.deleteObject(
+          request ->
+              request
+                  .bucket(settings.bucket())
+                  .key(key(name))
+                  .overrideConfiguration(call -> call.addPlugin(S3ClientFactory::disableRetries)));
+      return Removal.DONE;
+    } catch (S3Exception e) {
+      return switch (e.statusCode()) {
+        case 408, 409, 429, 500, 503 -> Removal.FAILED;
+        default -> {
+          if (e.statusCode() < 500) {
+            throw failed(e);
+          }
+          // A gateway gave up, but the service behind it may have the request.
+          yield Removal.UNKNOWN;
+        }
+      };
+    } catch (SdkException _) {
+      return Removal.UNKNOWN;
+    }
+  }
+
+  @Override
+  public Duration maxRemovalDelay() {
+    return MAX_REMOVAL_DELAY;
+  }
+
   private String key(String name) {
     return settings.prefix() + name;
   }
@@ -245,12 +283,16 @@ record S3SnapshotStore(S3BucketSettings settings, S3Client client) implements Sn
     try {
       return call.get();
     } catch (S3Exception e) {
-      throw failed(
-          "%s answers with status %d: %s"
-              .formatted(settings, e.statusCode(), e.awsErrorDetails().errorMessage()));
+      throw failed(e);
     } catch (SdkException e) {
       throw failed(settings + " cannot be reached: " + e.getMessage());
     }
+  }
+
+  private RejectedException failed(S3Exception error) {
+    return failed(
+        "%s answers with status %d: %s"
+            .formatted(settings, error.statusCode(), error.awsErrorDetails().errorMessage()));
   }
 
   private static RejectedException failed(String why) {

@@ -123,13 +123,15 @@ public final class SnapshotService implements SnapshotsApi {
             dependencies.settings().folder().resolve("tmp").resolve("unfinished"),
             dependencies.self(),
             dependencies.ids());
-    var bucket = dependencies.settings().bucket().map(S3SnapshotStore::open);
+    var connector = dependencies.settings().connector();
+    var bucket =
+        dependencies.settings().bucket().map(settings -> S3SnapshotStore.open(settings, connector));
     this.store =
         bucket
             .<SnapshotStore>map(here -> here)
             .orElseGet(() -> FolderSnapshotStore.open(dependencies.settings().folder()));
     this.names = new SnapshotNames(dependencies.self(), bucket.isPresent());
-    this.download = new HttpSnapshotDownloader(DOWNLOAD_TIMEOUT);
+    this.download = new HttpSnapshotDownloader(connector, DOWNLOAD_TIMEOUT);
     this.creator = new SnapshotCreator(dependencies.catalog(), dependencies.replicas(), frozen);
     this.restorer =
         new SnapshotRestorer(

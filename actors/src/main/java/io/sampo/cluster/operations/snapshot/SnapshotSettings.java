@@ -13,7 +13,16 @@ import java.util.Optional;
  *     bucket
  */
 public record SnapshotSettings(
-    Path folder, boolean urlRecoveryEnabled, Optional<S3BucketSettings> bucket, boolean linked) {
+    Path folder,
+    boolean urlRecoveryEnabled,
+    Optional<S3BucketSettings> bucket,
+    boolean linked,
+    HttpConnector connector) {
+  public SnapshotSettings(
+      Path folder, boolean urlRecoveryEnabled, Optional<S3BucketSettings> bucket, boolean linked) {
+    this(folder, urlRecoveryEnabled, bucket, linked, HttpConnector.DEFAULT);
+  }
+
   public SnapshotSettings(Path folder, boolean urlRecoveryEnabled) {
     this(folder, urlRecoveryEnabled, Optional.empty(), false);
   }

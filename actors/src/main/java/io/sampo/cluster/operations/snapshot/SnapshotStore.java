@@ -3,6 +3,7 @@ package io.sampo.cluster.operations.snapshot;
 import io.sampo.storage.io.ImmutableFileOperations;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -50,4 +51,22 @@ interface SnapshotStore {
 
   /** Deletes a file if it exists. */
   void remove(String name);
+
+  /** The outcome of one attempt to delete a file. */
+  enum Removal {
+    DONE,
+    /** The store reported a transient failure, so the attempt is over. */
+    FAILED,
+    /** The store did not respond, and may still delete the file. */
+    UNKNOWN
+  }
+
+  /** Deletes a file without retrying. Throws if a retry would not help. */
+  default Removal tryRemove(String name) {
+    remove(name);
+    return Removal.DONE;
+  }
+
+  /** Returns how long after its start a deletion can take effect. */
+  Duration maxRemovalDelay();
 }

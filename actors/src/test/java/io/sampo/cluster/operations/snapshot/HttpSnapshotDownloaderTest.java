@@ -19,7 +19,7 @@ class HttpSnapshotDownloaderTest {
   @TempDir Path folder = Path.of(".");
 
   private String fetch(String url, @Nullable String apiKey) throws IOException {
-    var download = new HttpSnapshotDownloader(Duration.ofSeconds(30));
+    var download = new HttpSnapshotDownloader(HttpConnector.DEFAULT, Duration.ofSeconds(30));
     try (var in = download.fetch(LenientUrlParser.parse(url).orElseThrow(), apiKey, folder)) {
       return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
     }

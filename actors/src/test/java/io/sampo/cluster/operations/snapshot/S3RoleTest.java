@@ -75,7 +75,8 @@ class S3RoleTest {
     try (var bucket = new ScriptedServer(reply(204, ""))) {
       var store =
           S3SnapshotStore.open(
-              new S3BucketSettings("b", "", "us-east-1", credentials, Optional.of(url(bucket))));
+              new S3BucketSettings("b", "", "us-east-1", credentials, Optional.of(url(bucket))),
+              HttpConnector.DEFAULT);
       while (Collections.frequency(bucket.headers("X-Amz-Security-Token"), "role-token") < 2) {
         store.remove("a");
       }

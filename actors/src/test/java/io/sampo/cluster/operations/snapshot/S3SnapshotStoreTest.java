@@ -13,9 +13,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Optional;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests S3 behavior that the test bucket lacks: throttling, broken connections and archived
@@ -25,6 +29,11 @@ class S3SnapshotStoreTest {
   private static final HttpHandler SLOW_DOWN = reply(503, error("SlowDown"));
   private static final byte[] CONTENT = "abc".getBytes(StandardCharsets.US_ASCII);
 
+  @BeforeAll
+  static void disableInstanceMetadata() {
+    System.setProperty("aws.disableEc2Metadata", "true");
+  }
+
   @TempDir Path folder = Path.of(".");
 
   private static String error(String code) {
@@ -32,6 +41,10 @@ class S3SnapshotStoreTest {
   }
 
   private static S3SnapshotStore store(ScriptedServer server) {
+    return store(server, HttpConnector.DEFAULT);
+  }
+
+  private static S3SnapshotStore store(ScriptedServer server, HttpConnector connector) {
     var endpoint = URI.create("http://" + LoopbackNames.WITH_UNDERSCORE + ":" + server.port());
     var settings =
         new S3BucketSettings(
@@ -40,7 +53,8 @@ class S3SnapshotStoreTest {
             "us-east-1",
             new S3Credentials.Keys("key", "secret", Optional.of("token")),
             Optional.of(endpoint));
-    return new S3SnapshotStore(settings, S3ClientFactory.of(settings, Duration.ofNanos(1)));
+    return new S3SnapshotStore(
+        settings, S3ClientFactory.of(settings, connector, Duration.ofNanos(1)));
   }
 
   @Test
@@ -67,6 +81,45 @@ class S3SnapshotStoreTest {
 
       assertThat(server.headers("Content-MD5").subList(1, 3))
           .containsExactly("LHq4Wokyg+mMkx6VEa3Rgg==", "k7iFrf4NoInN9jSQT9WfcQ==");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "204, DONE",
+    "429, FAILED",
+    "500, FAILED",
+    "503, FAILED",
+    "502, UNKNOWN",
+    "504, UNKNOWN"
+  })
+  void attemptsRemovalOnce(int status, SnapshotStore.Removal outcome) throws IOException {
+    try (var server = new ScriptedServer(reply(status, ""))) {
+      assertThat(store(server).tryRemove("a")).isEqualTo(outcome);
+      assertThat(server.headers("Host")).containsExactly("node_1.test:" + server.port());
+    }
+  }
+
+  @Test
+  void distinguishesDeniedFromUnconfirmedRemoval() throws IOException {
+    try (var server = new ScriptedServer(reply(403, error("AccessDenied")), _ -> {})) {
+      assertThatThrownBy(() -> store(server).tryRemove("a")).hasMessageContaining("AccessDenied");
+      assertThat(store(server).tryRemove("a")).isEqualTo(SnapshotStore.Removal.UNKNOWN);
+    }
+  }
+
+  @Test
+  void reportsUnusableConnectorWithoutRetrying() throws IOException {
+    var attempts = new ArrayList<URI>();
+    HttpConnector connector =
+        url -> {
+          attempts.add(url);
+          throw new IOException("invalid proxy");
+        };
+    try (var server = new ScriptedServer(reply(200, ""))) {
+      assertThatThrownBy(() -> store(server, connector).write("a", CONTENT))
+          .hasMessageContaining("invalid proxy");
+      assertThat(attempts).hasSize(1);
     }
   }
 

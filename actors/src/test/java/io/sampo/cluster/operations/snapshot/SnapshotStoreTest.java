@@ -41,7 +41,7 @@ class SnapshotStoreTest {
   private SnapshotStore store(String kind) {
     return kind.equals("folder")
         ? new FolderSnapshotStore(folder.resolve("store"))
-        : S3SnapshotStore.open(bucket.settings());
+        : S3SnapshotStore.open(bucket.settings(), HttpConnector.DEFAULT);
   }
 
   @ParameterizedTest
@@ -88,7 +88,7 @@ class SnapshotStoreTest {
   @Test
   void aPrefixKeepsClustersApartThatShareABucket() throws IOException {
     var settings = bucket.settings("secret", "/eu/one/");
-    var store = S3SnapshotStore.open(settings);
+    var store = S3SnapshotStore.open(settings, HttpConnector.DEFAULT);
     store.write("c/a", bytes("ours"));
     assertThat(store.list("c")).extracting(StoredFile::name).containsExactly("c/a");
     assertThat(content(store("bucket"), "eu/one/c/a")).isEqualTo(bytes("ours"));
@@ -105,7 +105,8 @@ class SnapshotStoreTest {
   @Test
   void theHostOfAnEndpointMayHaveAnUnderscore() throws IOException {
     var store =
-        S3SnapshotStore.open(bucket.settings("secret", "low", LoopbackNames.WITH_UNDERSCORE));
+        S3SnapshotStore.open(
+            bucket.settings("secret", "low", LoopbackNames.WITH_UNDERSCORE), HttpConnector.DEFAULT);
 
     store.write("c/a", bytes("signed for that host"));
 
@@ -114,7 +115,7 @@ class SnapshotStoreTest {
 
   @Test
   void invalidCredentialsAreReportedWithTheReason() {
-    var store = S3SnapshotStore.open(bucket.settings("wrong", ""));
+    var store = S3SnapshotStore.open(bucket.settings("wrong", ""), HttpConnector.DEFAULT);
 
     assertThatThrownBy(() -> store.list(""))
         .isInstanceOf(RejectedException.class)
