@@ -12,6 +12,7 @@
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-transfer-fsm</artifactId></dependency>
     <dependency><groupId>io.microraft</groupId><artifactId>microraft</artifactId></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http-core_2.13</artifactId></dependency>
     <dependency><groupId>com.auth0</groupId><artifactId>java-jwt</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <!-- Snapshots in S3. The JDK's HTTP client is enough for their few large requests. -->

@@ -18,6 +18,7 @@ import io.sampo.grpc.services.QdrantService;
 import io.sampo.grpc.services.QueryService;
 import io.sampo.grpc.services.SnapshotsService;
 import io.sampo.grpc.services.UnimplementedMethods;
+import io.sampo.grpc.transport.Http2Transport;
 import io.sampo.proto.CollectionsGrpc;
 import io.sampo.proto.HealthGrpc;
 import io.sampo.proto.PointsGrpc;
@@ -32,13 +33,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.http.javadsl.ConnectionContext;
-import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.ServerBinding;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.settings.ServerSettings;
-import org.apache.pekko.japi.function.Function;
 
 /** The gRPC server: HTTP/2 in cleartext with prior knowledge, or over TLS with ALPN. */
 public final class GrpcServer {
@@ -52,11 +47,8 @@ public final class GrpcServer {
           StorageReadGrpc.getServiceDescriptor(),
           HealthGrpc.getServiceDescriptor());
 
-  /** The connection limit. Each official client holds three connections open, even when idle. */
-  private static final int MAX_CONNECTIONS = 16_384;
-
-  /** Header value limit, with room for long JWTs. Pekko closes the connection above it. */
-  private static final int MAX_HEADER_VALUE_BYTES = 64 << 10;
+  /** Large headers of open calls may take the size of the memory budget divided by this. */
+  private static final int HEADER_MEMORY_DIVISOR = 16;
 
   private GrpcServer() {}
 
@@ -90,19 +82,11 @@ public final class GrpcServer {
                 settings.clientSecurity().audit(),
                 new Semaphore(settings.maxCalls()),
                 settings.memory()));
-    Function<HttpRequest, CompletionStage<HttpResponse>> handler = router::apply;
-    var builder =
-        Http.get(system)
-            .newServerAt(settings.host(), settings.port())
-            .withSettings(
-                http2(ServerSettings.create(system.classicSystem()))
-                    .withRemoteAddressAttribute(settings.clientSecurity().audit().isKept()));
-    return settings
-        .clientSecurity()
-        .tls()
-        .map(engines -> builder.enableHttps(ConnectionContext.httpsServer(engines::get)))
-        .orElse(builder)
-        .bind(handler);
+    var security = settings.clientSecurity();
+    long headerBytes = settings.memory().limitBytes() / HEADER_MEMORY_DIVISOR;
+    return new Http2Transport(
+            system, headerBytes, security.audit().isKept(), router.compose(BearerScheme::normalize))
+        .bind(settings.host(), settings.port(), security.tls());
   }
 
   /** Returns a handler for every method of every service. */
@@ -127,27 +111,5 @@ public final class GrpcServer {
     methods.addAll(ReflectionService.methods(SERVICES));
     methods.addAll(UnimplementedMethods.methods(SERVICES, methods));
     return methods;
-  }
-
-  /**
-   * Enables HTTP/2 and disables Pekko's idle and request timeouts, since calls have their own. A
-   * request that fits in one frame is delivered as a strict (fully buffered) entity, which avoids
-   * creating a stream per call. Pekko is set to wait for only the first byte of a body, because a
-   * streaming client might send nothing more.
-   */
-  private static ServerSettings http2(ServerSettings settings) {
-    return settings
-        .withEnableHttp2(true)
-        .withMaxConnections(MAX_CONNECTIONS)
-        .withBacklog(MAX_CONNECTIONS) // a full accept queue delays a client by a second
-        .withParserSettings(
-            settings.getParserSettings().withMaxHeaderValueLength(MAX_HEADER_VALUE_BYTES))
-        .withSocketOptions(List.of(new TcpKeepAlive()))
-        .withHttp2Settings(settings.getHttp2Settings().withMinCollectStrictEntitySize(1))
-        .withTimeouts(
-            settings
-                .getTimeouts()
-                .withIdleTimeout(scala.concurrent.duration.Duration.Inf())
-                .withRequestTimeout(scala.concurrent.duration.Duration.Inf()));
   }
 }

@@ -25,8 +25,6 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.http.javadsl.ConnectionContext;
-import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.ServerBinding;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.Uri;
@@ -105,18 +103,12 @@ public final class RestServer {
     var files = dashboard.map(content -> new StaticAssetResponder(content, blocking));
     var handler =
         new RequestHandler(settings, new Router(routes), files, responses, bodies, system);
-    var builder =
-        Http.get(system)
-            .newServerAt(settings.host(), settings.port())
-            .withSettings(serverSettings(system, settings));
-    return settings
-        .clientSecurity()
-        .tls()
-        .map(engines -> builder.enableHttps(ConnectionContext.httpsServer(engines::get)))
-        .orElse(builder)
-        .bindFlow(
-            BidiFlow.fromGraph(new IdleConnectionTimeout(settings.keepAlive(), settings.serving()))
-                .join(Flow.of(HttpRequest.class).mapAsync(PIPELINED_REQUESTS, handler::handle)));
+    return Http1Transport.bind(
+        system,
+        settings,
+        serverSettings(system, settings),
+        BidiFlow.fromGraph(new IdleConnectionTimeout(settings.keepAlive(), settings.serving()))
+            .join(Flow.of(HttpRequest.class).mapAsync(PIPELINED_REQUESTS, handler::handle)));
   }
 
   /** Disables Pekko's body limit, timeouts and strict path parsing; Sampo enforces its own. */

@@ -79,6 +79,11 @@ class ClientSecurityTest {
     try (var socket = connect(grpc, null, "h2")) {
       assertThat(socket.getApplicationProtocol()).isEqualTo("h2");
       assertThat(shown(socket)).isEqualTo("CN=first");
+      var startOfHugeFrame = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\nzzz";
+      assertThat(ask(socket, startOfHugeFrame)).contains("The frame exceeds 16384 bytes");
+    }
+    try (var socket = connect(rest, null)) {
+      assertThat(ask(socket, COLLECTIONS + "Content-Length: 0 0\r\n")).startsWith("HTTP/1.1 400 ");
     }
 
     AUTHORITY.issue("second", "EC").write(folder);

@@ -1,7 +1,9 @@
 package io.sampo.grpc.call;
 
 import io.grpc.Status;
+import io.sampo.grpc.transport.Http2Transport;
 import io.sampo.storage.model.Reservation;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -18,12 +20,6 @@ import org.jspecify.annotations.Nullable;
  * stream, and the client might see only the reset. Not thread-safe.
  */
 final class GrpcFrameAssembler {
-  /**
-   * The size of Pekko's HTTP/2 flow-control window per stream. A client can send this many bytes
-   * while its call is waiting for memory.
-   */
-  private static final int WINDOW_BYTES = 512 << 10;
-
   /** Heap reserved per request byte, enough for both the raw message and its parsed vectors. */
   private static final int RESERVED_PER_BYTE = 4;
 
@@ -51,7 +47,7 @@ final class GrpcFrameAssembler {
         return allocate(GrpcFrameCodec.HEADER_BYTES + GrpcFrameCodec.announcedBytes(pending));
       }
     } else if (frame != null && receivedBytes <= frame.length) {
-      part.asByteBuffer().get(frame, (int) receivedBytes - part.length(), part.length());
+      part.copyToBuffer(ByteBuffer.wrap(frame, (int) receivedBytes - part.length(), part.length()));
     }
     return CompletableFuture.completedFuture(this);
   }
@@ -60,7 +56,10 @@ final class GrpcFrameAssembler {
     if (frameBytes > maxBytes) {
       return CompletableFuture.completedFuture(reject(GrpcFrameCodec.tooLarge(maxBytes)));
     }
-    long buffered = frameBytes > pending.length() ? Math.min(frameBytes, WINDOW_BYTES) : 0;
+    long buffered =
+        frameBytes > pending.length()
+            ? Math.min(frameBytes, Http2Transport.STREAM_WINDOW_BYTES)
+            : 0;
     memory.force(buffered);
     return memory
         .growAsync(RESERVED_PER_BYTE * frameBytes - buffered)

@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.access.Rights;
 import io.sampo.cluster.data.response.ResponseMemoryReleaser;
+import io.sampo.grpc.transport.Cancellation;
 import io.sampo.storage.memory.AllocationTracker;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.MissingShards;
@@ -154,10 +155,16 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
         .responses()
         .record(
             path,
-            status,
+            isAbandoned(request, status) ? Status.Code.CANCELLED.value() : status,
             context.clock().getAsLong() - startedNanos,
             status == Status.Code.OK.value(),
             collection);
+  }
+
+  /** Returns whether the client gave up on a call that had no error other than its deadline. */
+  private static boolean isAbandoned(HttpRequest request, int status) {
+    return (status == Status.Code.OK.value() || status == Status.Code.DEADLINE_EXCEEDED.value())
+        && request.getAttribute(Cancellation.KEY).filter(Cancellation::isCancelled).isPresent();
   }
 
   private CompletionStage<byte[]> receive(HttpRequest request, GrpcFrameAssembler receiver) {

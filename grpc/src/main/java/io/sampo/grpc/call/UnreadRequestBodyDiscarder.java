@@ -17,10 +17,8 @@ import org.apache.pekko.util.ByteString;
 /**
  * Discards the unread part of a failed call's request before the status is sent.
  *
- * <p>Pekko resets an HTTP/2 stream whose request body is cancelled, so the client may never see the
- * status. An early status makes the client reset the stream instead. Either way, Pekko does not
- * return the unread bytes to the connection's flow control window, and the connection eventually
- * stalls.
+ * <p>A response that ends before its request resets the HTTP/2 stream, and a client or proxy that
+ * is still sending might report only the reset.
  */
 final class UnreadRequestBodyDiscarder {
   /**

@@ -9,7 +9,10 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.apache.pekko.http.scaladsl.model.EntityStreamException;
+import org.apache.pekko.http.scaladsl.model.ParsingException;
+import org.apache.pekko.stream.IOOperationIncompleteException;
 import org.apache.pekko.stream.StreamIdleTimeoutException;
+import org.apache.pekko.stream.StreamTcpException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +44,11 @@ public record ErrorResponse(int status, String text, OptionalLong retryAfterSeco
           new ErrorResponse(408, "The rest of the body did not come", OptionalLong.empty());
       case EntityStreamException broken ->
           of(new RequestError.Malformed(RequestError.Part.BODY, broken.info().summary()));
+      case StreamTcpException _ ->
+          of(new Rejection.BadRequest("the connection closed before the end of the body"));
+      case ParsingException malformed -> of(new Rejection.BadRequest(malformed.info().summary()));
+      case IOOperationIncompleteException wrapper when wrapper.getCause() != null ->
+          of(wrapper.getCause());
       case CompletionException wrapper when wrapper.getCause() != null -> of(wrapper.getCause());
       case ExecutionException wrapper when wrapper.getCause() != null -> of(wrapper.getCause());
       default -> {

@@ -1,4 +1,4 @@
-package io.sampo.grpc;
+package io.sampo.grpc.transport;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,0 +1,105 @@
+package io.sampo.cluster.data.listener;
+
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.impl.engine.server.HttpAttributes$;
+import org.apache.pekko.http.impl.engine.server.MasterServerTerminator;
+import org.apache.pekko.http.impl.engine.server.ServerTerminator;
+import org.apache.pekko.http.javadsl.ServerBinding;
+import org.apache.pekko.http.scaladsl.Http;
+import org.apache.pekko.http.scaladsl.Http$;
+import org.apache.pekko.http.scaladsl.settings.ServerSettings;
+import org.apache.pekko.stream.TLSClosing;
+import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
+import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
+import org.apache.pekko.stream.javadsl.BidiFlow;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Keep;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.TLS;
+import org.apache.pekko.stream.javadsl.Tcp;
+import org.apache.pekko.stream.scaladsl.TLSPlacebo;
+import org.apache.pekko.util.ByteString;
+import scala.jdk.javaapi.FutureConverters;
+
+/**
+ * Binds a port and runs a protocol on each connection. Pekko HTTP's own binding has no place for a
+ * guard between TLS and the parser (decision 0040).
+ */
+public final class ClientListener {
+  private final ActorSystem<?> system;
+  private final ServerSettings settings;
+  private final BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> tls;
+  private final MasterServerTerminator terminator;
+
+  /** Creates a listener for one port, which uses TLS if {@code engines} is present. */
+  public ClientListener(
+      ActorSystem<?> system, ServerSettings settings, Optional<Supplier<SSLEngine>> engines) {
+    this.system = system;
+    this.settings = settings;
+    tls =
+        engines.isPresent()
+            ? TLS.create(engines.get(), TLSClosing.eagerClose())
+            : TLSPlacebo.apply().asJava();
+    terminator = new MasterServerTerminator(system.classicSystem().log());
+  }
+
+  /** Starts accepting connections. {@code protocol} is called once for each of them. */
+  public CompletionStage<ServerBinding> bind(
+      String host,
+      int port,
+      Supplier<Flow<SslTlsInbound, SslTlsOutbound, ServerTerminator>> protocol) {
+    return Tcp.get(system)
+        .bind(
+            host,
+            port,
+            settings.getBacklog(),
+            settings.getSocketOptions(),
+            /* halfClose= */ false,
+            Optional.empty())
+        .mapAsyncUnordered(
+            settings.getMaxConnections(), connection -> serve(connection, protocol.get()))
+        .to(Sink.ignore())
+        .run(system)
+        .thenApply(this::toServerBinding);
+  }
+
+  /** Completes when the connection has closed. It never fails, as that would unbind the port. */
+  private CompletionStage<Done> serve(
+      Tcp.IncomingConnection connection,
+      Flow<SslTlsInbound, SslTlsOutbound, ServerTerminator> protocol) {
+    var running =
+        protocol
+            .join(tls)
+            .watchTermination(Keep.both())
+            .join(connection.flow())
+            .withAttributes(
+                HttpAttributes$.MODULE$
+                    .remoteAddress(connection.remoteAddress())
+                    .and(
+                        Http$.MODULE$.cancellationStrategyAttributeForDelay(
+                            settings.streamCancellationDelay())))
+            .run(system);
+    terminator.registerConnection(running.first(), system.executionContext());
+    return running
+        .second()
+        .handle(
+            (_, _) -> {
+              terminator.removeConnection(running.first());
+              return Done.done();
+            });
+  }
+
+  private ServerBinding toServerBinding(Tcp.ServerBinding binding) {
+    return new ServerBinding(
+        new Http.ServerBinding(
+            binding.localAddress(),
+            () -> FutureConverters.asScala(binding.unbind()),
+            timeout -> terminator.terminate(timeout, system.executionContext())));
+  }
+}

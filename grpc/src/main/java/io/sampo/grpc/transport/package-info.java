@@ -1,0 +1,8 @@
+/**
+ * Pekko's HTTP/2 stages with the limits and the flow control that they lack (decision 0040). It
+ * knows nothing of methods and messages.
+ */
+@NullMarked
+package io.sampo.grpc.transport;
+
+import org.jspecify.annotations.NullMarked;

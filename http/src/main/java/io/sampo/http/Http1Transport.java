@@ -1,0 +1,58 @@
+package io.sampo.http;
+
+import io.sampo.cluster.data.listener.ClientListener;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.impl.engine.server.GracefulTerminatorStage;
+import org.apache.pekko.http.javadsl.ServerBinding;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.scaladsl.Http;
+import org.apache.pekko.http.scaladsl.settings.ServerSettings;
+import org.apache.pekko.stream.TLSProtocol.SessionBytes;
+import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Keep;
+import scala.Option;
+
+/** Serves HTTP/1.1 with Pekko's server layer, behind a {@link RequestFraming} per connection. */
+final class Http1Transport {
+  private Http1Transport() {}
+
+  static CompletionStage<ServerBinding> bind(
+      ActorSystem<?> system,
+      RestSettings rest,
+      org.apache.pekko.http.javadsl.settings.ServerSettings server,
+      Flow<HttpRequest, HttpResponse, NotUsed> handler) {
+    var classic = system.classicSystem();
+    var settings = (ServerSettings) server;
+    var tls = rest.clientSecurity().tls();
+    var layer =
+        GracefulTerminatorStage.apply(classic, settings)
+            .atop(
+                Http.apply(classic)
+                    .serverLayer(settings, Option.empty(), classic.log(), tls.isPresent()));
+    var http =
+        Flow.<org.apache.pekko.http.scaladsl.model.HttpRequest, HttpRequest>fromFunction(
+                request -> request)
+            .via(handler)
+            .map(org.apache.pekko.http.scaladsl.model.HttpResponse.class::cast)
+            .joinMat(layer, Keep.right());
+    return new ClientListener(system, settings, tls)
+        .bind(rest.host(), rest.port(), () -> createGuard().viaMat(http, Keep.right()));
+  }
+
+  private static Flow<SslTlsInbound, SslTlsInbound, NotUsed> createGuard() {
+    var framing = new RequestFraming();
+    return Flow.<SslTlsInbound>create()
+        .mapConcat(
+            input ->
+                input instanceof SessionBytes data
+                    ? framing.split(data.bytes()).stream()
+                        .<SslTlsInbound>map(part -> new SessionBytes(data.session(), part))
+                        .toList()
+                    : List.of(input));
+  }
+}

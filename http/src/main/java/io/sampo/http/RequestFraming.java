@@ -1,0 +1,142 @@
+package io.sampo.http;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Finds where the HTTP/1.1 requests of a connection end, before Pekko parses them (decision 0040).
+ * It rejects lengths that a proxy could read differently, and lines that Pekko would buffer without
+ * a limit. Bodies are skipped, not read. Not thread-safe.
+ */
+final class RequestFraming {
+  /** Twice Pekko's limit on a header value, whose error message is more specific. */
+  private static final int MAX_LINE_BYTES = 16 << 10;
+
+  /** Twice Pekko's limit on headers, which does not count a repeated {@code Connection}. */
+  private static final int MAX_HEADERS = 128;
+
+  private static final String CONTENT_LENGTH = "content-length:";
+  private static final String TRANSFER_ENCODING = "transfer-encoding:";
+  private static final Pattern LENGTH = Pattern.compile("[ \t]*+([0-9]{1,18})[ \t]*+");
+  private static final Pattern CHUNKED = Pattern.compile("(?i)[ \t]*+chunked[ \t]*+");
+  private static final Pattern CHUNK_SIZE =
+      Pattern.compile("0*(\\p{XDigit}{1,8})[ \t]*+(?:;[^\r]*+)?");
+
+  /**
+   * Replaces the end of a rejected line. Pekko accepts this many NULs in no line, so it responds
+   * with 400 after the earlier responses, and closes the connection.
+   */
+  private static final ByteString INVALID = ByteString.fromArrayUnsafe(new byte[512]);
+
+  /** What comes next, after {@link #bytesToSkip} bytes of the body. */
+  private enum State {
+    HEADER,
+    CHUNK_START,
+    CHUNK_END,
+    TRAILER,
+    REQUEST_END,
+    REJECTED
+  }
+
+  private final StringBuilder line = new StringBuilder();
+  private State state = State.HEADER;
+  private long bytesToSkip;
+  private long contentLength;
+  private boolean chunked;
+  private int headers;
+
+  /**
+   * Returns the next bytes of the connection, split after each request. Pekko's parser recurses
+   * once per request in its input, so many pipelined requests would overflow the stack.
+   */
+  List<ByteString> split(ByteString input) {
+    var parts = new ArrayList<ByteString>(1);
+    int start = 0;
+    int offset = 0;
+    while (offset < input.length() && state != State.REJECTED) {
+      if (bytesToSkip > 0) {
+        int skipped = (int) Math.min(bytesToSkip, input.length() - offset);
+        bytesToSkip -= skipped;
+        offset += skipped;
+      } else {
+        state = readByte(input.apply(offset++));
+      }
+      if (state == State.REJECTED) {
+        parts.add(input.slice(start, offset - 1).concat(INVALID));
+      } else if (state == State.REQUEST_END && bytesToSkip == 0) {
+        parts.add(input.slice(start, offset));
+        start = offset;
+        startRequest();
+      } else if (offset == input.length()) {
+        parts.add(input.drop(start));
+      }
+    }
+    return parts;
+  }
+
+  private void startRequest() {
+    state = State.HEADER;
+    contentLength = 0;
+    chunked = false;
+    headers = 0;
+  }
+
+  private State readByte(byte next) {
+    if (next != '\n') {
+      line.append((char) Byte.toUnsignedInt(next));
+      return line.length() > MAX_LINE_BYTES ? State.REJECTED : state;
+    }
+    boolean crlf = !line.isEmpty() && line.charAt(line.length() - 1) == '\r';
+    var text = line.substring(0, line.length() - (crlf ? 1 : 0));
+    line.setLength(0);
+    return switch (state) {
+      case HEADER -> text.isEmpty() ? startBody() : readHeader(text);
+      case CHUNK_START -> crlf ? startChunk(text) : State.REJECTED;
+      case CHUNK_END -> crlf && text.isEmpty() ? State.CHUNK_START : State.REJECTED;
+      case TRAILER -> text.isEmpty() ? State.REQUEST_END : State.TRAILER;
+      case REQUEST_END, REJECTED -> throw new IllegalStateException("A line in state " + state);
+    };
+  }
+
+  /** Reads a header, or the request line, which looks like an unknown header here. */
+  private State readHeader(String text) {
+    boolean folded = text.charAt(0) == ' ' || text.charAt(0) == '\t';
+    if (folded || ++headers > MAX_HEADERS) {
+      return State.REJECTED;
+    }
+    if (hasName(text, CONTENT_LENGTH)) {
+      var length = LENGTH.matcher(text.substring(CONTENT_LENGTH.length()));
+      if (!length.matches()) {
+        return State.REJECTED;
+      }
+      contentLength = Long.parseLong(length.group(1));
+    } else if (hasName(text, TRANSFER_ENCODING)) {
+      if (!CHUNKED.matcher(text.substring(TRANSFER_ENCODING.length())).matches()) {
+        return State.REJECTED;
+      }
+      chunked = true;
+    }
+    return State.HEADER;
+  }
+
+  /** Pekko itself rejects a request with two different lengths, or with a length and chunks. */
+  private State startBody() {
+    bytesToSkip = chunked ? 0 : contentLength;
+    return chunked ? State.CHUNK_START : State.REQUEST_END;
+  }
+
+  private State startChunk(String text) {
+    var size = CHUNK_SIZE.matcher(text);
+    if (!size.matches()) {
+      return State.REJECTED;
+    }
+    bytesToSkip = Long.parseLong(size.group(1), 16);
+    return bytesToSkip == 0 ? State.TRAILER : State.CHUNK_END;
+  }
+
+  private static boolean hasName(String header, String name) {
+    return header.regionMatches(/* ignoreCase= */ true, 0, name, 0, name.length());
+  }
+}

@@ -1,0 +1,248 @@
+package io.sampo.http;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.sampo.cluster.data.access.ClientSecuritySettings;
+import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
+import io.sampo.cluster.operations.overview.ClusterOverviewApi;
+import io.sampo.cluster.operations.snapshot.SnapshotSource;
+import io.sampo.cluster.operations.snapshot.SnapshotsApi;
+import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
+import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.UpdateResult;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.http.javadsl.ServerBinding;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+
+/** Tests requests whose end is ambiguous, far away or missing. */
+@Timeout(60)
+class RestConnectionTest {
+  private static final String UPSERT = "PUT /collections/c/points HTTP/1.1\r\nHost: x\r\n";
+  private static final String CHUNKED = UPSERT + "Transfer-Encoding: chunked\r\n\r\n";
+  private static final String POINTS = "{\"points\":[]}";
+  private static final String UPLOAD =
+      "POST /collections/c/snapshots/upload HTTP/1.1\r\nHost: x\r\n"
+          + "Content-Type: multipart/form-data; boundary=b\r\nContent-Length: ";
+  private static final String PART = "--b\r\nContent-Disposition: form-data; name=snapshot\r\n\r\n";
+  private static final Logger ROOT = (Logger) LoggerFactory.getLogger("ROOT");
+  private static final ActorSystem<Void> SYSTEM =
+      ActorSystem.create(Behaviors.empty(), "rest-connection-test");
+
+  private final MemoryBudget memory = new MemoryBudget(32 << 20, Duration.ZERO);
+  private final ResponseMetricsRecorder responses =
+      new ResponseMetricsRecorder(InstantSource.system());
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  private final AtomicInteger updates = new AtomicInteger();
+  private Path snapshot;
+  private ServerBinding server;
+  private Socket client;
+
+  @BeforeEach
+  void start(@TempDir Path folder) throws IOException {
+    snapshot = folder.resolve("snapshot");
+    log.start();
+    ROOT.addAppender(log);
+    var cluster = new FakeCluster();
+    server =
+        RestServer.start(
+                SYSTEM,
+                new RestSettings(
+                    "127.0.0.1",
+                    0,
+                    1 << 20,
+                    100,
+                    memory,
+                    Duration.ofMinutes(1),
+                    true,
+                    new Identity("t", "1", "a"),
+                    () -> true,
+                    System::nanoTime,
+                    "",
+                    ClientSecuritySettings.OPEN),
+                new RestServerDependencies(
+                    fake(CollectionsApi.class),
+                    fake(PointsApi.class),
+                    cluster,
+                    fake(SnapshotsApi.class),
+                    UpkeepFixture.upkeep(),
+                    fake(DiagnosticsApi.class),
+                    fake(ClusterOverviewApi.class),
+                    Optional.empty()),
+                TelemetryFixture.telemetry(cluster, responses, responses))
+            .toCompletableFuture()
+            .join();
+    client = new Socket(InetAddress.getLoopbackAddress(), server.localAddress().getPort());
+    client.setSoTimeout(20_000);
+    client.setTcpNoDelay(true);
+  }
+
+  @AfterEach
+  void logsNoError() throws IOException {
+    client.close();
+    server.unbind();
+    ROOT.detachAppender(log);
+    assertThat(log.list).noneMatch(event -> event.getLevel().equals(Level.ERROR));
+  }
+
+  @AfterAll
+  static void stop() {
+    SYSTEM.terminate();
+  }
+
+  static List<String> malformedRequests() {
+    var rest = "\r\n\r\n" + POINTS;
+    return List.of(
+        UPSERT + "Content-Length: 1 3" + rest,
+        UPSERT + "Content-Length: 18446744073709551629" + rest,
+        UPSERT + "Content-Length: " + " ".repeat(20_000) + "13" + rest,
+        UPSERT + "Transfer-Encoding: \"chunked\"\r\nContent-Length: 13" + rest,
+        UPSERT + "Transfer-Encoding: chunked\r\n \"\r\nContent-Length: 13" + rest,
+        UPSERT + "Connection: a\r\n".repeat(200) + "Content-Length: 13" + rest,
+        CHUNKED + "0 d;x\r\n" + POINTS + "\r\n0\r\n\r\n",
+        CHUNKED + "d;x\n" + POINTS + "\r\n0\r\n\r\n",
+        CHUNKED + "0".repeat(20_000) + "d\r\n" + POINTS + "\r\n0\r\n\r\n",
+        UPLOAD + "9000000000\r\n\r\n" + "x".repeat(1_500_000),
+        form(PART.replace("snapshot", "other").concat("x\r\n").repeat(200) + PART + "x\r\n--b--"),
+        form(PART + "no closing boundary"));
+  }
+
+  @ParameterizedTest(name = "{index}")
+  @MethodSource("malformedRequests")
+  void rejectsMalformedFraming(String request) throws IOException {
+    write(request);
+    assertThat(readStatus()).isEqualTo("HTTP/1.1 400");
+    assertThat(updates).hasValue(0);
+  }
+
+  @Test
+  void savesAFormLargerThanThePreambleLimit() throws IOException {
+    write(form(PART + "x".repeat(3_000_000) + "\r\n--b--"));
+    assertThat(readStatus()).isEqualTo("HTTP/1.1 200");
+    assertThat(snapshot).hasSize(3_000_000);
+  }
+
+  @Test
+  void servesThousandsOfPipelinedRequests() throws IOException {
+    var request = "GET /x HTTP/1.1\nHost:x\n\n";
+    write(request.repeat(5000) + "GET /x HTTP/1.0\n\n");
+    var received = new String(client.getInputStream().readAllBytes(), US_ASCII);
+    assertThat(received.lines().filter(line -> line.contains(" 404 "))).hasSize(5001);
+  }
+
+  @Test
+  void findsTheEndsOfRequestsInReadsOfAnySize() {
+    var requests =
+        List.of(
+            UPSERT + "content-LENGTH:\t21 \r\n\r\nContent-Length: 1 2\r\n",
+            CHUNKED + "0D ;a=b\r\n" + POINTS + "\r\n2\r\n\n\n\r\n0\r\nTrailer: x\r\n\r\n",
+            "GET / HTTP/1.0\n\n");
+    var bytes = ByteString.fromString(String.join("", requests));
+    assertThat(new RequestFraming().split(bytes)).map(ByteString::utf8String).isEqualTo(requests);
+    for (int size = 1; size < bytes.length(); size++) {
+      var framing = new RequestFraming();
+      var output = new StringBuilder();
+      for (int offset = 0; offset < bytes.length(); offset += size) {
+        framing
+            .split(bytes.slice(offset, offset + size))
+            .forEach(part -> output.append(part.utf8String()));
+      }
+      assertThat(output).hasToString(bytes.utf8String());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void countsAnAbortedUpsertAsAClientError(boolean reset) throws IOException {
+    write(UPSERT + "Content-Length: 100000\r\n\r\n" + POINTS);
+    await(() -> memory.usedBytes(MemoryBudget.Use.REQUEST) > 0);
+    abort(reset, "PUT /collections/{collection_name}/points");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void countsAnAbortedSnapshotUploadAsAClientError(boolean reset) throws IOException {
+    write(UPLOAD + "100000\r\n\r\n" + PART + "x".repeat(1000));
+    await(() -> Files.exists(snapshot));
+    abort(reset, "POST /collections/{collection_name}/snapshots/upload");
+  }
+
+  private void abort(boolean reset, String route) throws IOException {
+    client.setSoLinger(reset, 0);
+    client.close();
+    await(() -> count(route, 200) + count(route, 400) + count(route, 500) > 0);
+    assertThat(count(route, 400)).isOne();
+    assertThat(updates).hasValue(0);
+    assertThat(memory.usedBytes(MemoryBudget.Use.REQUEST)).isZero();
+  }
+
+  private long count(String route, int status) {
+    return responses.responses(_ -> true).of(route, status).count();
+  }
+
+  private static String form(String body) {
+    return UPLOAD + body.length() + "\r\n\r\n" + body;
+  }
+
+  private void write(String text) throws IOException {
+    client.getOutputStream().write(text.getBytes(US_ASCII));
+  }
+
+  private String readStatus() throws IOException {
+    return new String(client.getInputStream().readNBytes(12), US_ASCII);
+  }
+
+  private static void await(BooleanSupplier condition) {
+    for (int polls = 0; !condition.getAsBoolean(); polls++) {
+      assertThat(polls).as("polls of a condition that never held").isLessThan(20_000);
+      LockSupport.parkNanos(1_000_000);
+    }
+  }
+
+  private <T> T fake(Class<T> type) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (_, _, arguments) -> {
+              if (arguments[1] instanceof SnapshotSource.Upload upload) {
+                return upload.write().apply(snapshot).thenApply(_ -> true);
+              }
+              updates.incrementAndGet();
+              return CompletableFuture.completedFuture(
+                  new UpdateResult(7L, UpdateResult.Status.COMPLETED));
+            }));
+  }
+}
