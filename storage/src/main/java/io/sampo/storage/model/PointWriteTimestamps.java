@@ -86,7 +86,8 @@ public record PointWriteTimestamps(
     return vectors.getOrDefault(name, existence);
   }
 
-  private Stamp ofPayload() {
+  /** Returns the timestamp of the last write that replaced the whole payload. */
+  public Stamp ofPayload() {
     return payload == null ? existence : payload;
   }
 

@@ -8,6 +8,7 @@ import io.sampo.storage.payload.PayloadEditor;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** Reads rows as replicated point states and merges two states (last writer wins per field). */
 public final class PointConflictResolver {
@@ -84,16 +85,19 @@ public final class PointConflictResolver {
         known.id(), stamps, payload(known.payload(), known.stamps(), incoming), vectors);
   }
 
-  /** Merges two payloads, taking the later write of each key. */
+  /**
+   * Merges two payloads, taking the later write of each key. The keys are in the order of the
+   * payload that was last written as a whole, followed by those that it lacks.
+   */
   public static Payload payload(
       Payload known, PointWriteTimestamps stamps, ReplicatedPoint incoming) {
     if (known.isEmpty() && incoming.payload().isEmpty()) {
       return known;
     }
-    return PayloadEditor.join(
-        known,
-        incoming.payload(),
-        name -> incoming.stamps().ofKey(name).isAfter(stamps.ofKey(name)));
+    Predicate<String> isNewer = name -> incoming.stamps().ofKey(name).isAfter(stamps.ofKey(name));
+    return incoming.stamps().ofPayload().isAfter(stamps.ofPayload())
+        ? PayloadEditor.join(incoming.payload(), known, isNewer.negate())
+        : PayloadEditor.join(known, incoming.payload(), isNewer);
   }
 
   /** Returns true if the incoming state has the later write of the named vector. */
