@@ -53,6 +53,7 @@ final class PointWriter {
             ? !hasTombstones || shard.tombstones().find(point.id()) == null
             : !latest(old).isAfter(stamp);
     if (isNext) {
+      ensureSlots(point.vectors(), operation);
       var appender = shard.points().appender();
       for (var entry : point.vectors().entrySet()) {
         var field = shard.schema().require(entry.getKey());
@@ -120,6 +121,7 @@ final class PointWriter {
     if (tombstone != null) {
       shard.tombstones().end(tombstone, operation);
     }
+    ensureSlots(state.vectors(), operation);
     putVectors(state.vectors());
     add(state.stamps(), state, state.payload(), operation, null);
   }
@@ -171,9 +173,25 @@ final class PointWriter {
         return;
       }
     }
+    ensureSlots(taken, operation);
     copyVectors(old, notCopied);
     putVectors(taken);
     add(stamps, incoming, payload, operation, old);
+  }
+
+  /**
+   * Starts a new segment if the appendable one is older than one of these vector names. Sealing a
+   * segment can make a merge due, so it waits for the first point that has the vector.
+   */
+  private void ensureSlots(Map<String, VectorValue> vectors, long operation) {
+    var layout = shard.points().appender().segment().layout();
+    for (var name : vectors.keySet()) {
+      if (layout.slot(shard.schema().require(name)) < 0) {
+        shard.write(operation);
+        shard.points().roll();
+        return;
+      }
+    }
   }
 
   private void copyVectors(Location from, Set<VectorField> but) {

@@ -117,10 +117,6 @@ final class ShardWriter {
     manifest.segments().forEach(entry -> reopen(points, entry, Layout.points(entry.vectors())));
     indexes.restore(points.segments());
     manifest.tombstones().forEach(entry -> reopen(tombstones, entry, Layout.TOMBSTONES));
-    // Start a new segment if this one, from an older release, cannot store all vector fields.
-    if (!points.appender().segment().layout().holds(schema.fields())) {
-      points.roll();
-    }
   }
 
   private void reopen(WritableSegmentSet group, Manifest.SegmentEntry entry, Layout layout) {
@@ -247,8 +243,6 @@ final class ShardWriter {
 
   void createVector(String name, NewVector definition) {
     schema = schema.with(name, definition).withModifiersOf(indexing.config().params());
-    // Start a new segment, because the current one cannot store the added vector field.
-    points.roll();
   }
 
   void dropVector(String name) {

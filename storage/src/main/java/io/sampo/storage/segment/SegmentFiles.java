@@ -170,11 +170,6 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
       return new Layout(slots, false);
     }
 
-    /** Returns true if the segment stores all of these vector fields. */
-    public boolean holds(List<VectorField> vectors) {
-      return vectors.stream().allMatch(field -> slot(field) >= 0);
-    }
-
     /** Returns the field's index among the segment's vector fields, or -1 if it is absent. */
     public int slot(VectorField field) {
       for (int i = 0; i < slots.size(); i++) {
