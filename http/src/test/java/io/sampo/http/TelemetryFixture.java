@@ -241,6 +241,8 @@ public final class TelemetryFixture {
                     false,
                     42,
                     3,
+                    5,
+                    2,
                     Map.of(
                         "body",
                         VectorStats.of(4, Distance.DOT, 40, 3).in(new GraphStats(38, 16, 100)),

@@ -1,6 +1,7 @@
 package io.sampo.storage.engine;
 
 import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.BaseOrDeltaPayloadIndex;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.SparseFieldStorage;
@@ -13,19 +14,29 @@ import io.sampo.storage.shard.ShardStats.VectorStats;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the statistics of a segment view. Thread-safe. */
 public final class SegmentStatsCollector {
   private SegmentStatsCollector() {}
 
-  static SegmentStats read(SegmentView view) {
+  static List<SegmentStats> read(ShardSearcher shard) {
+    return IntStream.range(0, shard.segments().size())
+        .mapToObj(i -> read(shard.segments().get(i), shard.seen().get(i).bound()))
+        .toList();
+  }
+
+  private static SegmentStats read(SegmentView view, int firstDeferredRow) {
+    long deferred = IntStream.range(firstDeferredRow, view.bound()).filter(view::isAlive).count();
     var segment = view.segment();
     return new SegmentStats(
         segment.number(),
         !segment.isSealed(),
         view.live(),
         view.bound() - view.live(),
+        deferred,
+        view.bound() - firstDeferredRow - deferred,
         vectors(view),
         view.payloads().bytes(),
         segment.diskBytes(),

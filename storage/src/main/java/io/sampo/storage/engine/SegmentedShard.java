@@ -447,7 +447,7 @@ public final class SegmentedShard implements ShardEngine {
     return new ShardStats(
         optimizer.running(),
         optimizer.ended(),
-        current.segments().stream().map(SegmentStatsCollector::read).toList(),
+        SegmentStatsCollector.read(current),
         writer.usage().usage(),
         optimizer.report());
   }

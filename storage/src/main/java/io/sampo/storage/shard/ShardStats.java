@@ -62,6 +62,8 @@ public record ShardStats(
    * @param appendable true unless the segment is sealed
    * @param points live points
    * @param deletedPoints deleted or superseded rows that are not yet vacuumed
+   * @param deferredPoints the live points that are hidden until they are indexed
+   * @param deletedDeferredPoints the deleted rows among the hidden ones
    * @param vectors per vector name ("" for the unnamed one), including names without vectors here
    * @param payloadBytes size of the payload file, including record headers, per-field stamps and
    *     deleted rows
@@ -73,6 +75,8 @@ public record ShardStats(
       boolean appendable,
       long points,
       long deletedPoints,
+      long deferredPoints,
+      long deletedDeferredPoints,
       Map<String, VectorStats> vectors,
       long payloadBytes,
       long diskBytes,

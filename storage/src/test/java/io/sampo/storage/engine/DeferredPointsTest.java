@@ -134,6 +134,24 @@ class DeferredPointsTest {
   }
 
   @Test
+  void reportsDeferredPointsPerSegment() {
+    try (var rig = rig(true)) {
+      rig.apply(upsert(0, 100, "a"));
+      rig.runBackground();
+      rig.apply(upsert(100, 100 + SEEN + 10, "a"));
+      rig.apply(upsert(0, 1, "b"));
+      rig.apply(new UpdateOperation.DeletePoints(ids(100, 100 + SEEN, 101 + SEEN)));
+
+      assertThat(rig.engine().stats().segments())
+          .extracting(segment -> List.of(segment.deferredPoints(), segment.deletedDeferredPoints()))
+          .containsExactly(List.of(0L, 0L), List.of(9L, 2L));
+      rig.runBackground();
+      assertThat(rig.engine().stats().segments())
+          .allMatch(segment -> segment.deferredPoints() == 0);
+    }
+  }
+
+  @Test
   void visibilityStopsBeforeTheFirstDeferredOperation() {
     try (var rig = rig(true)) {
       rig.apply(upsert(0, 10, "a"));

@@ -122,6 +122,8 @@ class ShardStatsTest {
                   true,
                   3,
                   1,
+                  0,
+                  0,
                   Map.of(
                       "a", new VectorStats(2, Distance.DOT, 3, 1, 3 * A_BYTES),
                       "b", new VectorStats(3, Distance.EUCLID, 2, 1, 2 * B_BYTES)),

@@ -97,6 +97,8 @@ class PeerStatusServiceTest {
             false,
             5,
             2,
+            0,
+            0,
             Map.of(
                 "a", VectorStats.of(2, Distance.DOT, 5, 2),
                 "b", VectorStats.of(3, Distance.DOT, 1, 0)),
@@ -105,7 +107,16 @@ class PeerStatusServiceTest {
             Map.of());
     var appendable =
         new SegmentStats(
-            1, true, 3, 0, Map.of("a", VectorStats.of(2, Distance.DOT, 3, 0)), 7, 900, Map.of());
+            1,
+            true,
+            3,
+            0,
+            0,
+            0,
+            Map.of("a", VectorStats.of(2, Distance.DOT, 3, 0)),
+            7,
+            900,
+            Map.of());
     var rewrites = new Optimizations(1, 6, Duration.ZERO, null);
     var stats =
         new ShardStats(0, rewrites, List.of(sealed, appendable), new Usage(0, 0, 0, 0, 0, 0, 99));

@@ -67,6 +67,8 @@ class TelemetryWriterTest {
     assertThat(shards.at("/0/local/update_queue/deferred_points").asInt()).isEqualTo(5);
     assertThat(shards.at("/0/local/update_queue/op_num").asInt()).isEqualTo(77);
     var segment = shards.at("/0/local/segments/0");
+    assertThat(segment.at("/info/num_deferred_points").asInt()).isEqualTo(5);
+    assertThat(segment.at("/info/num_deleted_deferred_points").asInt()).isEqualTo(2);
     assertThat(segment.at("/info/num_indexed_vectors").asInt()).isEqualTo(38);
     assertThat(segment.at("/config/vector_data/body/index").toString())
         .isEqualTo("{\"type\":\"hnsw\",\"options\":{\"m\":16,\"ef_construct\":100}}");
