@@ -22,6 +22,7 @@ const RESHARDING_STAGES = {
   HandingOver: "step 2 of 4: handing over",
   ReadHashRingCommitted: "step 3 of 4: switching writes",
   WriteHashRingCommitted: "step 4 of 4: cleaning up, once all replicas respond",
+  Aborting: "aborted: deleting the copies, once all replicas respond",
 };
 
 /**

@@ -60,7 +60,7 @@ record ReplicaStates(
         local,
         remote,
         transfers,
-        !result.path("resharding_operations").isEmpty());
+        !result.path("resharding_operations").isEmpty() || result.has("resharding_rollback"));
   }
 
   int replicas() {

@@ -5,6 +5,7 @@ import static io.sampo.shard.model.ReplicaState.ACTIVE;
 import static io.sampo.shard.model.ReplicaState.RESHARDING;
 import static io.sampo.shard.model.ReplicaState.RESHARDING_SCALE_DOWN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
@@ -201,7 +202,34 @@ class ReshardingTest {
     ask(asked, new ReshardingControlRequest.Start(false, null, null, null, null));
     awaitStates(RESHARDING_SCALE_DOWN, RESHARDING_SCALE_DOWN, ACTIVE);
     ask(asked, new ReshardingControlRequest.Abort());
+    assertThat(get(asked.node().cluster().collection("c")).resharding()).isNull();
+    ask(asked, new ReshardingControlRequest.Start(false, null, null, null, null));
+    ask(asked, new ReshardingControlRequest.Abort());
     awaitStates(ACTIVE, ACTIVE, ACTIVE);
+  }
+
+  @Test
+  void hidesAnAbortedReshardingWhoseRollbackWaitsForAPeer() throws Exception {
+    TestNode.startAll(folder, 3, peers);
+    peers.forEach(ReshardingTest::awaitVoter);
+    peers.getFirst().create(3, 1, null);
+    var down = holder(0);
+    peers.remove(down);
+    down.close();
+    var asked = peers.getFirst();
+    var start = new ReshardingControlRequest.Start(false, null, null, null, null);
+    ask(asked, start);
+
+    ask(asked, new ReshardingControlRequest.Abort());
+
+    var info = get(asked.node().cluster().collection("c"));
+    assertThat(info.resharding()).isNull();
+    assertThat(info.rollback()).isNotNull();
+    assertThatThrownBy(() -> ask(asked, new ReshardingControlRequest.Abort()))
+        .hasMessageContaining("resharding is not in progress");
+    assertThatThrownBy(
+            () -> get(asked.node().collections().reshard("c", start, Duration.ofMillis(20))))
+        .hasMessageContaining("still being rolled back");
   }
 
   private static void awaitVoter(TestNode peer) {

@@ -12,12 +12,14 @@ import org.jspecify.annotations.Nullable;
  * number, or a {@code MissingNode} with automatic sharding.
  *
  * @param shardCount includes shards without any replica, and shards that are being added
+ * @param rollsBack true while the copies of an aborted resharding are being deleted
  */
 public record CollectionReplicaPlacement(
     int shardCount,
     List<Replica> replicas,
     List<Transfer> transfers,
-    @Nullable Resharding resharding) {
+    @Nullable Resharding resharding,
+    boolean rollsBack) {
   public CollectionReplicaPlacement {
     replicas = List.copyOf(replicas);
     transfers = List.copyOf(transfers);
@@ -73,7 +75,8 @@ public record CollectionReplicaPlacement(
             .valueStream()
             .map(CollectionReplicaPlacement::transfer)
             .toList(),
-        resharding.isMissingNode() ? null : resharding(resharding));
+        resharding.isMissingNode() ? null : resharding(resharding),
+        json.has("resharding_rollback"));
   }
 
   private static Resharding resharding(JsonNode json) {
@@ -100,6 +103,11 @@ public record CollectionReplicaPlacement(
         !json.path("sync").asBoolean() && !json.has("to_shard_id"),
         json.path("method").asText(),
         json.path("comment").asText());
+  }
+
+  /** Returns true while a resharding is running or being rolled back. */
+  public boolean reshards() {
+    return resharding != null || rollsBack;
   }
 
   boolean isMoveTarget(Replica replica) {

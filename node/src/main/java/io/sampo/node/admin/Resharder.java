@@ -51,7 +51,10 @@ public final class Resharder {
 
   /** Aborts the running resharding, and waits until it is rolled back. */
   public void abort() throws AdminException, InterruptedException {
-    client.post(CollectionReplicaPlacement.path(collection), Map.of("abort_resharding", Map.of()));
+    if (!CollectionReplicaPlacement.read(client, collection).rollsBack()) {
+      client.post(
+          CollectionReplicaPlacement.path(collection), Map.of("abort_resharding", Map.of()));
+    }
     awaitIdle(Progress.indeterminate("Rolling back the resharding"));
   }
 
@@ -63,7 +66,7 @@ public final class Resharder {
   private boolean startUnlessStarted(JsonNode key, int from, int to)
       throws AdminException, InterruptedException {
     var layout = CollectionReplicaPlacement.read(client, collection);
-    if (layout.resharding() != null || layout.shardsOf(key) != from) {
+    if (layout.reshards() || layout.shardsOf(key) != from) {
       return false;
     }
     var start =
@@ -80,7 +83,7 @@ public final class Resharder {
       throws AdminException, InterruptedException {
     while (true) {
       var layout = poller.retry(() -> CollectionReplicaPlacement.read(client, collection));
-      if (layout.resharding() == null) {
+      if (!layout.reshards()) {
         return layout;
       }
       poller.report(progress);

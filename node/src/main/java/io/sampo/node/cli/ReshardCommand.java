@@ -97,13 +97,12 @@ final class ReshardCommand extends ClientCommand {
 
   private CommandExitCode abort(Session session)
       throws CommandFailure, AdminException, InterruptedException {
-    boolean running =
-        CollectionReplicaPlacement.read(session.client(), collection).resharding() != null;
+    boolean running = CollectionReplicaPlacement.read(session.client(), collection).reshards();
     if (running) {
       operation.run(
           session,
           "Aborting the resharding",
-          "'sampo status' shows whether the resharding has ended.",
+          "Run the command again to wait for the rollback.",
           poller -> new Resharder(session.client(), poller, collection).abort());
     }
     return session.succeed(

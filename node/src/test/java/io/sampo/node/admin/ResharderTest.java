@@ -14,6 +14,8 @@ class ResharderTest {
   private static final String WRITE = "POST /collections/c/cluster";
   private static final String RUNNING = "{'shard_count': 3, 'resharding_operations': [{}]}";
 
+  private static final String ROLLBACK = "{'shard_count': 3, 'resharding_rollback': {}}";
+
   @AutoClose private final ScriptedServer server = new ScriptedServer();
   private final Resharder resharder =
       new Resharder(
@@ -62,5 +64,23 @@ class ResharderTest {
     assertThatThrownBy(() -> resharder.run(MissingNode.getInstance(), 5))
         .hasFieldOrPropertyWithValue("kind", Kind.ABORTED);
     assertThat(server.writes()).hasSize(1);
+  }
+
+  @Test
+  void abortsOnceAndWaitsForTheRollback() {
+    server.results(READ, RUNNING, ROLLBACK);
+    server.results(WRITE, "true");
+
+    assertThatThrownBy(resharder::abort).isInstanceOf(AdminException.class);
+    assertThatThrownBy(resharder::abort).isInstanceOf(AdminException.class);
+    assertThat(server.writes()).hasSize(1);
+  }
+
+  @Test
+  void startsOnlyAfterARollback() throws Exception {
+    server.results(READ, ROLLBACK, ROLLBACK, idle(3), idle(3), idle(4));
+    server.results(WRITE, "true");
+
+    assertThat(resharder.run(MissingNode.getInstance(), 4)).isOne();
   }
 }

@@ -41,6 +41,11 @@ public record ReshardingEntry(
     return id == shard || (furtherShards != null && furtherShards.contains(id));
   }
 
+  /** Returns true after an abort, while the copied points are being deleted. */
+  public boolean rollsBack() {
+    return stage == ReshardingStage.ABORTING;
+  }
+
   ReshardingEntry at(ReshardingStage next, long index) {
     return new ReshardingEntry(number, uuid, peer, shard, key, up, next, index, furtherShards);
   }

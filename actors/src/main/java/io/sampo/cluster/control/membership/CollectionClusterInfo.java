@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * sharding.
  *
  * @param progress the progress by transfer number, where known
- * @param resharding the running resharding, or {@code null}
+ * @param change the resharding that is running or being rolled back, or {@code null}
  */
 public record CollectionClusterInfo(
     PeerId self,
@@ -23,7 +23,7 @@ public record CollectionClusterInfo(
     List<RemoteShard> remote,
     List<TransferEntry> transfers,
     Map<Long, TransferProgress> progress,
-    @Nullable ReshardingEntry resharding) {
+    @Nullable ReshardingEntry change) {
   public CollectionClusterInfo(
       PeerId self,
       int shardCount,
@@ -34,8 +34,18 @@ public record CollectionClusterInfo(
     this(self, shardCount, local, remote, transfers, progress, null);
   }
 
+  /** Returns the running resharding, or {@code null}. */
+  public @Nullable ReshardingEntry resharding() {
+    return change == null || change.rollsBack() ? null : change;
+  }
+
+  /** Returns the aborted resharding whose copies are still being deleted, or {@code null}. */
+  public @Nullable ReshardingEntry rollback() {
+    return change != null && change.rollsBack() ? change : null;
+  }
+
   CollectionClusterInfo with(Map<Long, TransferProgress> told) {
-    return new CollectionClusterInfo(self, shardCount, local, remote, transfers, told, resharding);
+    return new CollectionClusterInfo(self, shardCount, local, remote, transfers, told, change);
   }
 
   public record LocalShard(int shard, @Nullable ShardKey key, long points, ReplicaState state) {}

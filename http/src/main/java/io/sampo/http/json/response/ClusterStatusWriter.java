@@ -155,6 +155,11 @@ public final class ClusterStatusWriter {
             JsonObjectWriter.object(out, one -> resharding(resharding, one));
             out.writeEndArray();
           }
+          var rollback = collection.rollback();
+          if (rollback != null) {
+            out.writeFieldName("resharding_rollback");
+            JsonObjectWriter.object(out, one -> resharding(rollback, one));
+          }
         });
   }
 

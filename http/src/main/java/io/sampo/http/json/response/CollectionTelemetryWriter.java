@@ -96,7 +96,7 @@ final class CollectionTelemetryWriter {
     out.writeEndArray();
     out.writeArrayFieldStart("resharding");
     var resharding = collection.resharding();
-    if (resharding != null) {
+    if (resharding != null && !resharding.rollsBack()) {
       JsonObjectWriter.object(
           out,
           one ->
@@ -236,13 +236,15 @@ final class CollectionTelemetryWriter {
           "indexed_only_excluded_vectors",
           names -> byName(collection, stats.leftOutByName(), names));
     }
+    boolean defers = Boolean.TRUE.equals(collection.config().optimizers().preventUnoptimized());
     members.object(
         "update_queue",
         queue ->
             queue
                 .field("length", local.pendingUpdates())
                 .field("op_num", local.lastOperation())
-                .optional("deferred_points", info.deferred() == 0 ? null : info.deferred()));
+                .optional(
+                    "deferred_points", defers || info.deferred() > 0 ? info.deferred() : null));
   }
 
   /** Writes one count for each named vector of the collection. */

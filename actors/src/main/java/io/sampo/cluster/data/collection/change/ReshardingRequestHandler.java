@@ -20,6 +20,8 @@ import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.UpdateResult.Status;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -42,23 +44,75 @@ public record ReshardingRequestHandler(
     ReshardingAdmission admission) {
   private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(10);
   private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration MAX_ROLLBACK_WAIT = Duration.ofSeconds(3);
 
   CompletionStage<Boolean> apply(
       CollectionEntry entry, ReshardingControlRequest change, @Nullable Duration timeout) {
+    var limit = Objects.requireNonNullElse(timeout, MetadataCommandClient.DEFAULT_TIMEOUT);
     return switch (change) {
-      case ReshardingControlRequest.Start start ->
-          gateway.execute(admission.command(entry, start), timeout);
-      case ReshardingControlRequest.Abort() ->
-          gateway.execute(
-              new CatalogCommand.AbortResharding(entry.uuid(), 0, "user request"), timeout);
+      case ReshardingControlRequest.Start start -> start(entry, start, limit);
+      case ReshardingControlRequest.Abort() -> abort(entry, limit);
       case ReshardingControlRequest.MigratePoints(var shard, var to) -> given(entry, shard, to);
       case ReshardingControlRequest.Await(var step, var shard) ->
           reached(entry, step, shard, timeout);
     };
   }
 
+  /** Starts a resharding. The rollback of an aborted one may use half of the timeout. */
+  private CompletionStage<Boolean> start(
+      CollectionEntry entry, ReshardingControlRequest.Start start, Duration timeout) {
+    if (!rollsBack(entry)) {
+      return gateway.execute(admission.command(entry, start), timeout);
+    }
+    var half = timeout.dividedBy(2);
+    return awaitRollback(entry, half)
+        .thenCompose(
+            _ -> {
+              var current =
+                  entry(catalog.state(), entry.uuid())
+                      .orElseThrow(
+                          () -> new RejectedException(Rejection.NotFound.collection(entry.name())));
+              if (rollsBack(current)) {
+                throw new RejectedException(
+                    new Rejection.ShardUnavailable(
+                        "an aborted resharding of collection %s is still being rolled back, which needs all replicas; try again later"
+                            .formatted(entry.name())));
+              }
+              return gateway.execute(admission.command(current, start), half);
+            });
+  }
+
+  /**
+   * Aborts the resharding. Waits briefly for the rollback, so that a client usually finds the
+   * shards as they were.
+   */
+  private CompletionStage<Boolean> abort(CollectionEntry entry, Duration timeout) {
+    if (rollsBack(entry)) {
+      return CompletableFuture.failedStage(
+          new RejectedException(ReshardingRules.notInProgress(entry)));
+    }
+    var wait = Collections.min(List.of(timeout.dividedBy(2), MAX_ROLLBACK_WAIT));
+    return gateway
+        .execute(new CatalogCommand.AbortResharding(entry.uuid(), 0, "user request"), timeout)
+        .thenCompose(result -> awaitRollback(entry, wait).thenCompose(_ -> whenKnown(result)));
+  }
+
+  /** Completes when the collection has no rollback or the time is up. Never fails. */
+  private CompletionStage<Void> awaitRollback(CollectionEntry entry, Duration limit) {
+    return catalog
+        .await(
+            state ->
+                entry(state, entry.uuid()).filter(ReshardingRequestHandler::rollsBack).isEmpty(),
+            limit)
+        .exceptionally(_ -> null);
+  }
+
+  private static boolean rollsBack(CollectionEntry entry) {
+    return entry.resharding() != null && entry.resharding().rollsBack();
+  }
+
   private static CompletionStage<Boolean> given(CollectionEntry entry, ShardId shard, ShardId to) {
-    if (entry.resharding() == null) {
+    if (entry.resharding() == null || rollsBack(entry)) {
       throw new RejectedException(
           new Rejection.BadInput(
               "can't start resharding transfer, because resharding is not in progress"));
@@ -129,7 +183,7 @@ public record ReshardingRequestHandler(
   private boolean isAborted(UUID collection, long number) {
     var state = catalog.state();
     return running(state, collection, number)
-        .map(now -> now.stage() == ReshardingStage.ABORTING)
+        .map(ReshardingEntry::rollsBack)
         .orElseGet(() -> entry(state, collection).filter(now -> now.ring() >= number).isEmpty());
   }
 
