@@ -313,7 +313,7 @@ class PagedReadsTest {
   }
 
   @Test
-  void lookupFromAMissingCollectionOrVectorIsNotFound() {
+  void rejectsLookupFromAMissingCollectionOrVector() {
     var unused =
         query(
             List.of(),
@@ -332,10 +332,9 @@ class PagedReadsTest {
             PayloadSelector.NONE,
             new QueryRequest.LookupLocation("c", "none", null));
 
-    for (var request : List.of(unused, unknown)) {
-      assertThatThrownBy(() -> get(points().query("c", request, options())))
-          .hasMessageContaining("Not found")
-          .hasMessageContaining("none");
-    }
+    assertThatThrownBy(() -> get(points().query("c", unused, options())))
+        .hasMessageContaining("Not found: Collection none");
+    assertThatThrownBy(() -> get(points().query("c", unknown, options())))
+        .hasMessageContaining("Wrong input: Not existing vector name error: none");
   }
 }

@@ -67,9 +67,6 @@ final class InputVectorResolver {
     var selected = new VectorSelector.Named(List.of(place.vector()));
     var params = holder.entry().config().params();
     var lookup = place.lookup();
-    if (lookup != null && !RequestVectorValidator.exists(params, place.vector())) {
-      throw missingVector(place);
-    }
     RequestVectorValidator.selected(params, selected);
     var holders = holder.holders(lookup == null ? request.shardKey() : lookup.shardKey(), ids);
     return ScatterGather.over(holders.keySet(), ReadOptions.DEFAULT)

@@ -48,7 +48,7 @@ public final class RequestVectorValidator {
     }
   }
 
-  static boolean exists(CollectionParams params, String name) {
+  private static boolean exists(CollectionParams params, String name) {
     return params.vectors().byName().containsKey(name) || params.sparseVectors().containsKey(name);
   }
 
