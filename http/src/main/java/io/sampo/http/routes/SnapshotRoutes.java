@@ -113,7 +113,12 @@ public final class SnapshotRoutes {
 
   private CompletionStage<RestResponse> recover(ShardCollectionOrNodeRef scope, RestCall call) {
     RequestParamParser.bool(call, "wait", true);
-    var request = RequestBodyParser.read(call, SnapshotRecoveryRequestReader::recover);
+    var request =
+        RequestBodyParser.read(
+            call,
+            scope instanceof ShardCollectionOrNodeRef.OfShard
+                ? SnapshotRecoveryRequestReader::recoverShard
+                : SnapshotRecoveryRequestReader::recover);
     return awaited(
         call,
         () ->

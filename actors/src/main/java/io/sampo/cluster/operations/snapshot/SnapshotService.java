@@ -339,6 +339,11 @@ public final class SnapshotService implements SnapshotsApi {
                               _ -> restored(scope, file, recovery), dependencies.shortTasks())
                           .whenComplete((_, _) -> DISK.delete(file)));
       case SnapshotSource.StartupFile(var file) -> restored(scope, file, recovery);
+      case SnapshotSource.Stored(var name) ->
+          restoreInto(
+              scope,
+              () ->
+                  restoreDownload(store.read(directory(scope).file(name).name()), scope, recovery));
       case SnapshotSource.Location(var uri) ->
           restoreInto(scope, () -> restoreFrom(uri, scope, recovery));
     };

@@ -9,6 +9,9 @@ public sealed interface SnapshotSource {
   /** A file, HTTP or S3 URL from a recovery request. */
   record Location(URI uri) implements SnapshotSource {}
 
+  /** A stored snapshot of the shard that is being restored. */
+  record Stored(String name) implements SnapshotSource {}
+
   /** A file named on the command line, which may be outside the snapshots folder. */
   record StartupFile(Path file) implements SnapshotSource {}
 

@@ -21,12 +21,33 @@ public final class SnapshotRecoveryRequestReader {
   private SnapshotRecoveryRequestReader() {}
 
   /** The location of a snapshot and the options for recovering from it. */
-  public record Request(SnapshotSource.Location source, RestoreOptions recovery) {}
+  public record Request(SnapshotSource source, RestoreOptions recovery) {}
 
   /** Reads the body of {@code PUT …/snapshots/recover}; validation errors go to {@code at}. */
   public static Request recover(Json json, FieldValidationContext at) {
+    return read(json, at, url -> new SnapshotSource.Location(location(url)));
+  }
+
+  /** Reads the request for a shard, whose location may also name one of its stored snapshots. */
+  public static Request recoverShard(Json json, FieldValidationContext at) {
+    return read(json, at, SnapshotRecoveryRequestReader::readUrlOrName);
+  }
+
+  private static SnapshotSource readUrlOrName(Json json) {
+    var text = JsonValueConverters.text(json);
+    // No snapshot's name has a slash. Such text may be a mistyped URL with a password.
+    var name = text.contains("/") ? LenientUrlParser.redacted(text) : text;
+    return LenientUrlParser.parse(text)
+        .<SnapshotSource>map(SnapshotSource.Location::new)
+        .orElseGet(() -> new SnapshotSource.Stored(name));
+  }
+
+  private static Request read(
+      Json json,
+      FieldValidationContext at,
+      JsonValueConverters.Converter<SnapshotSource> readSource) {
     var fields = JsonObjectAccessor.of(json, "SnapshotRecover");
-    var location = fields.required("location", SnapshotRecoveryRequestReader::location);
+    var source = fields.required("location", readSource);
     var priority = fields.optional("priority", value -> priority(JsonValueConverters.text(value)));
     var checksum = fields.optional("checksum", JsonValueConverters::text);
     var apiKey = fields.optional("api_key", JsonValueConverters::text);
@@ -34,7 +55,7 @@ public final class SnapshotRecoveryRequestReader {
       checksum(checksum, at.member("checksum"));
     }
     return new Request(
-        new SnapshotSource.Location(location),
+        source,
         new RestoreOptions(priority == null ? Priority.SNAPSHOT : priority, checksum, apiKey));
   }
 
