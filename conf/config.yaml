@@ -79,7 +79,7 @@ tls:
   cert_ttl: 3600
 
 audit:
-  # Logs every request except health checks as a line of JSON.
+  # Logs every request except health checks and scrapes as a line of JSON.
   enabled: false
   # Destination of the lines. `both` means files and standard output.
   output: file
@@ -89,8 +89,11 @@ audit:
   rotation: daily
   # Number of files to retain, at least two. 0 retains all.
   max_log_files: 7
-  # Takes the client address from `X-Forwarded-For`. Use it only behind a proxy that sets it.
+  # Takes the client address from `Forwarded` or `X-Forwarded-For`. Use it only behind a proxy that
+  # sets or removes both.
   trust_forwarded_headers: false
+  # Logs the request's path as `api`. A failed authentication always has it.
+  log_api: true
 
 storage:
   # Directory for all data.

@@ -79,7 +79,6 @@ public final class GrpcServer {
                 settings.maxMessageBytes(),
                 nanoClock,
                 responses,
-                settings.clientSecurity().audit(),
                 new Semaphore(settings.maxCalls()),
                 settings.memory()));
     var security = settings.clientSecurity();

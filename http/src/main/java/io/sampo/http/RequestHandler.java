@@ -1,6 +1,8 @@
 package io.sampo.http;
 
+import io.sampo.cluster.data.access.AuditEvent;
 import io.sampo.cluster.data.access.AuthResult;
+import io.sampo.cluster.data.access.RequestAudit;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.access.Rights;
 import io.sampo.cluster.data.response.ResponseMemoryReleaser;
@@ -18,6 +20,7 @@ import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.model.MissingShards;
 import io.sampo.storage.model.ReadOptions;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import java.util.Optional;
@@ -84,55 +87,45 @@ final class RequestHandler {
           .thenApply(response -> ResponseBuilder.framedFor(request, response));
     }
     var match = router.find(request.method().name(), target.segments());
-    var name = match.map(found -> found.route().name());
+    var name =
+        match
+            .map(found -> found.route().name())
+            .orElseGet(() -> request.method().name() + " unknown");
     if (match.isEmpty() && cors.isPreflight(request)) {
-      return done(request, name, HttpResponse.create(), start);
+      return done(
+          request, name, null, beginAudit(request, name, null), HttpResponse.create(), start);
     }
     if (match.filter(found -> found.route().access() == RequiredAccess.OPEN).isPresent()) {
       return respond(
-          new AuthenticatedRequest(request, target, match.get(), Rights.ALL, null, reservation()),
+          new AuthenticatedRequest(
+              request, target, match.get(), Rights.ALL, null, reservation(), RequestAudit.NONE),
           start);
     }
     return authenticate(request)
         .thenCompose(
-            verdict ->
-                switch (verdict) {
-                  case AuthResult.Unauthenticated(var text) ->
-                      done(
-                          request,
-                          name,
-                          ResponseBuilder.plain(StatusCodes.UNAUTHORIZED, text),
-                          start);
-                  case AuthResult.Rejected(var text) ->
-                      done(
-                          request, name, ResponseBuilder.plain(StatusCodes.FORBIDDEN, text), start);
-                  case AuthResult.LookupFailed(var failure) ->
-                      done(
-                          request,
-                          name,
-                          responses.error(request, ErrorResponse.of(failure), start),
-                          start);
-                  case AuthResult.Authenticated(var rights) ->
-                      match
-                          .map(
-                              found ->
-                                  respond(
-                                      new AuthenticatedRequest(
-                                          request,
-                                          target,
-                                          found,
-                                          rights,
-                                          settings.clientSecurity().newAccount(),
-                                          reservation()),
-                                      start))
-                          .orElseGet(
-                              () ->
-                                  done(
-                                      request,
-                                      name,
-                                      HttpResponse.create().withStatus(StatusCodes.NOT_FOUND),
-                                      start));
-                });
+            result -> {
+              var audit = beginAudit(request, name, result);
+              if (result instanceof AuthResult.Authenticated(var rights) && match.isPresent()) {
+                var usage = settings.clientSecurity().newAccount();
+                return respond(
+                    new AuthenticatedRequest(
+                        request, target, match.get(), rights, usage, reservation(), audit),
+                    start);
+              }
+              return done(request, name, null, audit, earlyError(request, result, start), start);
+            });
+  }
+
+  /** Returns the response to a request that failed authentication or has no route. */
+  private HttpResponse earlyError(HttpRequest request, AuthResult result, long start) {
+    return switch (result) {
+      case AuthResult.Unauthenticated(var text) ->
+          ResponseBuilder.plain(StatusCodes.UNAUTHORIZED, text);
+      case AuthResult.Rejected(var text) -> ResponseBuilder.plain(StatusCodes.FORBIDDEN, text);
+      case AuthResult.LookupFailed(var failure) ->
+          responses.error(request, ErrorResponse.of(failure), start);
+      case AuthResult.Authenticated _ -> HttpResponse.create().withStatus(StatusCodes.NOT_FOUND);
+    };
   }
 
   /** An authenticated request with its route and memory reservation. */
@@ -142,7 +135,8 @@ final class RequestHandler {
       Route.Match match,
       Rights rights,
       @Nullable HardwareUsageCounter usage,
-      Reservation memory) {
+      Reservation memory,
+      RequestAudit audit) {
     @Nullable String collection() {
       return match.variables().get("collection_name");
     }
@@ -170,7 +164,8 @@ final class RequestHandler {
                   body,
                   upload,
                   usage,
-                  memory));
+                  memory,
+                  audit));
     }
   }
 
@@ -179,12 +174,13 @@ final class RequestHandler {
     var route = call.match().route();
     var rejection = call.rights().rejection(route.access(), call.collection());
     if (rejection.isPresent()) {
-      var fault = ErrorResponse.of(new Rejection.Forbidden(rejection.get()));
+      var failure = new RejectedException(new Rejection.Forbidden(rejection.get()));
       return done(
           request,
-          Optional.of(route.name()),
+          route.name(),
           call.collection(),
-          responses.error(request, fault, start),
+          call.audit(),
+          error(call, failure, start),
           start);
     }
     return serve(call)
@@ -192,35 +188,33 @@ final class RequestHandler {
             reply ->
                 new ResponseBuilder(settings.nanoClock(), call.usage())
                     .success(request, reply, start))
-        .exceptionally(failure -> responses.error(request, ErrorResponse.of(failure), start))
+        .exceptionally(failure -> error(call, failure, start))
         .thenApply(
             response -> ResponseBuilder.framedFor(request, releasing(response, call.memory())))
         .thenApply(
             response -> {
               record(route.name(), call.collection(), response, start);
-              if (route.access() != RequiredAccess.OPEN) {
-                audit(request, route.name(), call.collection(), response);
-              }
+              call.audit().finish(call.collection(), response.status().intValue());
               return cors.allow(request, response);
             });
   }
 
-  /** Sends an early response, such as an authentication error, and discards the request body. */
-  private CompletionStage<HttpResponse> done(
-      HttpRequest request, Optional<String> route, HttpResponse response, long start) {
-    return done(request, route, null, response, start);
+  private HttpResponse error(AuthenticatedRequest call, Throwable failure, long start) {
+    call.audit().fail(failure);
+    return responses.error(call.request(), ErrorResponse.of(failure), start);
   }
 
+  /** Sends an early response, such as an authentication error, and discards the request body. */
   private CompletionStage<HttpResponse> done(
       HttpRequest request,
-      Optional<String> route,
+      String endpoint,
       @Nullable String collection,
+      RequestAudit audit,
       HttpResponse reply,
       long start) {
     var response = cors.allow(request, reply);
-    var endpoint = route.orElse(request.method().name() + " unknown");
     record(endpoint, collection, response, start);
-    audit(request, endpoint, collection, response);
+    audit.finish(collection, response.status().intValue());
     return discardUnadmitted(request).thenApply(_ -> response);
   }
 
@@ -232,17 +226,19 @@ final class RequestHandler {
             request.getHeader("authorization").map(HttpHeader::value));
   }
 
-  private void audit(
-      HttpRequest request, String endpoint, @Nullable String collection, HttpResponse response) {
-    var audit = settings.clientSecurity().audit();
-    if (audit.isKept()) {
-      audit.record(
-          endpoint,
-          collection,
-          response.status().intValue(),
-          request.getAttribute(AttributeKeys.remoteAddress).flatMap(RemoteAddress::getAddress),
-          name -> request.getHeader(name).map(HttpHeader::value));
-    }
+  private RequestAudit beginAudit(
+      HttpRequest request, String endpoint, @Nullable AuthResult result) {
+    return RequestAudit.begin(
+        settings.clientSecurity(),
+        result,
+        () ->
+            new AuditEvent.Request(
+                endpoint,
+                rawTarget(request).split("\\?", 2)[0],
+                request
+                    .getAttribute(AttributeKeys.remoteAddress)
+                    .flatMap(RemoteAddress::getAddress),
+                name -> request.getHeader(name).map(HttpHeader::value)));
   }
 
   private void record(

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.data.access.AuditEntry;
+import io.sampo.cluster.data.access.AuditMethods;
 import io.sampo.cluster.data.access.AuditQuery;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -94,15 +95,22 @@ final class AuditFileSearch {
 
   private static Map<String, String> fields(JsonNode line) {
     var fields = new HashMap<String, String>();
-    fields.put("api", line.path("operation").asText());
-    fields.put("auth_type", authType(line.path("shown").asText()));
-    fields.put("subject", line.path("subject").asText());
-    fields.put("remote", line.path("client").asText());
-    fields.put("collection", line.path("collection").asText());
-    fields.put("result", DENIED.contains(line.path("status").asInt()) ? "denied" : "ok");
-    fields.put("status", line.path("status").asText());
+    AuditEntry.FIELDS.forEach(name -> fields.put(name, line.path(name).asText()));
+    if (!line.has("result")) {
+      deriveQdrantFields(line, fields);
+    }
     fields.values().removeIf(String::isEmpty);
     return Map.copyOf(fields);
+  }
+
+  /** Completes a line of release 0.2.0 or earlier, which has only Sampo's own fields. */
+  private static void deriveQdrantFields(JsonNode line, Map<String, String> fields) {
+    var operation = line.path("operation").asText();
+    fields.put("method", AuditMethods.of(operation));
+    fields.put("api", operation);
+    fields.put("auth_type", authType(line.path("shown").asText()));
+    fields.put("remote", line.path("client").asText());
+    fields.put("result", DENIED.contains(line.path("status").asInt()) ? "denied" : "ok");
   }
 
   private static String authType(String credentials) {

@@ -7,29 +7,20 @@ import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.EncoderBase;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.TimeBasedRollingPolicy;
-import com.fasterxml.jackson.core.JsonFactory;
 import io.sampo.cluster.data.access.AuditEntry;
+import io.sampo.cluster.data.access.AuditEvent;
 import io.sampo.cluster.data.access.AuditLog;
 import io.sampo.cluster.data.access.AuditQuery;
-import io.sampo.cluster.data.access.Credentials;
-import io.sampo.cluster.data.access.ErrorTextTruncator;
 import io.sampo.node.config.ServiceSettings;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Deadline;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the audit log as JSON lines, to the console or to one file per day or hour. A request
@@ -38,20 +29,16 @@ import org.jspecify.annotations.Nullable;
 final class JsonAuditLog implements AuditLog {
   private static final int MAX_WAITING = 1024;
 
-  /** Length limit of a logged field; fits any collection name of 255 four-byte characters. */
-  private static final int MAX_FIELD_BYTES = 1024;
-
-  private static final String FORWARDED = "x-forwarded-for";
-
   private final ServiceSettings.Audit settings;
   private final InstantSource clock;
-  private final JsonFactory json = new JsonFactory();
+  private final AuditLineEncoder encoder;
   private final ContextBase context = new ContextBase();
   private final List<AsyncAppenderBase<byte[]>> queues = new ArrayList<>();
 
   private JsonAuditLog(ServiceSettings.Audit settings, InstantSource clock) {
     this.settings = settings;
     this.clock = clock;
+    encoder = new AuditLineEncoder(settings);
   }
 
   /** Starts the writers, and creates the directory if files are written. */
@@ -123,49 +110,9 @@ final class JsonAuditLog implements AuditLog {
   }
 
   @Override
-  public void record(
-      String operation,
-      @Nullable String collection,
-      int status,
-      Optional<InetAddress> from,
-      Function<String, Optional<String>> headers) {
-    var shown = Credentials.in(headers);
-    var line = new ByteArrayOutputStream(200);
-    try (var object = json.createGenerator(line)) {
-      object.writeStartObject();
-      object.writeStringField("timestamp", clock.instant().toString());
-      object.writeStringField("operation", bounded(operation));
-      if (collection != null) {
-        object.writeStringField("collection", bounded(collection));
-      }
-      object.writeNumberField("status", status);
-      object.writeStringField("client", bounded(client(from, headers)));
-      object.writeStringField("shown", shown.kind().name().toLowerCase(Locale.ROOT));
-      if (shown.subject() != null) {
-        object.writeStringField("subject", bounded(shown.subject()));
-      }
-      object.writeEndObject();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    line.write('\n');
-    queues.forEach(queue -> queue.doAppend(line.toByteArray()));
-  }
-
-  private static String bounded(String field) {
-    return ErrorTextTruncator.abbreviate(field, MAX_FIELD_BYTES);
-  }
-
-  /**
-   * Returns the client's address. If X-Forwarded-For is used, the client is the header's first
-   * entry; the remaining entries are proxies.
-   */
-  private String client(Optional<InetAddress> from, Function<String, Optional<String>> headers) {
-    return (settings.trustsForwarded() ? headers.apply(FORWARDED) : Optional.<String>empty())
-        .map(all -> all.split(",", 2)[0].strip())
-        .filter(first -> !first.isEmpty())
-        .or(() -> from.map(InetAddress::getHostAddress))
-        .orElse("");
+  public void record(AuditEvent event) {
+    var line = encoder.encode(event, clock.instant());
+    queues.forEach(queue -> queue.doAppend(line));
   }
 
   @Override

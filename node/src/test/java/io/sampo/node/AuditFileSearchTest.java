@@ -69,4 +69,31 @@ class AuditFileSearchTest {
     assertThatThrownBy(() -> AuditFileSearch.search(folder, ALL, expired))
         .isInstanceOf(RejectedException.class);
   }
+
+  @Test
+  void findsLinesOfEarlierReleasesBesideNewOnes(@TempDir Path folder) throws IOException {
+    Files.writeString(
+        folder.resolve("audit.1970-01-01.log"),
+        """
+        {"timestamp":"1970-01-01T00:00:01Z","operation":"GET /cluster","status":403,\
+        "client":"10.0.0.7","shown":"token"}
+        {"timestamp":"1970-01-01T00:00:02Z","method":"cluster_status","api":"/cluster",\
+        "auth_type":"Jwt","remote":"10.0.0.7","result":"denied","operation":"GET /cluster"}
+        """);
+    var filters =
+        Map.of(
+            "method",
+            "cluster_status",
+            "api",
+            "GET /cluster",
+            "auth_type",
+            "Jwt",
+            "remote",
+            "10.0.0.7",
+            "result",
+            "denied");
+
+    assertThat(seconds(folder, new AuditQuery(Instant.MIN, Instant.MAX, filters, 10)))
+        .containsExactly(2L, 1L);
+  }
 }

@@ -7,6 +7,7 @@ import com.auth0.jwt.JWT;
 import com.auth0.jwt.algorithms.Algorithm;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.cluster.data.access.AuditEvent;
 import io.sampo.node.config.ServiceSettings;
 import io.sampo.node.config.ServiceSettings.AuditOutput;
 import java.io.ByteArrayOutputStream;
@@ -39,14 +40,16 @@ class JsonAuditLogTest {
 
   private JsonAuditLog open(int maxFiles, boolean trustsForwarded) throws StartFailure {
     return JsonAuditLog.open(
-        new ServiceSettings.Audit(folder, false, maxFiles, trustsForwarded, AuditOutput.FILE),
+        new ServiceSettings.Audit(folder, false, maxFiles, trustsForwarded, true, AuditOutput.FILE),
         InstantSource.fixed(NOW));
   }
 
   private static void record(JsonAuditLog log, Map<String, String> headers) throws IOException {
     var from = InetAddress.getByAddress(new byte[] {10, 0, 0, 7});
-    log.record(
-        "PUT /x", "c\n1", 200, Optional.of(from), name -> Optional.ofNullable(headers.get(name)));
+    var request =
+        new AuditEvent.Request(
+            "PUT /x", "/x", Optional.of(from), name -> Optional.ofNullable(headers.get(name)));
+    log.record(new AuditEvent(request, "count", "None", "c\n1", 200, null));
   }
 
   private List<Path> files() throws IOException {
@@ -81,8 +84,11 @@ class JsonAuditLogTest {
   }
 
   private static String line(String shown, String subject) {
-    return "{\"timestamp\":\"2026-01-02T03:04:05Z\",\"operation\":\"PUT /x\",\"collection\":\"c\\n1\",\"status\":200,\"client\":\"10.0.0.7\",\"shown\":\"%s\"%s}"
-        .formatted(shown, subject);
+    return """
+        {"timestamp":"2026-01-02T03:04:05Z","method":"count","api":"/x","auth_type":"None"%s,\
+        "remote":"10.0.0.7","collection":"c\\n1","result":"ok","operation":"PUT /x","status":200,\
+        "client":"10.0.0.7","shown":"%s"}"""
+        .formatted(subject, shown);
   }
 
   @Test
@@ -90,14 +96,16 @@ class JsonAuditLogTest {
     var text = "x".repeat(100_000);
     var token = JWT.create().withSubject(text).sign(Algorithm.HMAC256("secret"));
     try (var log = open(7, true)) {
-      log.record(
-          text,
-          text,
-          7,
-          Optional.empty(),
-          name -> Optional.of(name.equals("api-key") ? token : text));
+      var request =
+          new AuditEvent.Request(
+              text,
+              text,
+              Optional.empty(),
+              name -> Optional.of(name.equals("api-key") ? token : text));
+      log.record(new AuditEvent(request, text, "Jwt", text, 7, text));
     }
     assertThat(lines().getFirst().toString()).contains("subject").hasSizeLessThan(5_000);
+    assertThat(lines().getFirst().path("tracing_id").asText()).hasSize(256);
   }
 
   @Test
@@ -109,6 +117,24 @@ class JsonAuditLogTest {
     assertThat(lines())
         .extracting(line -> line.path("client").asText())
         .containsExactly("9.9.9.9", "10.0.0.7");
+    assertThat(lines())
+        .extracting(line -> line.path("remote").asText())
+        .containsExactly("9.9.9.9, 10.0.0.1", "10.0.0.7");
+  }
+
+  @Test
+  void logsOnlyThePathsOfFailedAuthenticationsWithoutLogApi() throws Exception {
+    var settings = new ServiceSettings.Audit(folder, false, 7, false, false, AuditOutput.FILE);
+    var request =
+        new AuditEvent.Request(
+            "GET /x", "/x", Optional.of(InetAddress.ofLiteral("::1")), _ -> Optional.empty());
+    try (var log = JsonAuditLog.open(settings, InstantSource.fixed(NOW))) {
+      log.record(new AuditEvent(request, "count", "Jwt", null, 200, null));
+      log.record(new AuditEvent(request, null, "None", null, 401, "Unauthorized"));
+    }
+
+    assertThat(lines()).extracting(line -> line.has("api")).containsExactly(false, true);
+    assertThat(lines().getFirst().path("remote").asText()).isEqualTo("::1");
   }
 
   @Test
@@ -137,7 +163,7 @@ class JsonAuditLogTest {
   void aFolderThatCannotBeMadeEndsTheStart() throws IOException {
     var file = Files.writeString(folder.resolve("file"), "");
     var settings =
-        new ServiceSettings.Audit(file.resolve("audit"), false, 7, false, AuditOutput.FILE);
+        new ServiceSettings.Audit(file.resolve("audit"), false, 7, false, true, AuditOutput.FILE);
     assertThatThrownBy(() -> JsonAuditLog.open(settings, InstantSource.fixed(NOW)))
         .isInstanceOf(StartFailure.class)
         .hasMessageContaining("audit.dir");
@@ -155,7 +181,8 @@ class JsonAuditLogTest {
     System.setErr(new PrintStream(err));
     try (var log =
         JsonAuditLog.open(
-            new ServiceSettings.Audit(folder, false, 7, false, output), InstantSource.fixed(NOW))) {
+            new ServiceSettings.Audit(folder, false, 7, false, true, output),
+            InstantSource.fixed(NOW))) {
       record(log, Map.of());
     } finally {
       System.setOut(stdout);

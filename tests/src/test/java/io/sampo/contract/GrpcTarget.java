@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.CallOptions;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
@@ -30,10 +31,11 @@ public final class GrpcTarget implements OracleTarget {
   private final ManagedChannel channel;
   private final Map<String, ServiceDescriptor> services;
 
-  public GrpcTarget(String host, int port) {
+  public GrpcTarget(String host, int port, ClientInterceptor... interceptors) {
     channel =
         NettyChannelBuilder.forAddress(host, port)
             .usePlaintext()
+            .intercept(interceptors)
             .maxInboundMessageSize(MAX_RESPONSE_BYTES)
             .build();
     services = new ReflectedServices(channel).all();

@@ -1,11 +1,16 @@
 package io.sampo.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.auth0.jwt.JWT;
 import com.auth0.jwt.algorithms.Algorithm;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.grpc.ClientInterceptor;
+import io.grpc.Metadata;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.qdrant.client.QdrantClient;
 import io.qdrant.client.QdrantGrpcClient;
 import io.qdrant.client.grpc.Collections.AliasDescription;
@@ -14,12 +19,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests what a collection-scoped token can see on a running server. */
+/** Tests what a collection-scoped token can see on a running server, and what is audited. */
 class TokenContractTest {
   private static final String KEY = "full";
   private static final String TOKEN =
@@ -36,9 +46,14 @@ class TokenContractTest {
         SampoProcess.start(
             folder,
             Map.of(
-                "QDRANT__SERVICE__API_KEY", KEY,
-                "QDRANT__SERVICE__JWT_RBAC", "true",
-                "QDRANT__SERVICE__SLOW_QUERY_SECS", "0.000001"));
+                "QDRANT__SERVICE__API_KEY",
+                KEY,
+                "QDRANT__SERVICE__JWT_RBAC",
+                "true",
+                "QDRANT__AUDIT__ENABLED",
+                "true",
+                "QDRANT__SERVICE__SLOW_QUERY_SECS",
+                "0.000001"));
     for (var path : List.of("/collections/mine", "/collections/other")) {
       send(KEY, "PUT", path, "{'vectors': {}}");
       send(
@@ -111,6 +126,184 @@ class TokenContractTest {
     assertThat(get(KEY, "/issues").findValuesAsText("related_collection")).hasSize(2);
     assertThat(get(TOKEN, "/issues").findValuesAsText("related_collection"))
         .containsExactly("mine");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          query | {'score_threshold': 1, %s}
+          query | {'with_vector': ['none'], 'shard_key': 'none', %s}
+          query | {'prefetch': {'prefetch': {%s}}}
+          query/batch | {'searches': [{'score_threshold': 1}, {%s}]}
+          query/groups | {'query': [1], 'group_by': 'n', %s}
+          query/groups | {'query': [1], 'group_by': 'n', 'with_lookup': 'other'}
+          recommend | {'limit': 1, %s}
+          recommend/groups | {'limit': 1, 'group_size': 1, 'group_by': 'n', 'with_lookup': 'other'}
+          discover/batch | {'searches': [{'limit': 1}, {'limit': 1, %s}]}
+          """)
+  void forbidsALookupEvenInAnInvalidQuery(String path, String template) throws IOException {
+    var route = "POST /collections/mine/points/" + path;
+    var body = template.replace("%s", "'lookup_from': {'collection': 'other'}");
+
+    assertThat(status(KEY, "lookup", route, body)).isEqualTo(400);
+    assertThat(status(TOKEN, "lookup", route, body)).isEqualTo(403);
+  }
+
+  @Test
+  void forbidsALookupEvenInAnInvalidGrpcQuery() throws IOException {
+    var lookup = "'limit': 1, 'lookup_from': {'collection_name': 'other'}";
+    var groups =
+        "'limit': 1, 'group_size': 1, 'group_by': 'n', 'with_lookup': {'collection': 'other'}";
+    var calls =
+        Map.of(
+            "Query",
+            "'score_threshold': 1, " + lookup,
+            "QueryGroups",
+            "'score_threshold': 1, " + groups,
+            "Recommend",
+            lookup,
+            "RecommendGroups",
+            groups,
+            "DiscoverBatch",
+            "'discover_points': [{'collection_name': 'mine', " + lookup + "}]");
+    try (var full = grpc(KEY, "lookup");
+        var scoped = grpc(TOKEN, "lookup")) {
+      for (var call : calls.entrySet()) {
+        assertThat(call(full, call.getKey(), call.getValue()))
+            .as(call.getKey())
+            .isEqualTo("INVALID_ARGUMENT");
+        assertThat(call(scoped, call.getKey(), call.getValue()))
+            .as(call.getKey())
+            .isEqualTo("PERMISSION_DENIED");
+      }
+    }
+  }
+
+  @Test
+  @Timeout(60)
+  void auditsRestRequestsButNoScrapes() throws IOException {
+    for (var scrape : List.of("GET /metrics", "GET /telemetry", "GET /cluster/telemetry")) {
+      status(KEY, "rest", scrape, "");
+      status(TOKEN, "rest", scrape, "");
+    }
+    status("wrong", "rest", "GET /metrics", "");
+    status(token("{'exp': 1}"), "rest", "GET /collections", "");
+    status(token("{'subject': 'ann'}"), "rest", "GET /collections/a%20b?timeout=1", "");
+    status(TOKEN, "rest", "GET /cluster", "");
+    status(
+        KEY,
+        "rest",
+        "POST /collections/none/points/batch",
+        "{'operations': [{'delete': {'points': [7]}}, {'delete': {'filter': {}}}]}");
+
+    assertThat(awaitAudit("rest", 6))
+        .containsExactly(
+            "/metrics None denied Unauthorized: Invalid API key or JWT 401",
+            "/collections None denied Forbidden: ExpiredSignature 403",
+            "get_collection /collections/a%20b Jwt ann ok 404",
+            "cluster_status /cluster Jwt denied Forbidden: Global access is required 403",
+            "delete_points /collections/none/points/batch ApiKey ok 404",
+            "delete_points_by_filter /collections/none/points/batch ApiKey ok 404");
+  }
+
+  @Test
+  @Timeout(60)
+  void auditsGrpcCalls() throws IOException {
+    try (var full = grpc(KEY, "grpc");
+        var scoped = grpc(TOKEN, "grpc")) {
+      call(
+          full, "Delete", "'points': {'filter': {'must': [{'has_id': {'has_id': [{'num': 7}]}}]}}");
+      call(scoped, "Query", "'lookup_from': {'collection_name': 'other'}");
+    }
+    assertThatThrownBy(
+            () -> {
+              var channel =
+                  NettyChannelBuilder.forAddress("127.0.0.1", server.grpcPort())
+                      .usePlaintext()
+                      .intercept(headers("wrong", "grpc"))
+                      .build();
+              try (var client =
+                  new QdrantClient(QdrantGrpcClient.newBuilder(channel, true, false).build())) {
+                client.listCollectionsAsync().get();
+              }
+            })
+        .hasMessageContaining("UNAUTHENTICATED");
+
+    assertThat(awaitAudit("grpc", 3))
+        .containsExactly(
+            "delete_points_by_filter /qdrant.Points/Delete ApiKey ok 0",
+            "query_batch /qdrant.Points/Query Jwt denied Forbidden: Access to collection other is required 7",
+            "/qdrant.Collections/List None denied Unauthorized: Invalid API key or JWT 16");
+  }
+
+  @Test
+  void recoversAShardFromTheNameOfItsSnapshot() throws IOException {
+    var snapshots = "/collections/mine/shards/0/snapshots";
+    var snapshot = send(KEY, "POST", snapshots, "");
+    var body =
+        "{'location': %s, 'checksum': %s}"
+            .formatted(snapshot.get("name"), snapshot.get("checksum"));
+    send(KEY, "POST", "/collections/mine/points/delete?wait=true", "{'points': [1]}");
+
+    send(KEY, "PUT", snapshots + "/recover", body);
+
+    assertThat(get(KEY, "/collections/mine/points/1").at("/payload/n").asInt()).isOne();
+    for (var shard : List.of("none/shards/0", "mine/shards/1", "other/shards/0")) {
+      assertThat(status(KEY, "recover", "PUT /collections/" + shard + "/snapshots/recover", body))
+          .isEqualTo(404);
+    }
+    var path = "{'location': '../0/%s'}".formatted(snapshot.path("name").asText());
+    assertThat(status(KEY, "recover", "PUT " + snapshots + "/recover", path)).isEqualTo(404);
+  }
+
+  /** Returns the main fields of the audit entries with this tracing id, oldest first. */
+  private static List<String> awaitAudit(String tracingId, int count) throws IOException {
+    var query = "{'filters': {'remote': '127.0.0.1', 'tracing_id': '" + tracingId + "'}}";
+    JsonNode entries;
+    do {
+      entries = send(KEY, "POST", "/audit/logs", query).path("entries");
+    } while (entries.size() < count && !Thread.currentThread().isInterrupted());
+    return entries
+        .valueStream()
+        .map(
+            entry ->
+                Stream.of("method", "api", "auth_type", "subject", "result", "error", "status")
+                    .filter(entry::has)
+                    .map(field -> entry.path(field).asText())
+                    .collect(Collectors.joining(" ")))
+        .toList()
+        .reversed();
+  }
+
+  private static int status(String key, String tracingId, String route, String body)
+      throws IOException {
+    var parts = route.split(" ", 2);
+    try (var http = new RawHttpClient(server.url())) {
+      var headers =
+          Map.of("api-key", key, "x-request-id", tracingId, "Content-Type", "application/json");
+      return http.send(parts[0], parts[1], headers, Optional.of(body.replace('\'', '"'))).status();
+    }
+  }
+
+  private static GrpcTarget grpc(String key, String tracingId) {
+    return new GrpcTarget("127.0.0.1", server.grpcPort(), headers(key, tracingId));
+  }
+
+  private static ClientInterceptor headers(String key, String tracingId) {
+    var headers = new Metadata();
+    headers.put(Metadata.Key.of("api-key", Metadata.ASCII_STRING_MARSHALLER), key);
+    headers.put(Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER), tracingId);
+    return MetadataUtils.newAttachHeadersInterceptor(headers);
+  }
+
+  private static String call(GrpcTarget target, String method, String fields) throws IOException {
+    var message = "{'collection_name': 'mine', " + fields + "}";
+    return target
+        .call("qdrant.Points", method, new ObjectMapper().readTree(message.replace('\'', '"')))
+        .status();
   }
 
   private static String token(String claims) {

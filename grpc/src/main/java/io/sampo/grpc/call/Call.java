@@ -1,5 +1,6 @@
 package io.sampo.grpc.call;
 
+import io.sampo.cluster.data.access.RequestAudit;
 import io.sampo.cluster.data.access.Rights;
 import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.model.MissingShards;
@@ -29,7 +30,8 @@ public record Call<Q>(
     long startedNanos,
     LongSupplier clock,
     @Nullable HardwareUsageCounter usage,
-    Reservation memory) {
+    Reservation memory,
+    RequestAudit audit) {
 
   /** Returns the seconds since the call arrived. */
   public double seconds() {
@@ -47,12 +49,23 @@ public record Call<Q>(
         startedNanos,
         clock,
         account,
-        memory);
+        memory,
+        audit);
   }
 
   /** Returns this call with its message replaced by {@code part}. */
   public <P> Call<P> withMessage(P part) {
     return new Call<>(
-        part, rights, timeout, userAgent, affinity, missing, startedNanos, clock, usage, memory);
+        part,
+        rights,
+        timeout,
+        userAgent,
+        affinity,
+        missing,
+        startedNanos,
+        clock,
+        usage,
+        memory,
+        audit);
   }
 }

@@ -1,6 +1,5 @@
 package io.sampo.grpc.call;
 
-import io.sampo.cluster.data.access.AuditLog;
 import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.grpc.error.GrpcStatusMapper;
 import io.sampo.storage.memory.MemoryBudget;
@@ -11,7 +10,6 @@ import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.grpc.scaladsl.headers.Status$minusMessage;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -19,12 +17,10 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
-import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.util.ByteString;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The settings and resources that all endpoints share.
@@ -32,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * @param maxMessageBytes the request size limit, before and after decompression
  * @param clock a monotonic clock in nanoseconds
  * @param responses records the status and latency of each response
- * @param audit the audit log
  * @param calls one permit for each unary call that may be in flight
  * @param memory the budget that calls reserve from
  */
@@ -41,24 +36,11 @@ public record GrpcHandlerDependencies(
     int maxMessageBytes,
     LongSupplier clock,
     ResponseMetricsRecorder responses,
-    AuditLog audit,
     Semaphore calls,
     MemoryBudget memory) {
 
   static final String STATUS = "grpc-status";
   static final ContentType GRPC = ContentTypes.create(MediaTypes.applicationBinary("grpc", false));
-
-  /** Writes a finished call to the audit log, if that is enabled. */
-  void audit(HttpRequest request, int status, @Nullable String collection) {
-    if (audit.isKept()) {
-      audit.record(
-          request.getUri().path(),
-          collection,
-          status,
-          request.getAttribute(AttributeKeys.remoteAddress).flatMap(RemoteAddress::getAddress),
-          name -> request.getHeader(name).map(HttpHeader::value));
-    }
-  }
 
   Materializer materializer() {
     return Materializer.matFromSystem(system);

@@ -14,6 +14,7 @@ import org.apache.pekko.grpc.GrpcServiceException;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.jspecify.annotations.Nullable;
 
 /** Authenticates a request and dispatches it to the gRPC method of its path. */
 public final class GrpcRouter implements Function<HttpRequest, CompletionStage<HttpResponse>> {
@@ -46,19 +47,20 @@ public final class GrpcRouter implements Function<HttpRequest, CompletionStage<H
         .authenticate(
             request.getHeader("api-key").map(HttpHeader::value),
             request.getHeader("authorization").map(HttpHeader::value))
-        .thenCompose(
-            verdict ->
-                switch (verdict) {
-                  case AuthResult.Unauthenticated(var text) ->
-                      fail(request, Status.UNAUTHENTICATED, text);
-                  case AuthResult.Rejected(var text) ->
-                      fail(request, Status.PERMISSION_DENIED, text);
-                  case AuthResult.LookupFailed(var failure) -> fail(request, failure);
-                  case AuthResult.Authenticated(var rights) ->
-                      method == null
-                          ? fail(request, Status.UNIMPLEMENTED, "there is no method " + path)
-                          : dispatch(method, request, rights);
-                });
+        .thenCompose(result -> route(method, CallAudit.begin(request, security, result), result));
+  }
+
+  private CompletionStage<HttpResponse> route(
+      @Nullable RegisteredMethod method, HttpRequest request, AuthResult result) {
+    return switch (result) {
+      case AuthResult.Unauthenticated(var text) -> fail(request, Status.UNAUTHENTICATED, text);
+      case AuthResult.Rejected(var text) -> fail(request, Status.PERMISSION_DENIED, text);
+      case AuthResult.LookupFailed(var failure) -> fail(request, failure);
+      case AuthResult.Authenticated(var rights) ->
+          method == null
+              ? fail(request, Status.UNIMPLEMENTED, "there is no method " + request.getUri().path())
+              : dispatch(method, request, rights);
+    };
   }
 
   /**
@@ -79,7 +81,7 @@ public final class GrpcRouter implements Function<HttpRequest, CompletionStage<H
 
   private CompletionStage<HttpResponse> fail(HttpRequest request, Throwable failure) {
     var response = GrpcHandlerDependencies.errorResponse(failure);
-    context.audit(request, GrpcHandlerDependencies.status(response), null);
+    CallAudit.of(request).finish(null, GrpcHandlerDependencies.status(response));
     return UnreadRequestBodyDiscarder.discard(request, context).thenApply(_ -> response);
   }
 

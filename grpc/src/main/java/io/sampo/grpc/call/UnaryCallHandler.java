@@ -142,15 +142,14 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
   private HttpResponse failed(
       HttpRequest request, Throwable failure, long startedNanos, @Nullable String collection) {
     var response = GrpcHandlerDependencies.errorResponse(failure);
+    CallAudit.of(request).fail(failure);
     record(request, GrpcHandlerDependencies.status(response), startedNanos, collection);
     return response;
   }
 
   private void record(
       HttpRequest request, int status, long startedNanos, @Nullable String collection) {
-    if (method.access() != RequiredAccess.OPEN) {
-      context.audit(request, status, collection);
-    }
+    CallAudit.of(request).finish(collection, status);
     context
         .responses()
         .record(
@@ -253,7 +252,8 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
         startedNanos,
         context.clock(),
         null,
-        memory);
+        memory,
+        CallAudit.of(request));
   }
 
   private static @Nullable String header(HttpRequest request, String name) {

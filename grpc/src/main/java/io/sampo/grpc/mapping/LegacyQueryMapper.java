@@ -1,6 +1,5 @@
 package io.sampo.grpc.mapping;
 
-import io.sampo.cluster.data.collection.api.RequestValidationLimits;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Common;
 import io.sampo.proto.Points;
@@ -8,8 +7,6 @@ import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Query;
 import io.sampo.storage.model.Query.ContextPair;
 import io.sampo.storage.model.QueryRequest;
-import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.VectorInput;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,10 +19,6 @@ public final class LegacyQueryMapper {
     var positive = examples(m.getPositiveList(), m.getPositiveVectorsList());
     var negative = examples(m.getNegativeList(), m.getNegativeVectorsList());
     var strategy = QueryMapper.strategy(m.getStrategy(), m.getStrategyValue());
-    if (positive.isEmpty() && (strategy == Query.Strategy.AVERAGE_VECTOR || negative.isEmpty())) {
-      throw new RejectedException(
-          new Rejection.BadRequest(RequestValidationLimits.NO_POSITIVE_EXAMPLE));
-    }
     return new QueryRequest(
         List.of(),
         new Query.Recommend(positive, negative, strategy),
@@ -55,10 +48,6 @@ public final class LegacyQueryMapper {
         m.getContextList().stream()
             .map(pair -> new ContextPair(example(pair.getPositive()), example(pair.getNegative())))
             .toList();
-    if (!m.hasTarget() && pairs.isEmpty()) {
-      throw new RejectedException(
-          new Rejection.BadRequest(RequestValidationLimits.NO_TARGET_OR_CONTEXT));
-    }
     return new QueryRequest(
         List.of(),
         m.hasTarget()

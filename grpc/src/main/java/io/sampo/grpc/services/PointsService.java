@@ -156,8 +156,10 @@ public final class PointsService {
       Call<Points.UpdateBatchPoints> call) {
     var m = call.message();
     PointRequestValidator.updateBatch(m);
+    var updates = UpdateMapper.batch(m);
+    updates.forEach(call.audit()::add);
     return points
-        .updateBatch(m.getCollectionName(), UpdateMapper.batch(m), RequestOptionsMapper.write(call))
+        .updateBatch(m.getCollectionName(), updates, RequestOptionsMapper.write(call))
         .thenApply(
             results ->
                 Points.UpdateBatchResponse.newBuilder()
@@ -216,6 +218,7 @@ public final class PointsService {
 
   private CompletionStage<PointsOperationResponse> update(
       Call<? extends Message> call, String collection, UpdateRequest operation) {
+    call.audit().add(operation);
     return changed(call, points.update(collection, operation, RequestOptionsMapper.write(call)));
   }
 

@@ -6,6 +6,7 @@ import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.api.QueryBatchRequest;
 import io.sampo.cluster.data.collection.api.QueryResult;
+import io.sampo.cluster.data.query.LegacyQueryValidator;
 import io.sampo.grpc.call.Call;
 import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.grpc.mapping.AggregationMapper;
@@ -63,6 +64,10 @@ public final class QueryService {
             RequiredAccess.READ, PointsGrpc.getSearchMatrixOffsetsMethod(), service::offsets));
   }
 
+  private static LegacyQueryValidator validator(Call<?> call) {
+    return new LegacyQueryValidator(call.rights().readable());
+  }
+
   // Single queries.
 
   private CompletionStage<Points.QueryResponse> query(Call<Points.QueryPoints> call) {
@@ -93,7 +98,7 @@ public final class QueryService {
     return hits(
         call,
         m.getCollectionName(),
-        LegacyQueryMapper.recommend(m),
+        validator(call).check(LegacyQueryMapper.recommend(m)),
         hits ->
             Points.RecommendResponse.newBuilder()
                 .addAllResult(hits)
@@ -107,7 +112,7 @@ public final class QueryService {
     return hits(
         call,
         m.getCollectionName(),
-        LegacyQueryMapper.discover(m),
+        validator(call).check(LegacyQueryMapper.discover(m)),
         hits ->
             Points.DiscoverResponse.newBuilder()
                 .addAllResult(hits)
@@ -168,7 +173,11 @@ public final class QueryService {
         call,
         m.getCollectionName(),
         new QueryBatchRequest(
-            m.getRecommendPointsList().stream().map(LegacyQueryMapper::recommend).toList()),
+            validator(call)
+                .check(
+                    m.getRecommendPointsList().stream()
+                        .map(LegacyQueryMapper::recommend)
+                        .toList())),
         results ->
             Points.RecommendBatchResponse.newBuilder()
                 .addAllResult(results)
@@ -184,7 +193,9 @@ public final class QueryService {
         call,
         m.getCollectionName(),
         new QueryBatchRequest(
-            m.getDiscoverPointsList().stream().map(LegacyQueryMapper::discover).toList()),
+            validator(call)
+                .check(
+                    m.getDiscoverPointsList().stream().map(LegacyQueryMapper::discover).toList())),
         results ->
             Points.DiscoverBatchResponse.newBuilder()
                 .addAllResult(results)
@@ -246,7 +257,7 @@ public final class QueryService {
     return groups(
         call,
         m.getCollectionName(),
-        AggregationMapper.groups(m),
+        validator(call).check(AggregationMapper.groups(m)),
         result ->
             Points.RecommendGroupsResponse.newBuilder()
                 .setResult(result)

@@ -3,6 +3,7 @@ package io.sampo.http.routes;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.api.QueryBatchRequest;
+import io.sampo.cluster.data.query.LegacyQueryValidator;
 import io.sampo.http.json.JsonFragmentWriter;
 import io.sampo.http.json.request.AggregationRequestReader;
 import io.sampo.http.json.request.LegacySearchReader;
@@ -68,7 +69,11 @@ public final class PointRoutes {
             QueryReader::batch,
             points::queryBatchPages,
             PagedResultWriter::queries),
-        routes.groups("/query/groups", AggregationRequestReader::queryGroups),
+        read(
+            "/query/groups",
+            AggregationRequestReader::queryGroups,
+            points::queryGroupsPages,
+            PagedResultWriter::groups),
         routes.groups("/search/groups", AggregationRequestReader::searchGroups),
         routes.groups("/recommend/groups", AggregationRequestReader::recommendGroups),
         read(
@@ -103,6 +108,7 @@ public final class PointRoutes {
           var collection = RequestParamParser.collection(call);
           var options = RequestParamParser.writeOptions(call);
           var request = RequestBodyParser.stream(call, form::read);
+          call.audit().add(request);
           return RestResponseFactory.later(
               points.update(collection, request, options), PointWriter::result);
         });
@@ -112,6 +118,7 @@ public final class PointRoutes {
     var collection = RequestParamParser.collection(call);
     var options = RequestParamParser.writeOptions(call);
     var requests = RequestBodyParser.stream(call, PointUpdateRequestReader::batch);
+    requests.forEach(call.audit()::add);
     return RestResponseFactory.later(
         points.updateBatch(collection, requests, options), PointWriter::results);
   }
@@ -162,19 +169,35 @@ public final class PointRoutes {
   }
 
   private Route search(String path, RequestBodyParser.Parser<QueryRequest> form) {
-    return read(path, form, points::queryPages, PagedResultWriter::hits);
+    return read(
+        path,
+        form,
+        (collection, query, options) ->
+            points.queryPages(collection, validator(options).check(query), options),
+        PagedResultWriter::hits);
   }
 
   private Route searchBatch(String path, RequestBodyParser.Parser<List<QueryRequest>> form) {
     return read(
         path,
-        (json, at) -> new QueryBatchRequest(form.read(json, at)),
-        points::queryBatchPages,
+        form,
+        (collection, queries, options) ->
+            points.queryBatchPages(
+                collection, new QueryBatchRequest(validator(options).check(queries)), options),
         PagedResultWriter::hitLists);
   }
 
   private Route groups(String path, RequestBodyParser.Parser<GroupRequest> form) {
-    return read(path, form, points::queryGroupsPages, PagedResultWriter::groups);
+    return read(
+        path,
+        form,
+        (collection, request, options) ->
+            points.queryGroupsPages(collection, validator(options).check(request), options),
+        PagedResultWriter::groups);
+  }
+
+  private static LegacyQueryValidator validator(ReadOptions options) {
+    return new LegacyQueryValidator(options.readable());
   }
 
   static CompletionStage<RestResponse> pages(

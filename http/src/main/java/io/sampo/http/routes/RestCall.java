@@ -1,5 +1,6 @@
 package io.sampo.http.routes;
 
+import io.sampo.cluster.data.access.RequestAudit;
 import io.sampo.cluster.data.access.Rights;
 import io.sampo.http.json.JsonReader;
 import io.sampo.storage.model.HardwareUsageCounter;
@@ -31,7 +32,8 @@ public record RestCall(
     byte[] body,
     MultipartUpload upload,
     @Nullable HardwareUsageCounter usage,
-    Reservation memory) {
+    Reservation memory,
+    RequestAudit audit) {
   public RestCall(
       Map<String, String> path,
       Map<String, String> query,
@@ -48,7 +50,8 @@ public record RestCall(
         body,
         MultipartUpload.NONE,
         null,
-        Reservation.UNLIMITED);
+        Reservation.UNLIMITED,
+        RequestAudit.NONE);
   }
 
   /** Returns a parser for the body that charges its allocations to this request. */

@@ -13,6 +13,7 @@ import io.sampo.cluster.control.membership.ClusterTelemetry;
 import io.sampo.cluster.control.membership.CollectionClusterInfo;
 import io.sampo.cluster.control.membership.TransferProgress;
 import io.sampo.cluster.control.metadata.RaftSendFailureStats;
+import io.sampo.cluster.data.access.RequestAudit;
 import io.sampo.cluster.data.access.Rights;
 import io.sampo.cluster.operations.balance.BalanceMode;
 import io.sampo.cluster.operations.balance.BalanceReport;
@@ -332,7 +333,8 @@ class ClusterRoutesTest {
             body.getBytes(UTF_8),
             MultipartUpload.NONE,
             null,
-            Reservation.UNLIMITED);
+            Reservation.UNLIMITED,
+            RequestAudit.NONE);
     var response = match.route().endpoint().handle(call).toCompletableFuture().join();
     return switch (response) {
       case RestResponse.Result(var result) -> new String(result.toBytes(), UTF_8);

@@ -358,6 +358,7 @@ final class ConfigKeyRegistry {
     add("audit.rotation", new ConfigValueType.OneOf(words("daily", "hourly")), "daily", EFFECTIVE);
     add("audit.max_log_files", new ConfigValueType.IntegerRange(0, 1 << 20), 7L, EFFECTIVE);
     add("audit.trust_forwarded_headers", new ConfigValueType.Flag(), false, EFFECTIVE);
+    add("audit.log_api", new ConfigValueType.Flag(), true, EFFECTIVE);
     optional("inference", new ConfigValueType.Tree(), LATER);
     optional("gpu", new ConfigValueType.Tree(), LATER);
     optional("feature_flags", new ConfigValueType.Tree(), LATER);

@@ -149,6 +149,7 @@ public final class ConfigLoader {
                 from.text("audit.rotation").equals("hourly"),
                 (int) from.whole("audit.max_log_files"),
                 from.flag("audit.trust_forwarded_headers"),
+                from.flag("audit.log_api"),
                 ServiceSettings.AuditOutput.valueOf(
                     from.text("audit.output").toUpperCase(Locale.ROOT))))
         : Optional.empty();

@@ -54,10 +54,16 @@ public record ServiceSettings(
    *
    * @param hourly whether files rotate hourly instead of daily
    * @param mostFiles number of files to keep; 0 keeps all
-   * @param trustsForwarded whether client addresses are taken from {@code X-Forwarded-For}
+   * @param trustsForwarded whether client addresses are taken from the headers of a proxy
+   * @param logsApi whether the paths of authenticated requests are logged
    */
   public record Audit(
-      Path folder, boolean hourly, int mostFiles, boolean trustsForwarded, AuditOutput output) {}
+      Path folder,
+      boolean hourly,
+      int mostFiles,
+      boolean trustsForwarded,
+      boolean logsApi,
+      AuditOutput output) {}
 
   /** Where audit lines go. */
   public enum AuditOutput {

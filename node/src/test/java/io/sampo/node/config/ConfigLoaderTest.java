@@ -248,7 +248,12 @@ class ConfigLoaderTest {
     assertThat(usable(Map.of()).settings().service().audit())
         .contains(
             new ServiceSettings.Audit(
-                folder.resolve("storage/audit"), true, 3, false, ServiceSettings.AuditOutput.FILE));
+                folder.resolve("storage/audit"),
+                true,
+                3,
+                false,
+                true,
+                ServiceSettings.AuditOutput.FILE));
     assertThat(faults(Map.of("QDRANT__AUDIT__ROTATION", "weekly"))).hasSize(1);
   }
 

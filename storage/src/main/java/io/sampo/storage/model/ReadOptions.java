@@ -72,14 +72,6 @@ public record ReadOptions(
             consistency, timeout, affinity, readable, usage, memory, local, collector);
   }
 
-  /** Throws {@code Forbidden} if the client may not read the collection that a query refers to. */
-  public void checkLookup(String collection) {
-    if (readable != null && !readable.contains(collection)) {
-      throw new RejectedException(
-          new Rejection.Forbidden("Access to collection " + collection + " is required"));
-    }
-  }
-
   /** The read consistency: how many replicas are queried and compared. */
   public sealed interface Consistency {
     /** A fixed number of replicas. */

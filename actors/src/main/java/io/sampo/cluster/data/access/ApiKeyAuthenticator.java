@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +87,14 @@ public final class ApiKeyAuthenticator {
     return tokens == null
         ? CompletableFuture.completedFuture(AuthResult.WRONG_KEY)
         : tokens.authenticate(shown.get(), existence);
+  }
+
+  /** Returns Qdrant's name for how the client with these accepted headers was authenticated. */
+  String authType(Function<String, Optional<String>> headers) {
+    return Credentials.of(headers.apply("api-key"), headers.apply("authorization"))
+        .filter(_ -> areRequired())
+        .map(secret -> rights(secret) == null ? "Jwt" : "ApiKey")
+        .orElse("None");
   }
 
   private @Nullable Rights rights(String key) {

@@ -12,7 +12,18 @@ import java.util.Map;
  */
 public record AuditEntry(Instant timestamp, Map<String, String> fields) {
   public static final List<String> FIELDS =
-      List.of("api", "auth_type", "subject", "remote", "collection", "result", "status");
+      List.of(
+          "method",
+          "api",
+          "auth_type",
+          "subject",
+          "remote",
+          "collection",
+          "tracing_id",
+          "result",
+          "error",
+          "operation",
+          "status");
 
   /** Returns the total number of characters in this entry's field values. */
   public int characters() {

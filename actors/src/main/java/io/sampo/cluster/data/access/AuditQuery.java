@@ -16,13 +16,20 @@ import java.util.stream.Stream;
 public record AuditQuery(Instant from, Instant to, Map<String, String> filters, int limit) {
   public static final int MAX_LIMIT = 10_000;
 
-  /** Size limit of an audit search result. A typical entry has 100 characters. */
+  /** Size limit of an audit search result. A typical entry has 150 characters. */
   private static final int MAX_RESULT_CHARACTERS = 2 << 20;
 
   public boolean matches(AuditEntry entry) {
     return !entry.timestamp().isBefore(from)
         && entry.timestamp().isBefore(to)
-        && entry.fields().entrySet().containsAll(filters.entrySet());
+        && filters.entrySet().stream()
+            .allMatch(filter -> matches(entry, filter.getKey(), filter.getValue()));
+  }
+
+  /** A filter on {@code api} takes a path or, as clients of 0.2.0 send it, a route. */
+  private static boolean matches(AuditEntry entry, String field, String value) {
+    return value.equals(entry.fields().get(field))
+        || (field.equals("api") && value.equals(entry.fields().get("operation")));
   }
 
   /**

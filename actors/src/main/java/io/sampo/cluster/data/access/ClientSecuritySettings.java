@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param keys authenticates clients
  * @param existence checks that the point required by a JWT's {@code value_exists} claim exists
  * @param tls creates an engine per connection; empty means plaintext
- * @param audit records every request except health checks
+ * @param audit records every request except health checks and scrapes
  * @param reportsUsage true if responses include hardware usage
  */
 public record ClientSecuritySettings(

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The unverified credentials that a client presented, as recorded in the audit log.
  *
- * @param subject the JWT's {@code sub} claim
+ * @param subject the JWT's {@code subject} claim, or else its {@code sub} claim
  */
 public record Credentials(Kind kind, @Nullable String subject) {
   public enum Kind {
@@ -38,7 +38,9 @@ public record Credentials(Kind kind, @Nullable String subject) {
 
   private static Credentials of(String secret) {
     try {
-      return new Credentials(Kind.TOKEN, JWT.decode(secret).getSubject());
+      var token = JWT.decode(secret);
+      var subject = token.getClaim("subject").asString();
+      return new Credentials(Kind.TOKEN, subject == null ? token.getSubject() : subject);
     } catch (JWTDecodeException _) {
       return new Credentials(Kind.API_KEY, null);
     } catch (RuntimeException _) {

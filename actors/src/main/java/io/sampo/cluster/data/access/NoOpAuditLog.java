@@ -3,12 +3,8 @@ package io.sampo.cluster.data.access;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Deadline;
-import java.net.InetAddress;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 final class NoOpAuditLog implements AuditLog {
   @Override
@@ -17,12 +13,7 @@ final class NoOpAuditLog implements AuditLog {
   }
 
   @Override
-  public void record(
-      String operation,
-      @Nullable String collection,
-      int status,
-      Optional<InetAddress> from,
-      Function<String, Optional<String>> headers) {}
+  public void record(AuditEvent event) {}
 
   @Override
   public List<AuditEntry> search(AuditQuery query, Deadline deadline) {

@@ -9,6 +9,7 @@ import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.data.collection.write.UpdateSemaphore;
 import io.sampo.cluster.data.collection.write.WriteVisibilityWaiter;
+import io.sampo.cluster.data.query.LookupAccess;
 import io.sampo.cluster.data.strict.PointCountAndBytes;
 import io.sampo.cluster.data.strict.RateLimits;
 import io.sampo.cluster.data.strict.RequestCost;
@@ -46,8 +47,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A points API decorator that enforces strict mode, rate and concurrency limits, and quotas. It
- * reports slow reads that filter on unindexed fields as issues.
+ * A points API decorator that enforces access to looked-up collections, strict mode, rate and
+ * concurrency limits, and quotas. It reports slow reads that filter on unindexed fields as issues.
  */
 final class StrictModePointsApi implements PointsApi {
   private static final CompletionStage<Boolean> ADMITTED = CompletableFuture.completedStage(true);
@@ -107,15 +108,21 @@ final class StrictModePointsApi implements PointsApi {
   }
 
   /**
-   * Checks queries against strict mode and the rate limit, then runs them. Their rate limit cost
-   * depends on their vectors.
+   * Checks queries against the client's rights, strict mode and the rate limit, then runs them.
+   * Their rate limit cost depends on their vectors.
    */
   private <T> CompletionStage<T> search(
       String collection,
       ReadOptions options,
       List<QueryRequest> queries,
+      Consumer<LookupAccess> authorize,
       Consumer<StrictMode> check,
       Supplier<CompletionStage<T>> read) {
+    try {
+      authorize.accept(new LookupAccess(options.readable()));
+    } catch (RejectedException e) {
+      return CompletableFuture.failedStage(e);
+    }
     return admit(
         collection,
         stages(queries),
@@ -335,7 +342,13 @@ final class StrictModePointsApi implements PointsApi {
       QueryRequest request,
       ReadOptions options,
       Supplier<CompletionStage<T>> read) {
-    return search(collection, options, List.of(request), mode -> mode.check(request), read);
+    return search(
+        collection,
+        options,
+        List.of(request),
+        access -> access.check(List.of(request)),
+        mode -> mode.check(request),
+        read);
   }
 
   @Override
@@ -357,7 +370,13 @@ final class StrictModePointsApi implements PointsApi {
       GroupRequest request,
       ReadOptions options,
       Supplier<CompletionStage<T>> read) {
-    return search(collection, options, List.of(request.query()), mode -> mode.check(request), read);
+    return search(
+        collection,
+        options,
+        List.of(request.query()),
+        access -> access.check(request),
+        mode -> mode.check(request),
+        read);
   }
 
   @Override
@@ -411,6 +430,11 @@ final class StrictModePointsApi implements PointsApi {
       ReadOptions options,
       Supplier<CompletionStage<T>> read) {
     return search(
-        collection, options, batch.queries(), mode -> mode.checkBatch(batch.queries()), read);
+        collection,
+        options,
+        batch.queries(),
+        access -> access.check(batch.queries()),
+        mode -> mode.checkBatch(batch.queries()),
+        read);
   }
 }

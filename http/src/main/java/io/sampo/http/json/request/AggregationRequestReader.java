@@ -53,7 +53,7 @@ public final class AggregationRequestReader {
   /** Reads a legacy grouped recommendation. As in Qdrant, its sizes are not validated. */
   public static GroupRequest recommendGroups(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "RecommendGroupsRequest");
-    var examples = LegacySearchReader.recommendation(fields, at, at);
+    var examples = LegacySearchReader.recommendation(fields, at);
     var query = LegacySearchReader.request(fields, at, examples, QueryReader.using(fields), 0, 0);
     return groups(fields, FieldValidationContext.root(), true, query);
   }

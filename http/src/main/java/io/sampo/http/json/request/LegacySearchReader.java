@@ -1,6 +1,5 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.data.collection.api.RequestValidationLimits;
 import io.sampo.cluster.data.collection.api.ValidationRule;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
@@ -10,7 +9,6 @@ import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Query;
 import io.sampo.storage.model.Query.Strategy;
 import io.sampo.storage.model.QueryRequest;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.VectorInput;
 import io.sampo.storage.schema.VectorsConfig;
 import java.util.List;
@@ -37,7 +35,7 @@ public final class LegacySearchReader {
   public static QueryRequest recommend(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "RecommendRequest");
     var place = at.member("recommend_request");
-    var query = recommendation(fields, place, at);
+    var query = recommendation(fields, place);
     return request(fields, place, query, QueryReader.using(fields));
   }
 
@@ -45,18 +43,13 @@ public final class LegacySearchReader {
    * Reads the examples and strategy of a recommendation.
    *
    * @param place receives validation errors of the examples
-   * @param at receives the error for a missing positive example
    */
-  static Query recommendation(
-      JsonObjectAccessor fields, FieldValidationContext place, FieldValidationContext at) {
+  static Query recommendation(JsonObjectAccessor fields, FieldValidationContext place) {
     var positive = QueryClauseReader.inputs(fields, "positive", place);
     var negative = QueryClauseReader.inputs(fields, "negative", place);
     var given =
         fields.optional("strategy", word -> JsonValueConverters.enumValue(word, Strategy.class));
     var strategy = Objects.requireNonNullElse(given, Strategy.AVERAGE_VECTOR);
-    if (positive.isEmpty() && (strategy == Strategy.AVERAGE_VECTOR || negative.isEmpty())) {
-      at.reject(new Rejection.BadRequest(RequestValidationLimits.NO_POSITIVE_EXAMPLE));
-    }
     return new Query.Recommend(positive, negative, strategy);
   }
 
@@ -75,9 +68,6 @@ public final class LegacySearchReader {
             fields.optional(
                 "context", list -> QueryClauseReader.context(list, place.member("context"))),
             List.<Query.ContextPair>of());
-    if (target == null && pairs.isEmpty()) {
-      at.reject(new Rejection.BadRequest(RequestValidationLimits.NO_TARGET_OR_CONTEXT));
-    }
     var query = target == null ? new Query.Context(pairs) : new Query.Discover(target, pairs);
     return request(fields, place, query, QueryReader.using(fields));
   }

@@ -56,9 +56,6 @@ public final class RequestValidationLimits {
   public static final String NOT_WITH_EXACT = "cannot be used together with `exact`";
 
   public static final String NO_FIELD_CONDITION = "At least one field condition must be specified";
-  public static final String NO_POSITIVE_EXAMPLE =
-      "At least one positive vector ID required with this strategy";
-  public static final String NO_TARGET_OR_CONTEXT = "target and/or context_pairs must be specified";
   public static final String NO_LOOKUP_OR_RANGE =
       "the 'lookup' and 'range' capabilities can't be both disabled";
   public static final String SLICE_OUT_OF_RANGE =

@@ -106,8 +106,7 @@ final class QueryBatch {
                           target, ScatterGather.over(target.readers(key), options), deadline));
       plans.add(
           errors.attempt(
-              plans.size(),
-              () -> queries.prepare(target, request, options, queried).thenApply(this::plan)));
+              plans.size(), () -> queries.prepare(target, request, queried).thenApply(this::plan)));
     }
     return QueryExecutor.all(plans).thenAccept(planned::addAll);
   }

@@ -113,7 +113,6 @@ public final class QueryExecutor {
     return prepare(
         target,
         request,
-        options,
         () ->
             new PerQueryShardReaders(
                 target,
@@ -123,15 +122,11 @@ public final class QueryExecutor {
 
   /** Validates a query, opens its shards with {@code queried} and fetches its input vectors. */
   CompletionStage<Prepared> prepare(
-      CollectionRoutes target,
-      QueryRequest request,
-      ReadOptions options,
-      Supplier<PerQueryShardReaders> queried) {
+      CollectionRoutes target, QueryRequest request, Supplier<PerQueryShardReaders> queried) {
     QueryValidator.check(request);
     RequestVectorValidator.selected(target.entry().config().params(), request.vectors());
     var shards = queried.get();
     for (var lookup : PointIdToVectorRewriter.lookups(request)) {
-      options.checkLookup(lookup);
       InputVectorResolver.lookedUp(routes, lookup);
     }
     var inputs = new InputVectorResolver(routes, target, shards.deadline());

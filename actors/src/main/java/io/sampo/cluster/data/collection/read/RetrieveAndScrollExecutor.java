@@ -46,7 +46,6 @@ public record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetri
     return divided.read(
         collection,
         () -> {
-          options.checkLookup(collection);
           // Disallow partial results: the response cannot list missing shards of this collection.
           return find(
               InputVectorResolver.lookedUp(routes, collection),

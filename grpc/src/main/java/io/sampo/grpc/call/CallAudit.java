@@ -1,0 +1,39 @@
+package io.sampo.grpc.call;
+
+import io.sampo.cluster.data.access.AuditEvent;
+import io.sampo.cluster.data.access.AuthResult;
+import io.sampo.cluster.data.access.ClientSecuritySettings;
+import io.sampo.cluster.data.access.RequestAudit;
+import org.apache.pekko.http.javadsl.model.AttributeKey;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.RemoteAddress;
+
+/** Carries a call's {@link RequestAudit} as an attribute of its HTTP request. */
+final class CallAudit {
+  private static final AttributeKey<RequestAudit> KEY =
+      AttributeKey.create("audit", RequestAudit.class);
+
+  private CallAudit() {}
+
+  /** Returns the request with its audit. */
+  static HttpRequest begin(
+      HttpRequest request, ClientSecuritySettings security, AuthResult result) {
+    var audit = RequestAudit.begin(security, result, () -> describe(request));
+    return audit.equals(RequestAudit.NONE) ? request : request.addAttribute(KEY, audit);
+  }
+
+  static RequestAudit of(HttpRequest request) {
+    return request.getAttribute(KEY).orElse(RequestAudit.NONE);
+  }
+
+  private static AuditEvent.Request describe(HttpRequest request) {
+    var path = request.getUri().path();
+    return new AuditEvent.Request(
+        path,
+        path,
+        request.getAttribute(AttributeKeys.remoteAddress).flatMap(RemoteAddress::getAddress),
+        name -> request.getHeader(name).map(HttpHeader::value));
+  }
+}
