@@ -73,12 +73,10 @@ class SubsetRecallTest {
         row -> request.filter().map(one -> Filters.matches(one, data.payload(row))).orElse(true);
     double last = request.scores()[wanted - 1];
     var right = new int[1];
-    // The more selective the filter, the wider the search must be.
-    int ef = request.filter().isEmpty() ? 100 : data.size();
     Objects.requireNonNull(graphs.get(request.metric()))
         .search(
             query,
-            ef,
+            100,
             GraphSearchFilter.of(accepted),
             wanted,
             (_, score) -> {

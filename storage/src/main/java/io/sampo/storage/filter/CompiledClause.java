@@ -49,6 +49,14 @@ record CompiledClause(
     return new CompiledClause(test, cost, null, false, cardinality);
   }
 
+  /** Returns this clause with another estimate of its matches. */
+  CompiledClause expecting(long matches) {
+    long min = cardinality.min();
+    long max = cardinality.max();
+    return new CompiledClause(
+        test, cost, candidates, exact, new Cardinality(min, Math.clamp(matches, min, max), max));
+  }
+
   /** Returns this clause restricted to the given candidate rows. */
   CompiledClause among(RoaringBitmap rows) {
     long most = rows.getCardinality();

@@ -2,6 +2,7 @@ package io.sampo.storage.filter;
 
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.ValuesCount;
+import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.payload.PayloadPathEvaluator;
 import io.sampo.storage.payload.PayloadPathEvaluator.Outcome;
@@ -41,7 +42,12 @@ final class FieldPredicates {
     }
     var tests = ValuePredicates.of(field);
     var test = tests.size() == 1 ? tests.getFirst() : anyOf(tests.toArray(ValuePredicate[]::new));
-    return any(path, (bytes, at) -> isOrHas(bytes, at, test), false);
+    return anyValue(field.key(), test);
+  }
+
+  /** Matches if a value at the path, or an element of an array there, passes the test. */
+  static CborObjectPredicate anyValue(JsonPath key, ValuePredicate test) {
+    return any(new PayloadPathEvaluator(key), (bytes, at) -> isOrHas(bytes, at, test), false);
   }
 
   private static CborObjectPredicate any(

@@ -3,30 +3,29 @@ package io.sampo.storage.filter;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
-import io.sampo.storage.payload.GeoPredicates;
 import io.sampo.storage.shard.Deadline;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * A filter compiled for one segment view. Indexed conditions become row bitmaps eagerly, and the
- * rest become a per-row predicate with the cheapest conditions first. Immutable; does not check
- * whether rows are deleted.
+ * A filter compiled for one segment view. It consists of a bitmap of candidate rows and, unless
+ * that is exact, a per-row predicate. Immutable; does not check whether rows are deleted.
  */
 public final class FilterPlan {
-  /** Per-row costs of the filter conditions below, relative to one bitmap lookup. */
-  private static final int VECTOR_COST = 2;
+  /** Sampling ends at this many matches, where its relative error is at most a fifth. */
+  private static final int SAMPLE_MATCHES = 24;
 
-  private static final int ID_COST = 4;
-  private static final int HASH_COST = 8;
-  private static final int PAYLOAD_COST = 20;
-  private static final int NESTED_COST = 40;
+  private static final int MAX_SAMPLES = 512;
 
-  private static final int UNLOADED_COST = 200;
-  private static final int HASH_SAMPLES = 32;
+  /**
+   * At most one in this many candidates is sampled, so that sampling costs little beside a scan.
+   */
+  private static final int CANDIDATES_PER_SAMPLE = 32;
+
+  /** Multiples of the golden ratio spread evenly, and do not resonate with periodic payloads. */
+  private static final double GOLDEN_RATIO = 0.6180339887498949;
 
   private final FilterableSegment rows;
   private final int bound;
@@ -42,9 +41,15 @@ public final class FilterPlan {
 
   /** Compiles a filter. Both the compilation and the plan's tests fail after the deadline. */
   public static FilterPlan of(Filter filter, FilterableSegment rows, Deadline deadline) {
+    return of(filter, rows, FilterAccess.ALL_ROWS, deadline);
+  }
+
+  /** Compiles a filter for a read that uses it in the given way. */
+  public static FilterPlan of(
+      Filter filter, FilterableSegment rows, FilterAccess access, Deadline deadline) {
     int bound = rows.rows();
     var limits = new FilterCompileBudget(deadline);
-    var part = new Compiler(rows, bound, limits, deadline).filter(filter);
+    var part = new FilterCompiler(rows, bound, limits, access, null).filter(filter);
     if (part.exact()) {
       limits.release();
     }
@@ -55,7 +60,8 @@ public final class FilterPlan {
   public static List<FilterPlan> ofEach(
       List<Condition> conditions, FilterableSegment rows, Deadline deadline) {
     int bound = rows.rows();
-    return new Compiler(rows, bound, new FilterCompileBudget(deadline), deadline)
+    return new FilterCompiler(
+            rows, bound, new FilterCompileBudget(deadline), FilterAccess.BEST_ROWS, null)
         .conditions(conditions).stream()
             .map(part -> new FilterPlan(rows, bound, part, deadline))
             .toList();
@@ -92,157 +98,35 @@ public final class FilterPlan {
     };
   }
 
+  /** Estimates the time to test one candidate, which is 0 if the candidates are exact. */
+  public long testNanos() {
+    return exact() ? 0 : part.cost() * FilterAccess.PAYLOAD_NANOS / FilterCompiler.PAYLOAD_COST;
+  }
+
   public Cardinality estimate() {
     return part.cardinality();
   }
 
-  private record Compiler(
-      FilterableSegment rows, int bound, FilterCompileBudget limits, Deadline deadline) {
-
-    /** Compiles a filter. Unlike in a nested filter, an empty {@code should} matches everything. */
-    CompiledClause filter(Filter filter) {
-      var clauses = new ArrayList<CompiledClause>();
-      if (filter.must() != null) {
-        clauses.addAll(conditions(filter.must()));
-      }
-      if (filter.should() != null && !filter.should().isEmpty()) {
-        clauses.add(CompiledClause.or(conditions(filter.should()), bound));
-      }
-      if (filter.mustNot() != null) {
-        clauses.addAll(CompiledClause.none(conditions(filter.mustNot()), bound));
-      }
-      if (filter.minShould() != null) {
-        var minShould = filter.minShould();
-        clauses.add(
-            CompiledClause.atLeast(
-                conditions(minShould.conditions()), minShould.minCount(), bound));
-      }
-      return CompiledClause.and(clauses, bound);
+  /**
+   * Returns this plan with an estimate from a sample of its candidates. Without one, a condition
+   * that no index evaluates is assumed to match half of the rows.
+   */
+  public FilterPlan sample(IntFunction<Payload> payloads) {
+    var candidates = candidates();
+    int size = candidates == null ? bound : candidates.getCardinality();
+    int maxSamples = Math.min(MAX_SAMPLES, size / CANDIDATES_PER_SAMPLE);
+    if (exact() || maxSamples < SAMPLE_MATCHES) {
+      return this;
     }
-
-    private List<CompiledClause> conditions(List<Condition> conditions) {
-      var parts = new ArrayList<CompiledClause>(conditions.size());
-      for (var condition : conditions) {
-        limits.addCondition();
-        var part = condition(condition);
-        if (part.candidates() != null) {
-          limits.addBitmap(part.candidates());
-        }
-        parts.add(part);
+    var test = newTest(payloads);
+    int samples = 0;
+    int matches = 0;
+    while (samples < maxSamples && matches < SAMPLE_MATCHES) {
+      int index = (int) ((++samples * GOLDEN_RATIO) % 1 * size);
+      if (test.test(candidates == null ? index : candidates.select(index))) {
+        matches++;
       }
-      return parts;
     }
-
-    private CompiledClause condition(Condition condition) {
-      var unloadedBefore = rows.indexes().unloadedFor(condition);
-      var known = rows.indexes().rows(condition, bound);
-      if (known != null) {
-        return CompiledClause.exactly(rows.withUpdates(condition, known, deadline));
-      }
-      // The writer may load or unload the index between these calls.
-      var unloaded =
-          unloadedBefore.isEmpty() ? rows.indexes().unloadedFor(condition) : unloadedBefore;
-      if (!unloaded.isEmpty()) {
-        return CompiledClause.tested(
-            row -> RowAsSegmentAdapter.matches(condition, row, unloaded),
-            UNLOADED_COST,
-            Cardinality.unknown(bound));
-      }
-      return switch (condition) {
-        case Condition.Field field -> field(field);
-        case Condition.IsEmpty isEmpty ->
-            payload(isEmpty, FieldPredicates.isEmpty(isEmpty), PAYLOAD_COST);
-        case Condition.IsNull isNull ->
-            payload(isNull, FieldPredicates.isNull(isNull), PAYLOAD_COST);
-        case Condition.Nested nested -> nested(nested);
-        case Condition.HasId hasId -> hasId(hasId);
-        case Condition.HasVector(var name) ->
-            CompiledClause.tested(
-                row -> row.hasVector(name), VECTOR_COST, Cardinality.unknown(bound));
-        case Condition.Slice(var total, var index) ->
-            CompiledClause.tested(
-                row -> PointIdSliceHash.isIn(row.id(), total, index),
-                HASH_COST,
-                new Cardinality(0, Long.divideUnsigned(bound, total), bound));
-        case Condition.HashIn ranges -> hashIn(ranges);
-        case Condition.Sub(var filter) -> filter(filter);
-      };
-    }
-
-    /** Compiles a field condition. The geo index prefilters large polygons by bounding box. */
-    private CompiledClause field(Condition.Field field) {
-      var tested = payload(field, FieldPredicates.field(field), PAYLOAD_COST);
-      if (field.geoPolygon() == null || !NestedFilterPlan.hasOneClause(field)) {
-        return tested;
-      }
-      var box = GeoPredicates.bounds(field.geoPolygon());
-      var inBox =
-          new Condition.Field(field.key(), null, null, null, box, null, null, null, null, null);
-      var candidates = rows.indexes().rows(inBox, bound);
-      return candidates == null
-          ? tested
-          : tested.among(rows.withUpdates(inBox, candidates, deadline));
-    }
-
-    private CompiledClause hashIn(Condition.HashIn ranges) {
-      var known = rows.rowsIn(ranges);
-      return known != null
-          ? CompiledClause.exactly(known)
-          : CompiledClause.tested(
-              row -> PointIdShardingHash.isIn(PointIdShardingHash.of(row.id()), ranges),
-              HASH_COST,
-              sampled(ranges));
-    }
-
-    /**
-     * Estimates from a sample of ids how many rows lie in the given hash ring ranges. The estimate
-     * is used to choose the ef of an HNSW search.
-     */
-    private Cardinality sampled(Condition.HashIn ranges) {
-      int count = Math.min(bound, HASH_SAMPLES);
-      long inside = 0;
-      for (long i = 0; i < count; i++) {
-        inside +=
-            PointIdShardingHash.isIn(
-                    PointIdShardingHash.of(rows.id((int) (i * bound / count))), ranges)
-                ? 1
-                : 0;
-      }
-      return new Cardinality(0, inside * bound / Math.max(1, count), bound);
-    }
-
-    private CompiledClause nested(Condition.Nested nested) {
-      var known = NestedFilterPlan.of(nested, rows, bound, limits);
-      var looked = payload(nested, new ArrayElementPredicates(limits).nested(nested), NESTED_COST);
-      if (known == null) {
-        return looked;
-      }
-      var current = rows.withUpdates(nested, known.rows(), deadline);
-      return known.exact() ? CompiledClause.exactly(current) : looked.among(current);
-    }
-
-    private CompiledClause hasId(Condition.HasId hasId) {
-      var ids = hasId.ids();
-      var known = rows.rowsOf(ids);
-      if (known != null) {
-        known.remove(bound, 1L << 32);
-        return CompiledClause.exactly(known);
-      }
-      long expected = Math.min(ids.size(), bound);
-      return CompiledClause.tested(
-          row -> ids.contains(row.id()), ID_COST, new Cardinality(0, expected, bound));
-    }
-
-    private CompiledClause payload(Condition condition, CborObjectPredicate test, int cost) {
-      long size = ConditionCost.of(condition);
-      return CompiledClause.tested(
-          row -> {
-            byte[] payload = row.payload();
-            row.addWork(size * payload.length);
-            return test.test(payload, 0);
-          },
-          cost,
-          Cardinality.unknown(bound));
-    }
+    return new FilterPlan(rows, bound, part.expecting((long) size * matches / samples), deadline);
   }
 }

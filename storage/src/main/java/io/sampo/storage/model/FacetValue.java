@@ -13,7 +13,7 @@ public sealed interface FacetValue extends Comparable<FacetValue> {
   @Override
   default int compareTo(FacetValue other) {
     return switch (this) {
-      case Text(var value) -> other instanceof Text(var text) ? value.compareTo(text) : -1;
+      case Text(var value) -> other instanceof Text(var text) ? compareCodePoints(value, text) : -1;
       case Int(var value) ->
           switch (other) {
             case Text _ -> 1;
@@ -22,5 +22,15 @@ public sealed interface FacetValue extends Comparable<FacetValue> {
           };
       case Bool(var value) -> other instanceof Bool(var bool) ? Boolean.compare(value, bool) : 1;
     };
+  }
+
+  /** Compares texts in the order of their UTF-8 bytes, as indexes and Qdrant do. */
+  private static int compareCodePoints(String one, String other) {
+    for (int i = 0; i < Math.min(one.length(), other.length()); i++) {
+      if (one.charAt(i) != other.charAt(i)) {
+        return Integer.compare(one.codePointAt(i), other.codePointAt(i));
+      }
+    }
+    return Integer.compare(one.length(), other.length());
   }
 }

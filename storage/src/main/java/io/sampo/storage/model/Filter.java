@@ -46,10 +46,14 @@ public record Filter(
 
   /** Returns true if the filter may be evaluated with the payload index of this field. */
   public boolean mayUseIndex(JsonPath indexed) {
+    return conditions().anyMatch(condition -> mayUseIndex(condition, indexed));
+  }
+
+  /** Returns the conditions of all clauses. */
+  public Stream<Condition> conditions() {
     return Stream.of(should, must, mustNot, minShould == null ? null : minShould.conditions())
         .filter(Objects::nonNull)
-        .flatMap(List::stream)
-        .anyMatch(condition -> mayUseIndex(condition, indexed));
+        .flatMap(List::stream);
   }
 
   private static boolean mayUseIndex(Condition condition, JsonPath indexed) {

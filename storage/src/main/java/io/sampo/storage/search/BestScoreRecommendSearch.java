@@ -24,6 +24,7 @@ final class BestScoreRecommendSearch implements SegmentSearchStrategy {
   private final FilterPlan plan;
   private final GraphIndex graph;
   private final int ef;
+  private final double accepted;
   private final SegmentSearchStrategy fallback;
 
   /**
@@ -31,24 +32,26 @@ final class BestScoreRecommendSearch implements SegmentSearchStrategy {
    *
    * @param segment index of the segment in the searched list, recorded in hits
    * @param ef graph search width for each example
+   * @param accepted the estimated fraction of the rows that are live and match the filter
    * @param fallback the full scan to fall back to
    */
   BestScoreRecommendSearch(
       RecommendTopKQuery query,
       SegmentView view,
       int segment,
-      int slot,
       FilterPlan plan,
       GraphIndex graph,
       int ef,
+      double accepted,
       SegmentSearchStrategy fallback) {
     this.query = query;
     this.view = view;
     this.segment = segment;
-    this.slot = slot;
+    slot = view.slot(query.field());
     this.plan = plan;
     this.graph = graph;
     this.ef = ef;
+    this.accepted = accepted;
     this.fallback = fallback;
   }
 
@@ -64,7 +67,8 @@ final class BestScoreRecommendSearch implements SegmentSearchStrategy {
 
   @Override
   public long costNanos() {
-    return query.score().positives() * graph.costNanos(ef);
+    return query.score().positives()
+        * graph.costNanos(HnswSearchBeamWidth.among(ef, accepted, graph.linked()));
   }
 
   @Override
@@ -77,6 +81,9 @@ final class BestScoreRecommendSearch implements SegmentSearchStrategy {
     for (long most = Math.max(1, wanted); most <= widest; most *= GROWTH) {
       query.deadline().check();
       var round = new Round((int) most, tally);
+      if (!round.isFull) {
+        break;
+      }
       if (round.isComplete(wanted)) {
         round.offer(hits);
         return;
@@ -94,40 +101,47 @@ final class BestScoreRecommendSearch implements SegmentSearchStrategy {
     /** Upper bound on the similarity of any unseen row to a positive example. */
     private float bound = Float.NEGATIVE_INFINITY;
 
-    /** False if the search around some example vector found fewer neighbors than requested. */
+    /** False if the search around some example vector reached too few matching rows. */
     private boolean isFull = true;
 
     Round(int most, UsageCounter tally) {
       best = query.newHits(view);
       var matching = new FilterMatchingRows(view, plan, tally);
       var positives = query.score().vectors().subList(0, query.score().positives());
+      int width = Math.max(ef, most);
+      double scanCost = (double) fallback.costNanos() / (positives.size() * graph.costNanos(width));
+      var scope =
+          new GraphSearchFilter(
+              matching::matches,
+              null,
+              false,
+              HnswSearchBeamWidth.maxWidening(width, accepted, scanCost));
       for (var positive : positives) {
         query.deadline().check();
         var last = new float[1];
         var found = new int[1];
-        graph.search(
-            VectorField.dense(query.field().toQuery(positive)),
-            Math.max(ef, most),
-            GraphSearchFilter.of(matching::matches),
-            most,
-            (row, similarity) -> {
-              last[0] = similarity;
-              found[0]++;
-              if (seen.checkedAdd(row)) {
-                best.offer(scorer.score(row), 0, row);
-              }
-            });
+        isFull &=
+            graph.search(
+                VectorField.dense(query.field().toQuery(positive)),
+                width,
+                scope,
+                most,
+                (row, similarity) -> {
+                  last[0] = similarity;
+                  found[0]++;
+                  if (seen.checkedAdd(row)) {
+                    best.offer(scorer.score(row), 0, row);
+                  }
+                });
         isFull &= found[0] == most;
         bound = Math.max(bound, last[0]);
       }
-      tally.vectorsCompared((long) Math.max(ef, most) * positives.size() * scorer.bytes());
+      tally.vectorsCompared((long) width * positives.size() * scorer.bytes());
     }
 
     /** Returns true if no unseen row can enter the top hits. */
     boolean isComplete(int wanted) {
-      return isFull
-          && best.size() >= wanted
-          && best.floor() >= RecommendScoreFunction.scaledSigmoid(bound);
+      return best.size() >= wanted && best.floor() >= RecommendScoreFunction.scaledSigmoid(bound);
     }
 
     void offer(TopHits hits) {

@@ -27,6 +27,9 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
    */
   private static final int FIRST_PASS_ROWS = 32;
 
+  /** Under a selective filter, about one in this many candidates is not pruned before its test. */
+  private static final int CANDIDATES_PER_TEST = 4;
+
   private static final int CHECK_EVERY = 1024 * BinaryQuantizedBlockEncoder.BLOCK;
 
   /**
@@ -90,7 +93,8 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
 
   @Override
   public long costNanos() {
-    return SearchCostModel.codes(blocks, store.scoringCostBytes());
+    return SearchCostModel.codes(blocks, store.scoringCostBytes())
+        + plan.estimate().max() * plan.testNanos() / CANDIDATES_PER_TEST;
   }
 
   @Override
@@ -162,11 +166,12 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
       for (; above != 0; above &= above - 1) {
         int place = Integer.numberOfTrailingZeros(above);
         int other = start + place;
-        if (other >= from
-            && other < to
-            && signs.estimates()[place] > promising.floor()
-            && isWanted(matching, other)) {
-          promising.offer(signs.estimates()[place], other);
+        if (other >= from && other < to && signs.estimates()[place] > promising.floor()) {
+          if (isWanted(matching, other)) {
+            promising.offer(signs.estimates()[place], other);
+          } else {
+            bounds[other - first] = Float.NEGATIVE_INFINITY; // not to be tested again
+          }
         }
       }
       row = matching.nextCandidate(start + BinaryQuantizedBlockEncoder.BLOCK);

@@ -36,9 +36,28 @@ final class FilterMatchingRows {
             : plan.newTest(row -> view.payload(row, tally));
   }
 
+  /** Returns the plan with an estimate from a sample of the rows, unless it is exact. */
+  static FilterPlan sample(SegmentView view, FilterPlan plan) {
+    if (plan.exact()) {
+      return plan;
+    }
+    try (var tally = view.segment().place().usage().tally()) {
+      return plan.sample(row -> view.payload(row, tally));
+    }
+  }
+
+  /** Estimates the number of live matching rows. Returns at least 1, as 0 may be wrong. */
+  static double estimate(SegmentView view, FilterPlan plan) {
+    return Math.max(1, (double) plan.estimate().expected() * view.live() / view.bound());
+  }
+
   /** Returns a superset of the matching rows, or {@code null} if any row may match. */
   @Nullable RoaringBitmap candidates() {
     return candidates;
+  }
+
+  long candidateCount() {
+    return candidates == null ? view.bound() : candidates.getLongCardinality();
   }
 
   /** Returns true if the candidate bitmap is not enough and each row must be tested. */

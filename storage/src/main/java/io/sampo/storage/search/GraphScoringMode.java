@@ -15,8 +15,11 @@ public sealed interface GraphScoringMode {
   /** Returns the estimated single-thread nanoseconds of a graph search with this ef. */
   long costNanos(NearestQuery query, GraphIndex graph, int ef);
 
-  /** Searches the graph, passes the top rows to {@code hits} and returns estimated bytes read. */
-  long walk(
+  /** Estimates the bytes of vectors that a graph search with this ef compares. */
+  long comparedBytes(NearestQuery query, GraphIndex graph, int ef);
+
+  /** Searches the graph like {@link GraphIndex#search}. */
+  boolean walk(
       NearestQuery query,
       GraphIndex graph,
       int ef,
@@ -32,14 +35,18 @@ public sealed interface GraphScoringMode {
     }
 
     @Override
-    public long walk(
+    public boolean walk(
         NearestQuery query,
         GraphIndex graph,
         int ef,
         GraphSearchFilter scope,
         int wanted,
         GraphIndex.Hits hits) {
-      graph.search(query.dense(), ef, scope, wanted, hits);
+      return graph.search(query.dense(), ef, scope, wanted, hits);
+    }
+
+    @Override
+    public long comparedBytes(NearestQuery query, GraphIndex graph, int ef) {
       return Math.min(ef, graph.linked()) * VectorRows.plainBytes(query.dense().length);
     }
   }
@@ -52,14 +59,18 @@ public sealed interface GraphScoringMode {
     }
 
     @Override
-    public long walk(
+    public boolean walk(
         NearestQuery query,
         GraphIndex graph,
         int ef,
         GraphSearchFilter scope,
         int wanted,
         GraphIndex.Hits hits) {
-      graph.estimate(query.dense(), ef, scope, wanted, hits);
+      return graph.estimate(query.dense(), ef, scope, wanted, hits);
+    }
+
+    @Override
+    public long comparedBytes(NearestQuery query, GraphIndex graph, int ef) {
       return Math.min(ef, graph.linked()) * Objects.requireNonNull(graph.compact()).strideBytes();
     }
   }
@@ -93,7 +104,7 @@ public sealed interface GraphScoringMode {
     }
 
     @Override
-    public long walk(
+    public boolean walk(
         NearestQuery query,
         GraphIndex graph,
         int ef,
@@ -120,7 +131,11 @@ public sealed interface GraphScoringMode {
             }
           };
       var mean = MultivectorMeanPooling.of(multi.flat(), multi.dimension(), query.distance());
-      graph.searchBy(mean, maxSim, width(graph, ef), scope, wanted, hits);
+      return graph.searchBy(mean, maxSim, width(graph, ef), scope, wanted, hits);
+    }
+
+    @Override
+    public long comparedBytes(NearestQuery query, GraphIndex graph, int ef) {
       return compared(graph, ef) * scoring.bytesPerRow();
     }
   }

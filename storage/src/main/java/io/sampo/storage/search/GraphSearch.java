@@ -17,6 +17,9 @@ public final class GraphSearch implements SegmentSearchStrategy {
    */
   private static final int MAX_ENTRY_POINTS = 64;
 
+  /** Rows that enter the beam, and are tested, for each one that stays in it. */
+  private static final int TESTS_PER_BEAM_ROW = 4;
+
   private final NearestQuery query;
   private final SegmentView view;
   private final int segment;
@@ -24,10 +27,12 @@ public final class GraphSearch implements SegmentSearchStrategy {
   private final GraphIndex graph;
   private final WalkParams params;
   private final SegmentSearchStrategy fallback;
+  private volatile boolean isScanned;
 
   /**
    * The parameters of one graph search.
    *
+   * @param accepted the estimated fraction of the rows that are live and match the filter
    * @param wanted the result limit
    * @param skips true to traverse non-matching rows without scoring them (ACORN)
    * @param group restricts the search to these rows, which share a payload value; may be {@code
@@ -35,6 +40,7 @@ public final class GraphSearch implements SegmentSearchStrategy {
    */
   record WalkParams(
       HnswSearchBeamWidth searchEf,
+      double accepted,
       int wanted,
       GraphScoringMode scoringMode,
       boolean skips,
@@ -44,11 +50,13 @@ public final class GraphSearch implements SegmentSearchStrategy {
     }
 
     WalkParams widest() {
-      return new WalkParams(searchEf.widest(), wanted, scoringMode, skips, group);
+      return new WalkParams(searchEf.widest(), accepted, wanted, scoringMode, skips, group);
     }
   }
 
-  /** Creates a segment's search, which uses {@code fallback} if the filter leaves too few hits. */
+  /**
+   * Creates a segment's search, which uses {@code fallback} if too few rows near the query match.
+   */
   GraphSearch(
       NearestQuery query,
       SegmentView view,
@@ -72,7 +80,7 @@ public final class GraphSearch implements SegmentSearchStrategy {
   }
 
   boolean isTooNarrow(TopHits best) {
-    return params.searchEf().isTooNarrow(best.countOf(segment), best.size());
+    return !isScanned && params.searchEf().isTooNarrow(best.countOf(segment), best.size());
   }
 
   GraphSearch widest() {
@@ -99,7 +107,18 @@ public final class GraphSearch implements SegmentSearchStrategy {
 
   @Override
   public long costNanos() {
-    return params.scoringMode().costNanos(query, graph, params.ef());
+    return costNanos(expectedWidth());
+  }
+
+  private long costNanos(int width) {
+    double candidateShare = (double) plan.estimate().max() / view.bound();
+    return params.scoringMode().costNanos(query, graph, width)
+        + (long) (candidateShare * TESTS_PER_BEAM_ROW * width * plan.testNanos());
+  }
+
+  private int expectedWidth() {
+    return HnswSearchBeamWidth.among(
+        params.ef(), params.skips() ? 1 : params.accepted(), graph.linked());
   }
 
   @Override
@@ -108,9 +127,10 @@ public final class GraphSearch implements SegmentSearchStrategy {
     int wanted = params.wanted();
     var scope = scope(new FilterMatchingRows(view, plan, tally));
     var found = new Found(Math.min(wanted, graph.linked()));
-    tally.vectorsCompared(
-        params.scoringMode().walk(query, graph, params.ef(), scope, wanted, found));
-    if (found.count < Math.min(wanted, view.live())) {
+    boolean isReliable = params.scoringMode().walk(query, graph, params.ef(), scope, wanted, found);
+    tally.vectorsCompared(params.scoringMode().comparedBytes(query, graph, expectedWidth()));
+    if (!isReliable || found.count < Math.min(wanted, view.live())) {
+      isScanned = true;
       fallback.search(0, fallback.size(), hits, tally);
       return;
     }
@@ -130,8 +150,12 @@ public final class GraphSearch implements SegmentSearchStrategy {
                     && plan.exact()
                     && plan.estimate().min() == group.getLongCardinality()));
     @Nullable IntPredicate accepted = isWhole ? null : matching::matches;
+    double scanCost = (double) fallback.costNanos() / Math.max(1, costNanos(params.ef()));
     return new GraphSearchFilter(
-        accepted, group == null ? null : spread(group), params.skips() && !isWhole);
+        accepted,
+        group == null ? null : spread(group),
+        params.skips() && !isWhole,
+        HnswSearchBeamWidth.maxWidening(params.ef(), params.accepted(), scanCost));
   }
 
   /** Picks evenly spaced graph entry points among the rows in {@code group}. */

@@ -23,6 +23,11 @@ record HnswSearchBeamWidth(int ef, int unscaledEf, double share) {
   private static final int DEVIATIONS = 3;
 
   /**
+   * A scan exceeds its estimate by this factor if its hits are distant, as it prunes fewer rows.
+   */
+  private static final int DISTANT_SCAN_FACTOR = 2;
+
+  /**
    * Scales ef to a segment's share of the points.
    *
    * @param given ef of the request, or the graph's default
@@ -38,15 +43,26 @@ record HnswSearchBeamWidth(int ef, int unscaledEf, double share) {
     return (int) Math.min(width, Integer.MAX_VALUE);
   }
 
+  /** Returns a copy that is no wider than a graph of {@code linked} rows. */
+  HnswSearchBeamWidth atMost(int linked) {
+    return new HnswSearchBeamWidth(Math.min(ef, linked), Math.min(unscaledEf, linked), share);
+  }
+
+  /** Returns the expected size of a beam with ef matches, if this fraction of the rows match. */
+  static int among(int ef, double accepted, int linked) {
+    return (int) Math.min(ef / Math.min(1, accepted), linked);
+  }
+
   /**
-   * Returns a copy with ef divided by {@code accepted}, the fraction of rows that pass the filter.
-   * The result is capped at {@code linked}, the graph's node count.
+   * Returns the factor by which rejected rows may widen the beam before a scan takes over: until
+   * the search costs as much as the scan, but at least twice as far as expected.
+   *
+   * @param accepted the fraction of the rows that match
+   * @param scanCost the cost of the scan divided by that of a search that rejects no row
    */
-  HnswSearchBeamWidth among(double accepted, int linked) {
-    return new HnswSearchBeamWidth(
-        (int) Math.min(ef / accepted, linked),
-        (int) Math.min(unscaledEf / accepted, linked),
-        share);
+  static double maxWidening(int ef, double accepted, double scanCost) {
+    return Math.min(
+        Math.max(2 / Math.min(1, accepted), DISTANT_SCAN_FACTOR * scanCost), 2.0 * MAX_EF / ef);
   }
 
   HnswSearchBeamWidth widest() {

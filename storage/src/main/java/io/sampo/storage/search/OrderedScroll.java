@@ -1,13 +1,10 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
-import io.sampo.storage.index.field.RangeIndexCursor;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.PointRecord;
-import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.segment.BaseOrDeltaPayloadIndex;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
@@ -27,44 +24,39 @@ final class OrderedScroll {
   private static final long TIE_BYTES = 32;
 
   private final OrderBy order;
+  private final int limit;
   private final Deadline deadline;
   private final Comparator<OrderValue> values;
-  private final List<Cursor> cursors = new ArrayList<>();
-  private int steps;
+  private final List<OrderedCursor> cursors = new ArrayList<>();
 
   OrderedScroll(
       List<SegmentView> views,
       OrderBy order,
       Filter filter,
+      int limit,
       Deadline deadline,
       UsageCounter tally) {
     this.order = order;
+    this.limit = limit;
     this.deadline = deadline;
     var ascending = order.direction() == OrderBy.Direction.ASC;
     values = ascending ? OrderedScroll::compare : (a, b) -> compare(b, a);
-    for (var view : views) {
-      var matching = new FilterMatchingRows(view, FilterPlan.of(filter, view, deadline), tally);
-      for (var part : BaseOrDeltaPayloadIndex.forRead(view, order.key(), deadline, tally)) {
-        var rows =
-            part.indexes().ordered(order.key(), order.direction(), order.startFrom(), part.bound());
-        if (rows == null) {
-          throw new RejectedException(noIndex(order));
-        }
-        var cursor = new Cursor(part, rows, matching);
+    var matches =
+        views.stream()
+            .map(view -> new FilterMatchingRows(view, FilterPlan.of(filter, view, deadline), tally))
+            .toList();
+    double visitedShare =
+        Math.min(
+            1,
+            limit / (1.0 + matches.stream().mapToLong(FilterMatchingRows::candidateCount).sum()));
+    for (int i = 0; i < views.size(); i++) {
+      for (var part : BaseOrDeltaPayloadIndex.forRead(views.get(i), order.key(), deadline, tally)) {
+        var cursor = new OrderedCursor(part, order, matches.get(i), visitedShare, deadline, tally);
         if (cursor.advance()) {
           cursors.add(cursor);
         }
       }
     }
-  }
-
-  private static Rejection noIndex(OrderBy order) {
-    return new Rejection.BadInput(
-        "No range index for `order_by` key: `"
-            + order.key().text()
-            + "`. Please create one to use `order_by`. Check"
-            + " https://qdrant.tech/documentation/concepts/indexing/#payload-index to see which"
-            + " payload schemas support Range conditions");
   }
 
   /** Compares two values of the same index, which have the same numeric type. */
@@ -82,10 +74,10 @@ final class OrderedScroll {
   }
 
   /** Returns the first {@code limit} points. Ties are ordered by id, in the scroll's direction. */
-  List<PointRecord> read(int limit, PointReader reader) {
+  List<PointRecord> read(PointReader reader) {
     var records = new ArrayList<PointRecord>();
     while (records.size() < limit && !cursors.isEmpty()) {
-      var value = cursors.stream().map(cursor -> cursor.rows.value()).min(values).orElseThrow();
+      var value = cursors.stream().map(OrderedCursor::value).min(values).orElseThrow();
       for (var hit : withValue(value, limit - records.size())) {
         records.add(reader.record(hit.view(), hit.row(), value));
       }
@@ -100,12 +92,12 @@ final class OrderedScroll {
     int reserved = 0;
     for (var cursor : List.copyOf(cursors)) {
       var more = true;
-      while (more && compare(cursor.rows.value(), value) == 0) {
+      while (more && compare(cursor.value(), value) == 0) {
         if (hits.size() >= reserved + CHECK_EVERY) {
           deadline.memory().grow(CHECK_EVERY * TIE_BYTES);
           reserved += CHECK_EVERY;
         }
-        hits.add(new Hit(cursor.part.view(), cursor.part.row(cursor.rows.row())));
+        hits.add(new Hit(cursor.view(), cursor.row()));
         if (hits.size() >= 2L * limit + CHECK_EVERY) {
           keepFirst(hits, byId, limit);
         }
@@ -128,30 +120,5 @@ final class OrderedScroll {
   private record Hit(SegmentView view, int row) {
     static final Comparator<Hit> BY_ID =
         (a, b) -> a.view.segment().rows().compareIds(a.row, b.view.segment().rows(), b.row);
-  }
-
-  /** Iterates over the matching rows of one payload index in value order. */
-  private final class Cursor {
-    private final BaseOrDeltaPayloadIndex part;
-    private final RangeIndexCursor rows;
-    private final FilterMatchingRows matching;
-
-    Cursor(BaseOrDeltaPayloadIndex part, RangeIndexCursor rows, FilterMatchingRows matching) {
-      this.part = part;
-      this.rows = rows;
-      this.matching = matching;
-    }
-
-    boolean advance() {
-      while (rows.next()) {
-        if ((steps++ & (CHECK_EVERY - 1)) == 0) {
-          deadline.check();
-        }
-        if (part.matches(rows.row(), matching::matches)) {
-          return true;
-        }
-      }
-      return false;
-    }
   }
 }

@@ -102,9 +102,11 @@ record RecommendTopKQuery(
     }
     var asked = search.params().hnswEf();
     long ef = Math.max(asked == null ? graph.settings().ef() : asked, search.limit());
-    double share = Math.max(1, filter.estimate().expected()) / (double) view.bound();
-    int width = (int) Math.min(ef / share, graph.linked());
-    var walk = new BestScoreRecommendSearch(this, view, segment, slot, filter, graph, width, scan);
+    double accepted =
+        FilterMatchingRows.estimate(view, FilterMatchingRows.sample(view, filter)) / view.bound();
+    var walk =
+        new BestScoreRecommendSearch(
+            this, view, segment, filter, graph, (int) Math.min(ef, graph.linked()), accepted, scan);
     return walk.costNanos() < scan.costNanos() ? walk : scan;
   }
 

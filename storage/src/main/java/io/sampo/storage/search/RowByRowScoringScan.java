@@ -86,7 +86,15 @@ final class RowByRowScoringScan implements SegmentSearchStrategy {
 
   @Override
   public long costNanos() {
-    return Math.min(plan.estimate().max(), view.bound()) * nanosPerRow;
+    long candidates = Math.min(plan.estimate().max(), view.bound());
+    return plan.exact() || isScoringCheap()
+        ? candidates * nanosPerRow
+        : candidates * plan.testNanos() + plan.estimate().expected() * nanosPerRow;
+  }
+
+  /** Returns true if scoring a row costs less than testing it. */
+  private boolean isScoringCheap() {
+    return nanosPerRow < plan.testNanos();
   }
 
   @Override
@@ -96,11 +104,14 @@ final class RowByRowScoringScan implements SegmentSearchStrategy {
     var scorer = newScorer.get();
     long compared = 0;
     for (int row = matching.nextCandidate(from); row < to; row = matching.nextCandidate(row + 1)) {
-      if (rows.hasVector(row, slot) && matching.candidateMatches(row)) {
+      boolean scoresFirst = isScoringCheap() && hits.floor() > Float.NEGATIVE_INFINITY;
+      if (rows.hasVector(row, slot) && (scoresFirst || matching.candidateMatches(row))) {
         query.deadline().check();
         float score = scorer.score(row);
         compared++;
-        if (!(score < hits.floor()) && !(isSparse && score == 0)) {
+        if (!(score < hits.floor())
+            && !(isSparse && score == 0)
+            && (!scoresFirst || matching.candidateMatches(row))) {
           hits.offer(score, segment, row);
         }
       }

@@ -1,9 +1,11 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.filter.Cardinality;
+import io.sampo.storage.filter.FilterAccess;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.QuantizedQueryScorer;
+import io.sampo.storage.model.Filter;
 import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.schema.RescoringStrategy;
@@ -16,6 +18,7 @@ import io.sampo.storage.segment.RowsByPayloadValueGrouper;
 import io.sampo.storage.segment.SearchCostModel;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.SparseFieldStorage;
+import io.sampo.storage.segment.VectorField;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -39,8 +42,14 @@ public final class SearchPlan {
   /** Minimum oversampling factor for rescoring in segments that are not in the page cache. */
   private static final long MIN_COLD_OVERSAMPLING = 4;
 
+  /** Minimum ratio of ef to the limit if some rows are deleted or filtered out. */
+  private static final double FILTERED_EF_PER_HIT = 1.5;
+
   /** Default of ACORN's {@code max_selectivity}. */
   private static final double DEFAULT_ACORN_SELECTIVITY = 0.4;
+
+  /** With fewer matches, two hops do not connect them, and ACORN would lower recall. */
+  private static final double MIN_ACORN_SELECTIVITY = 0.1;
 
   private final NearestQuery query;
   private final SegmentView view;
@@ -55,14 +64,40 @@ public final class SearchPlan {
    * True if any segment has a graph, which makes the result approximate anyway. Segments without
    * one then use a quantized scan, whose recall is far higher than a graph's.
    */
-  private boolean isApproximate;
+  private final boolean isApproximate;
 
-  private SearchPlan(NearestQuery query, SegmentView view, int segment, int slot) {
+  private SearchPlan(
+      NearestQuery query, SegmentView view, int segment, int slot, boolean isApproximate) {
     this.query = query;
     this.view = view;
     this.segment = segment;
     this.slot = slot;
-    filter = FilterPlan.of(query.search().filter(), view, query.deadline());
+    this.isApproximate = isApproximate;
+    var search = query.search();
+    // Both cases need the exact set of matching rows.
+    boolean isIndexOnly =
+        search.params().indexedOnly() || (!search.filter().equals(Filter.ALL) && isCold());
+    var plan =
+        FilterPlan.of(
+            search.filter(),
+            view,
+            isIndexOnly ? FilterAccess.INDEX_ONLY : FilterAccess.BEST_ROWS,
+            query.deadline());
+    filter =
+        isApproximate && !search.params().exact() ? FilterMatchingRows.sample(view, plan) : plan;
+  }
+
+  /** Returns true if the segment's graph would have to be read from disk. */
+  private boolean isCold() {
+    var graph = view.segment().vectors(slot).graph();
+    return graph != null
+        && view.indexing().scansWhileCold(query.field(), graph.settings())
+        && !graph.isCached();
+  }
+
+  private static boolean hasGraph(SegmentView view, VectorField field) {
+    int slot = view.slot(field);
+    return slot >= 0 && view.bound() > 0 && view.segment().vectors(slot).graph() != null;
   }
 
   /**
@@ -71,22 +106,21 @@ public final class SearchPlan {
    */
   public static List<SegmentSearchStrategy> of(List<SegmentView> views, NearestQuery given) {
     var query = given.withIdf(views).pruned();
+    boolean isApproximate = views.stream().anyMatch(view -> hasGraph(view, query.field()));
     var plans = new ArrayList<SearchPlan>();
     for (int i : largestFirst(views)) {
       var view = views.get(i);
       var slot = view.slot(query.field());
       if (slot >= 0 && view.bound() > 0 && query.search().limit() > 0) {
-        plans.add(new SearchPlan(query.limitedTo(view.bound()), view, i, slot));
+        plans.add(new SearchPlan(query.limitedTo(view.bound()), view, i, slot, isApproximate));
       }
     }
     double all = plans.stream().mapToDouble(SearchPlan::expected).sum();
-    boolean isApproximate =
-        plans.stream().anyMatch(plan -> plan.view.segment().vectors(plan.slot).graph() != null);
     var searchers = new ArrayList<SegmentSearchStrategy>();
     var cold = new ArrayList<ColdSegmentQuantizedScan.Target>();
     for (var plan : plans) {
       plan.share = plan.expected() / all;
-      plan.isApproximate = isApproximate;
+
       var searcher = plan.choose();
       if (searcher != null) {
         plan.coldTarget(searcher, query.search().limit())
@@ -108,12 +142,8 @@ public final class SearchPlan {
         : searchers;
   }
 
-  /**
-   * Returns the estimated number of matching rows. The result is at least 1, because an estimate of
-   * 0 may be wrong.
-   */
   private double expected() {
-    return Math.max(1, filter.estimate().expected());
+    return FilterMatchingRows.estimate(view, filter);
   }
 
   private static List<Integer> largestFirst(List<SegmentView> views) {
@@ -243,10 +273,7 @@ public final class SearchPlan {
       return Optional.empty();
     }
     var graph = dense.graph();
-    if (graph == null
-        || !view.indexing().scansWhileCold(query.field(), graph.settings())
-        || graph.isCached()
-        || !graph.isReliable()) {
+    if (graph == null || !isCold() || !graph.isReliable()) {
       return Optional.empty();
     }
     long width =
@@ -372,23 +399,28 @@ public final class SearchPlan {
     long met = group == null ? view.bound() : group.getLongCardinality();
     double accepted = expected() / met;
     boolean skips = accepted < 1 && skips(accepted);
-    // Increase ef to find as many matches as an unfiltered search would, because the search also
-    // visits rows that the filter rejects.
+    // A beam that holds no more matches than the limit misses many of the last hits.
+    int least =
+        accepted < 1
+            ? (int) Math.max(wanted, FILTERED_EF_PER_HIT * query.search().limit())
+            : wanted;
     var searchEf =
-        HnswSearchBeamWidth.of(given == null ? graph.settings().ef() : given, wanted, share)
-            .among(skips ? 1 : accepted, graph.linked());
-    if (searchEf.unscaledEf() > HnswSearchBeamWidth.MAX_EF) {
+        HnswSearchBeamWidth.of(given == null ? graph.settings().ef() : given, least, share)
+            .atMost(graph.linked());
+    if (HnswSearchBeamWidth.among(searchEf.unscaledEf(), skips ? 1 : accepted, graph.linked())
+        > HnswSearchBeamWidth.MAX_EF) {
       return null;
     }
-    var way = new GraphSearch.WalkParams(searchEf, wanted, scoringMode, skips, group);
+    var way = new GraphSearch.WalkParams(searchEf, accepted, wanted, scoringMode, skips, group);
     return new GraphSearch(query, view, segment, filter, graph, way, scan);
   }
 
-  /** Returns true if the request enables ACORN and the filter is selective enough for it. */
+  /** Returns true if the request enables ACORN and the filter's selectivity suits it. */
   private boolean skips(double share) {
     var acorn = query.search().params().acorn();
     return acorn != null
         && acorn.enable()
+        && share >= MIN_ACORN_SELECTIVITY
         && share
             <= (acorn.maxSelectivity() == null
                 ? DEFAULT_ACORN_SELECTIVITY

@@ -2,12 +2,12 @@ package io.sampo.storage.search;
 
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.digest.DigestBuilder;
+import io.sampo.storage.filter.FilterAccess;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.AllocationTracker;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.Filter;
-import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
@@ -64,6 +64,9 @@ public record ShardSearcher(
     implements LocalShardReader {
   /** Heap bytes per collected point id: the object plus the references to it. */
   private static final int BYTES_PER_LISTED_ID = 40;
+
+  /** An approximate count tests a segment's candidates if there are at most this many. */
+  private static final int MAX_TESTED_FOR_ESTIMATE = 4_096;
 
   public ShardSearcher {
     segments = List.copyOf(segments);
@@ -123,8 +126,7 @@ public record ShardSearcher(
               sample(seed, filter, limit, deadline);
           case ShardReadRequest.SearchText(var search) -> ranked(search, deadline);
           case ShardReadRequest.EvaluateFormula evaluate -> evaluate(evaluate, deadline);
-          case ShardReadRequest.Facet(var key, var filter, var limit) ->
-              facet(key, filter, limit, deadline);
+          case ShardReadRequest.Facet facet -> facet(facet, deadline);
           case ShardReadRequest.Count(var filter, var exact) -> count(filter, exact, deadline);
           case ShardReadRequest.MatchingIds(var filter) -> resolve(filter, deadline);
           case ShardReadRequest.ReadPointStates(var after, var limit, var among) ->
@@ -215,7 +217,7 @@ public record ShardSearcher(
       Deadline deadline) {
     try (var tally = usage.tally()) {
       var reader = new PointReader(schema, payload, vectors, deadline, tally);
-      return new OrderedScroll(seen, order, filter, deadline, tally).read(limit, reader);
+      return new OrderedScroll(seen, order, filter, limit, deadline, tally).read(reader);
     }
   }
 
@@ -237,9 +239,9 @@ public record ShardSearcher(
     }
   }
 
-  private List<FacetHit> facet(JsonPath key, Filter filter, int limit, Deadline deadline) {
+  private List<FacetHit> facet(ShardReadRequest.Facet facet, Deadline deadline) {
     try (var tally = usage.tally()) {
-      return new FacetCounter(key, filter).of(seen, limit, deadline, tally);
+      return new FacetCounter(facet, deadline, tally).count(seen);
     }
   }
 
@@ -250,14 +252,22 @@ public record ShardSearcher(
         var plan = FilterPlan.of(filter, view, deadline);
         if (plan.matchesAll()) {
           count += view.live();
-        } else if (exact) {
+        } else if (exact || hasFewCandidates(plan)) {
           count += new FilterMatchingRows(view, plan, tally).toBitmap(deadline).getCardinality();
         } else {
-          count += Math.clamp(plan.estimate().expected(), 0, view.live());
+          var matches =
+              plan.candidates() == null || plan.exact()
+                  ? plan
+                  : FilterPlan.of(filter, view, FilterAccess.INDEX_ONLY, deadline);
+          count += Math.clamp(matches.estimate().expected(), 0, view.live());
         }
       }
       return count;
     }
+  }
+
+  private static boolean hasFewCandidates(FilterPlan plan) {
+    return plan.candidates() != null && plan.estimate().max() <= MAX_TESTED_FOR_ESTIMATE;
   }
 
   public List<PointId> resolve(Filter filter, Deadline deadline) {

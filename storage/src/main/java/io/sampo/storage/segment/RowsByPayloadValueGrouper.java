@@ -103,13 +103,15 @@ public final class RowsByPayloadValueGrouper {
     var path = field.getKey();
     var values = new ArrayList<FacetValue>();
     var counted = new long[1];
-    indexes.count(
-        path,
-        null,
-        (value, count) -> {
-          counted[0] += count;
-          if (count >= MIN_GROUP_ROWS) {
-            values.add(value);
+    var facets = indexes.facets(path, null, null);
+    if (facets == null) {
+      return List.of();
+    }
+    facets.forEach(
+        hit -> {
+          counted[0] += hit.count();
+          if (hit.count() >= MIN_GROUP_ROWS) {
+            values.add(hit.value());
           }
         });
     if (counted[0] > indexes.pointsWithValue(path, _ -> true)) {

@@ -3,6 +3,7 @@ package io.sampo.storage.shard;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.FacetHit;
+import io.sampo.storage.model.FacetPage;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.OrderBy;
@@ -121,8 +122,15 @@ public sealed interface ShardReadRequest<A> {
   /**
    * Counts matching points per value of a field, most frequent first and ties by value. Requires an
    * index that supports facets.
+   *
+   * @param page if set, selects the values instead of {@code limit}; peers of 0.2.0 ignore it
    */
-  record Facet(JsonPath key, Filter filter, int limit) implements SingleThreaded<List<FacetHit>> {}
+  record Facet(JsonPath key, Filter filter, int limit, @Nullable FacetPage page)
+      implements SingleThreaded<List<FacetHit>> {
+    public Facet(JsonPath key, Filter filter, int limit) {
+      this(key, filter, limit, null);
+    }
+  }
 
   /** Casts a result to this request's response type. */
   @SuppressWarnings("unchecked") // the caller has matched on the request type, which determines A

@@ -45,6 +45,10 @@ import org.jspecify.annotations.Nullable;
 public final class EngineHarness implements AutoCloseable {
   public static final Deadline LATE = Deadline.in("test", Duration.ofDays(1));
   public static final Instant NOW = Instant.ofEpochSecond(1_000_000);
+
+  /** A seal size for large shards. They are mapped as in production, not in tiny chunks. */
+  public static final long LARGE_SEGMENTS = 1L << 40;
+
   private static final Executor HERE = Runnable::run;
 
   private final Path folder;
@@ -78,7 +82,7 @@ public final class EngineHarness implements AutoCloseable {
             background::add,
             background::add,
             1,
-            4096,
+            sealBytes == LARGE_SEGMENTS ? EngineSettings.DEFAULT_VECTOR_CHUNK_BYTES : 4096,
             sealBytes,
             () -> {
               if (engine != null && !reopening && engine.stats().runningOptimizations() > 0) {

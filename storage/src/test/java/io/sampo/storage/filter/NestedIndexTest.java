@@ -2,7 +2,6 @@ package io.sampo.storage.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.storage.model.FacetValue;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.OrderBy.Direction;
 import io.sampo.storage.model.PointId;
@@ -11,6 +10,7 @@ import io.sampo.storage.schema.FieldSchema.FieldType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -161,11 +161,8 @@ final class NestedIndexTest {
 
   private static Map<String, Long> counts(TestRows rows, String field) {
     var counts = new TreeMap<String, Long>();
-    rows.indexes()
-        .count(
-            JsonPath.of(field),
-            null,
-            (FacetValue value, long n) -> counts.put(value.toString(), n));
+    Objects.requireNonNull(rows.indexes().facets(JsonPath.of(field), null, null))
+        .forEach(hit -> counts.put(hit.value().toString(), hit.count()));
     return counts;
   }
 

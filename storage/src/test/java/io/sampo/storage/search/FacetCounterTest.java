@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.sampo.storage.engine.EngineHarness;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.Range;
 import io.sampo.storage.model.FacetHit;
+import io.sampo.storage.model.FacetPage;
 import io.sampo.storage.model.FacetValue;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
@@ -21,9 +23,11 @@ import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.shard.ShardReadRequest;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -94,5 +98,53 @@ class FacetCounterTest {
           .isThrownBy(() -> facet(rig, Filter.ALL, 10))
           .withMessageContaining("No appropriate index for faceting: `k`");
     }
+  }
+
+  @Test
+  void findsTopValuesInBoundedMemory() {
+    try (var rig = new EngineHarness(folder, EngineHarness.plain(2, Distance.DOT));
+        var memory = new MemoryBudget(1 << 20, Duration.ZERO).open(MemoryBudget.Use.REQUEST)) {
+      index(rig, "k", FieldType.KEYWORD);
+      add(rig, IntStream.range(0, 20_000).mapToObj(i -> "v" + i).toList(), "v777");
+      var read = new ShardReadRequest.Facet(JsonPath.of("k"), Filter.ALL, 2);
+      assertThat(rig.engine().view().readSync(read, EngineHarness.LATE.reserving(memory)))
+          .containsExactly(text("v777", 2), text("v0", 1));
+    }
+  }
+
+  @Test
+  void pagesThroughKeywordsInUtf8Order() {
+    try (var rig = new EngineHarness(folder, EngineHarness.plain(2, Distance.DOT))) {
+      index(rig, "k", FieldType.KEYWORD);
+      add(rig, "😀", "b", "～", "", "b");
+      assertThat(readPages(rig))
+          .containsExactly(text("", 1), text("b", 2), text("～", 1), text("😀", 1));
+      assertThat(facet(rig, Filter.ALL, 3))
+          .containsExactly(text("b", 2), text("", 1), text("～", 1));
+    }
+  }
+
+  @Test
+  void pagesThroughIntegers() {
+    try (var rig = new EngineHarness(folder, EngineHarness.plain(2, Distance.DOT))) {
+      index(rig, "k", FieldType.INTEGER);
+      add(rig, Long.MAX_VALUE, 0L, Long.MIN_VALUE, 0L);
+      assertThat(readPages(rig))
+          .containsExactly(number(Long.MIN_VALUE, 1), number(0, 2), number(Long.MAX_VALUE, 1));
+    }
+  }
+
+  private static List<FacetHit> readPages(EngineHarness rig) {
+    var hits = new ArrayList<FacetHit>();
+    for (int i = 0; i < 10; i++) {
+      var page = new FacetPage(hits.isEmpty() ? null : hits.getLast().value(), 1);
+      hits.addAll(
+          rig.engine()
+              .view()
+              .readSync(
+                  new ShardReadRequest.Facet(JsonPath.of("k"), Filter.ALL, Integer.MAX_VALUE, page),
+                  EngineHarness.LATE));
+    }
+    return hits;
   }
 }

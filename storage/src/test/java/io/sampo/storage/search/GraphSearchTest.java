@@ -184,6 +184,7 @@ class GraphSearchTest {
       var way =
           new GraphSearch.WalkParams(
               HnswSearchBeamWidth.of(100, 10, 0.001),
+              1,
               10,
               new GraphScoringMode.Vectors(),
               false,

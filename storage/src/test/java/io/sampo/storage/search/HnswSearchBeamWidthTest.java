@@ -15,8 +15,8 @@ class HnswSearchBeamWidthTest {
 
   @Test
   void efGrowsToCompensateForFilteredOutRows() {
-    assertThat(HnswSearchBeamWidth.of(100, 10, 0.125).among(0.5, 150))
-        .isEqualTo(new HnswSearchBeamWidth(100, 150, 0.125));
+    assertThat(HnswSearchBeamWidth.among(50, 0.5, 150)).isEqualTo(100);
+    assertThat(HnswSearchBeamWidth.among(100, 0.5, 150)).isEqualTo(150);
   }
 
   @Test

@@ -355,7 +355,7 @@ class IndexedWalkTest {
         var slot = (DenseFieldStorage) segment.segment().vectors(0);
         var scan = new ExactDenseScan(query, segment, i, 0, slot.rows(), plan);
         var graph = slot.graph();
-        int ef = search.filter().equals(Filter.ALL) ? 60 : 480;
+        double accepted = search.filter().equals(Filter.ALL) ? 1 : 0.125;
         SegmentSearchStrategy searcher =
             graph == null
                 ? scan
@@ -366,7 +366,8 @@ class IndexedWalkTest {
                     plan,
                     graph,
                     new GraphSearch.WalkParams(
-                        new HnswSearchBeamWidth(ef, ef, 1),
+                        new HnswSearchBeamWidth(60, 60, 1),
+                        accepted,
                         search.limit(),
                         new GraphScoringMode.Vectors(),
                         false,

@@ -120,7 +120,8 @@ final class PlanBench {
     var config =
         EngineHarness.config(
             VectorsConfig.unnamed(VectorParams.of(dimension, Distance.COSINE)), INDEXED);
-    try (var rig = new EngineHarness(folder, config, LocalDisk.INSTANCE, 1L << 40)) {
+    try (var rig =
+        new EngineHarness(folder, config, LocalDisk.INSTANCE, EngineHarness.LARGE_SEGMENTS)) {
       for (var field : SHARES.keySet()) {
         index(rig, field);
       }
@@ -210,7 +211,7 @@ final class PlanBench {
         (query, of) -> {
           var plan = plan(query, of);
           double share = Math.max(1, plan.estimate().expected()) / (double) of.bound();
-          int width = (int) Math.min(EF / share, graph.linked());
+
           var rest = new ExactDenseScan(query, of, 0, slot, dense.rows(), plan);
           return new GraphSearch(
               query,
@@ -219,7 +220,8 @@ final class PlanBench {
               plan,
               graph,
               new GraphSearch.WalkParams(
-                  new HnswSearchBeamWidth(width, width, 1),
+                  new HnswSearchBeamWidth(EF, EF, 1),
+                  share,
                   LIMIT,
                   new GraphScoringMode.Vectors(),
                   false,

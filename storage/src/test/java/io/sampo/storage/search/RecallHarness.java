@@ -180,7 +180,7 @@ public final class RecallHarness implements AutoCloseable {
                   : new GraphScoringMode.Vectors();
           var _ =
               scoringMode.walk(
-                  nearest, graph, ef * step, scope, LIMIT, (row, _) -> found.add(view.id(row)));
+                  nearest, graph, ef, scope, LIMIT, (row, _) -> found.add(view.id(row)));
           return found;
         });
   }

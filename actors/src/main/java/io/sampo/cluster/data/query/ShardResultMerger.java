@@ -1,7 +1,5 @@
 package io.sampo.cluster.data.query;
 
-import io.sampo.storage.model.FacetHit;
-import io.sampo.storage.model.FacetValue;
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.PointId;
@@ -11,7 +9,6 @@ import io.sampo.storage.model.ScrollPage;
 import io.sampo.storage.shard.RandomSampleOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -66,25 +63,6 @@ public final class ShardResultMerger {
     return merged.size() > limit
         ? new ScrollPage(merged.subList(0, limit), merged.get(limit).id())
         : new ScrollPage(merged, null);
-  }
-
-  /**
-   * Sums the shards' facet counts and returns the most frequent values. If there is more than one
-   * shard, each must report all its values, not only the most frequent ones.
-   */
-  public static List<FacetHit> facets(List<List<FacetHit>> shards, int limit) {
-    if (shards.size() == 1) {
-      return first(shards.getFirst(), limit);
-    }
-    var counts = new HashMap<FacetValue, Long>();
-    for (var hits : shards) {
-      hits.forEach(hit -> counts.merge(hit.value(), hit.count(), Long::sum));
-    }
-    return counts.entrySet().stream()
-        .map(entry -> new FacetHit(entry.getKey(), entry.getValue()))
-        .sorted(FacetHit.ORDER)
-        .limit(limit)
-        .toList();
   }
 
   /** Returns the first distinct hits in the pseudo-random order defined by the seed. */

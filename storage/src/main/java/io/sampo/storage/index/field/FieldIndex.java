@@ -2,10 +2,8 @@ package io.sampo.storage.index.field;
 
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.ValuesCount;
-import io.sampo.storage.model.FacetValue;
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.OrderValue;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -26,12 +24,16 @@ record FieldIndex(
     RowBitmap nulls,
     @Nullable ValuesCountIndex counts) {
 
+  /** Factor by which mapping array elements to rows slows a lookup down. */
+  private static final int NESTED_COST_FACTOR = 8;
+
   /** Returns the matching rows below {@code bound}, or {@code null} if a scan is needed. */
-  @Nullable RoaringBitmap rows(Condition.Field condition, int bound) {
+  @Nullable RoaringBitmap rows(
+      Condition.Field condition, int bound, @Nullable RoaringBitmap scope) {
     if (condition.valuesCount() != null) {
       return counted(condition.valuesCount(), bound);
     }
-    var found = numbers(condition, numbersBelow(bound));
+    var found = numbers(condition, numbersBelow(bound), elements == null ? scope : null);
     return found == null ? null : rowsOf(found);
   }
 
@@ -52,7 +54,7 @@ record FieldIndex(
    * evaluate the condition.
    */
   @Nullable RoaringBitmap elements(Condition.Field condition, int bound) {
-    return elements == null ? null : numbers(condition, elements.below(bound));
+    return elements == null ? null : numbers(condition, elements.below(bound), null);
   }
 
   /** Counts the rows below {@code bound}, or their array elements if the index is nested. */
@@ -64,7 +66,8 @@ record FieldIndex(
     return elements == null ? numbers : elements.rowsOf(numbers);
   }
 
-  private @Nullable RoaringBitmap numbers(Condition.Field condition, int bound) {
+  private @Nullable RoaringBitmap numbers(
+      Condition.Field condition, int bound, @Nullable RoaringBitmap scope) {
     boolean onValues =
         condition.match() != null
             || condition.range() != null
@@ -73,7 +76,7 @@ record FieldIndex(
             || condition.geoBoundingBox() != null
             || condition.geoPolygon() != null;
     if (onValues) {
-      var rows = values.rows(condition, bound);
+      var rows = values.rows(condition, bound, scope);
       return rows == null ? null : cut(rows, bound);
     }
     if (condition.isEmpty() != null) {
@@ -109,8 +112,13 @@ record FieldIndex(
         : null;
   }
 
-  boolean count(@Nullable RoaringBitmap among, ObjLongConsumer<FacetValue> counts) {
-    return values.count(elements, among, counts);
+  long lookupNanos(Condition.Field condition, int bound) {
+    int numbers = numbersBelow(bound);
+    long nanos =
+        condition.valuesCount() == null
+            ? values.lookupNanos(condition, numbers)
+            : numbers * ValueToRowsIndex.ROW_NANOS;
+    return elements == null ? nanos : NESTED_COST_FACTOR * nanos;
   }
 
   private static RoaringBitmap complement(RoaringBitmap rows, int bound) {

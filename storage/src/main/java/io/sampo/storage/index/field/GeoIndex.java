@@ -13,12 +13,15 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * The geo index: columns of rows and coordinates, scanned in full without reading payloads.
+ * The geo index: columns of rows and coordinates, scanned without reading payloads.
  *
- * @param rows the row of each location
+ * @param rows the row of each location, ascending
  * @param coordinates the longitude and latitude of each location, as the bits of doubles
  */
 record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed) implements ValueToRowsIndex {
+  /** Looking up one row costs as much as scanning this many locations. */
+  private static final int MIN_LOCATIONS_PER_PROBE = 4;
+
   static GeoIndex open(IndexFileSectionReader in) {
     return new GeoIndex(in.nextInts(), in.nextLongs(), RowBitmap.open(in));
   }
@@ -42,7 +45,8 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed) implements Valu
   }
 
   @Override
-  public @Nullable RoaringBitmap rows(Condition.Field condition, int bound) {
+  public @Nullable RoaringBitmap rows(
+      Condition.Field condition, int bound, @Nullable RoaringBitmap scope) {
     if (condition.match() != null
         || condition.range() != null
         || condition.datetimeRange() != null) {
@@ -60,7 +64,36 @@ record GeoIndex(Ints rows, Longs coordinates, RowBitmap indexed) implements Valu
     } else {
       return null;
     }
-    return scan(test, bound);
+    return scope == null || scope.getLongCardinality() > rows.size() / MIN_LOCATIONS_PER_PROBE
+        ? scan(test, bound)
+        : probe(test, scope);
+  }
+
+  @Override
+  public long lookupNanos(Condition.Field condition, int bound) {
+    return rows.size() * ENTRY_NANOS;
+  }
+
+  private RoaringBitmap probe(GeoPredicates.GeoPredicate test, RoaringBitmap scope) {
+    var found = new RoaringBitmap();
+    scope.forEach(
+        (int row) -> {
+          for (int at = firstLocation(row); at < rows.size() && rows.get(at) == row; at++) {
+            if (test.test(
+                Double.longBitsToDouble(coordinates.get(2 * at)),
+                Double.longBitsToDouble(coordinates.get(2 * at + 1)))) {
+              found.add(row);
+            }
+          }
+        });
+    return found;
+  }
+
+  private int firstLocation(int row) {
+    // If every row has one location, no search is needed.
+    boolean isInPlace =
+        row > 0 && row < rows.size() && rows.get(row) == row && rows.get(row - 1) < row;
+    return isInPlace ? row : rows.lowerBound(row);
   }
 
   private RoaringBitmap scan(GeoPredicates.GeoPredicate test, int bound) {

@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntConsumer;
-import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
@@ -139,29 +138,20 @@ record MappedTermDictionary(MemorySegment bytes, Longs starts, Ints slots) imple
     return copy;
   }
 
-  /**
-   * Binary-searches for the first term id that passes the test. Returns the term count if none
-   * does. If an id passes, all higher ids must pass too.
-   */
-  private int firstWhere(IntPredicate test) {
-    int low = 0;
-    int high = size();
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (test.test(middle)) {
-        high = middle;
-      } else {
-        low = middle + 1;
-      }
-    }
-    return low;
+  @Override
+  public void forEachWithPrefix(byte[] prefix, IntConsumer visitor) {
+    withPrefix(prefix).forEach(visitor);
   }
 
   @Override
-  public void forEachWithPrefix(byte[] prefix, IntConsumer visitor) {
+  public long prefixCost(byte[] prefix) {
+    return withPrefix(prefix).count();
+  }
+
+  private IntStream withPrefix(byte[] prefix) {
     int from = firstWhere(term -> Arrays.compareUnsigned(head(term, prefix.length), prefix) >= 0);
     int to = firstWhere(term -> Arrays.compareUnsigned(head(term, prefix.length), prefix) > 0);
-    IntStream.range(from, to).forEach(visitor);
+    return IntStream.range(from, to);
   }
 
   /** Searches blocks of terms as Latin-1 strings, for which the JVM has a SIMD search. */

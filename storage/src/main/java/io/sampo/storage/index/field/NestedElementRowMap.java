@@ -32,6 +32,7 @@ record NestedElementRowMap(Ints rows) {
 
   /** Counts the rows that contain any of these elements, within {@code among} if given. */
   int countRows(RoaringBitmap elements, @Nullable RoaringBitmap among) {
+    elements.remove(rows.size(), 1L << 32); // added to a growing index after this snapshot
     var found = rowsOf(elements);
     return among == null ? found.getCardinality() : RoaringBitmap.andCardinality(found, among);
   }

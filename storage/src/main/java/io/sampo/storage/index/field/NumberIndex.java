@@ -6,13 +6,17 @@ import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.DatetimeRange;
 import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.model.Condition.Range;
+import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.FacetValue;
 import io.sampo.storage.model.OrderValue;
+import io.sampo.storage.payload.Cbor;
+import io.sampo.storage.payload.Datetimes;
+import io.sampo.storage.payload.PayloadPathEvaluator;
 import io.sampo.storage.schema.FieldSchema;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -38,6 +42,34 @@ record NumberIndex(
     static Kind of(FieldSchema schema) {
       return valueOf(schema.type().name());
     }
+
+    /** Returns the key of the CBOR value at offset {@code at}, unless it has the wrong type. */
+    OptionalLong keyOf(byte[] bytes, int at) {
+      return switch (this) {
+        case INTEGER -> integerOf(bytes, at);
+        case FLOAT -> {
+          double number = Cbor.number(bytes, at);
+          yield Double.isNaN(number) ? OptionalLong.empty() : OptionalLong.of(key(number));
+        }
+        case DATETIME ->
+            Cbor.isString(bytes, at)
+                ? Datetimes.parseMicros(Cbor.string(bytes, at))
+                : OptionalLong.empty();
+      };
+    }
+
+    private static OptionalLong integerOf(byte[] bytes, int at) {
+      return switch (Cbor.type(bytes, at)) {
+        case INTEGER -> OptionalLong.of(Cbor.integer(bytes, at));
+        case REAL -> {
+          double real = Cbor.real(bytes, at);
+          yield real == Math.rint(real) && Math.abs(real) < 0x1p63
+              ? OptionalLong.of((long) real)
+              : OptionalLong.empty();
+        }
+        case UNSIGNED, NULL, BOOL, STRING, ARRAY, MAP -> OptionalLong.empty();
+      };
+    }
   }
 
   static NumberIndex of(FieldSchema schema, SortedKeyToRowIndex pairs, RowBitmap indexed) {
@@ -60,39 +92,74 @@ record NumberIndex(
   }
 
   @Override
-  public @Nullable RoaringBitmap rows(Condition.Field condition, int bound) {
+  public @Nullable RoaringBitmap rows(
+      Condition.Field condition, int bound, @Nullable RoaringBitmap scope) {
+    var ranges = keyRanges(condition);
+    if (ranges == null) {
+      return null;
+    }
+    var set = new RowSet(bound);
+    for (int i = 0; i < ranges.size(); i++) {
+      pairs.addTo(set, ranges.lows()[i], ranges.highs()[i]);
+    }
+    return set.toBitmap();
+  }
+
+  @Override
+  public long lookupNanos(Condition.Field condition, int bound) {
+    var ranges = keyRanges(condition);
+    if (ranges == null) {
+      return 0;
+    }
+    int step = Math.ceilDiv(ranges.size(), SAMPLED_VALUES);
+    long rows = 0;
+    for (int i = 0; i < ranges.size(); i += step) {
+      rows += step * pairs.count(ranges.lows()[i], ranges.highs()[i]);
+    }
+    // Most rows of an exclusion may be in one range, which a sample would miss.
+    return ranges.size() * SEEK_NANOS
+        + (condition.match() instanceof Match.ExceptInt ? bound : rows) * ROW_NANOS;
+  }
+
+  @Override
+  public PayloadPathEvaluator.@Nullable Visitor matcher(Condition.Field condition) {
+    var ranges = keyRanges(condition);
+    if (ranges == null) {
+      return null;
+    }
+    return (bytes, at) -> {
+      var key = kind.keyOf(bytes, at);
+      return key.isPresent() && ranges.contains(key.getAsLong());
+    };
+  }
+
+  /** Returns the keys that satisfy the condition, or {@code null} if it is unsupported. */
+  private @Nullable KeyRanges keyRanges(Condition.Field condition) {
     if (condition.match() != null) {
-      return lookup ? rows(condition.match(), bound) : null;
+      return lookup ? keyRanges(condition.match()) : null;
     }
     if (!range) {
       return null;
     }
-    var set = new RowSet(bound);
-    if (condition.range() != null) {
-      var asked = condition.range();
-      switch (kind) {
-        case INTEGER -> pairs.addTo(set, lowInteger(asked), highInteger(asked));
-        case FLOAT -> pairs.addTo(set, lowFloat(asked), highFloat(asked));
-        case DATETIME -> {
-          return null;
-        }
-      }
-      return set.toBitmap();
+    if (condition.range() instanceof Range bounds) {
+      return switch (kind) {
+        case INTEGER -> KeyRanges.between(lowInteger(bounds), highInteger(bounds));
+        case FLOAT -> KeyRanges.between(lowFloat(bounds), highFloat(bounds));
+        case DATETIME -> null;
+      };
     }
-    if (condition.datetimeRange() != null && kind == Kind.DATETIME) {
-      addDatetimeRange(set, condition.datetimeRange());
-      return set.toBitmap();
-    }
-    return null;
+    return condition.datetimeRange() != null && kind == Kind.DATETIME
+        ? datetimeKeys(condition.datetimeRange())
+        : null;
   }
 
-  private @Nullable RoaringBitmap rows(Match match, int bound) {
+  private static @Nullable KeyRanges keyRanges(Match match) {
     return switch (match) {
-      case Match.Int(var value) -> any(Set.of(value), bound);
-      case Match.AnyInt(var values) -> any(values, bound);
-      case Match.ExceptInt(var values) -> except(values, bound);
-      case Match.AnyKeyword(var values) -> values.isEmpty() ? new RoaringBitmap() : null;
-      case Match.ExceptKeyword(var values) -> values.isEmpty() ? indexed.copy() : null;
+      case Match.Int(var value) -> KeyRanges.between(value, value);
+      case Match.AnyInt(var values) -> KeyRanges.of(values);
+      case Match.ExceptInt(var values) -> KeyRanges.except(values);
+      case Match.AnyKeyword(var values) -> values.isEmpty() ? KeyRanges.of(Set.of()) : null;
+      case Match.ExceptKeyword(var values) -> values.isEmpty() ? KeyRanges.except(Set.of()) : null;
       case Match.Keyword _,
           Match.Bool _,
           Match.Text _,
@@ -102,35 +169,6 @@ record NumberIndex(
           Match.Substring _ ->
           null;
     };
-  }
-
-  private RoaringBitmap any(Set<Long> values, int bound) {
-    var set = new RowSet(bound);
-    for (long value : values) {
-      pairs.addTo(set, value, value);
-    }
-    return set.toBitmap();
-  }
-
-  /**
-   * Returns the rows that have at least one value outside {@code values}. Scans the key ranges
-   * between the excluded values.
-   */
-  private RoaringBitmap except(Set<Long> values, int bound) {
-    var set = new RowSet(bound);
-    long[] sorted = values.stream().mapToLong(Long::longValue).sorted().toArray();
-    long low = Long.MIN_VALUE;
-    for (long value : sorted) {
-      if (value > low) {
-        pairs.addTo(set, low, value - 1);
-      }
-      if (value == Long.MAX_VALUE) {
-        return set.toBitmap();
-      }
-      low = value + 1;
-    }
-    pairs.addTo(set, low, Long.MAX_VALUE);
-    return set.toBitmap();
   }
 
   private static long lowInteger(Range range) {
@@ -161,7 +199,7 @@ record NumberIndex(
     return range.lt() == null ? high : Math.min(high, predecessor(key(range.lt())));
   }
 
-  private void addDatetimeRange(RowSet set, DatetimeRange range) {
+  private static KeyRanges datetimeKeys(DatetimeRange range) {
     long low = range.gte() == null ? Long.MIN_VALUE : range.gte();
     if (range.gt() != null) {
       low = Math.max(low, successor(range.gt()));
@@ -170,7 +208,7 @@ record NumberIndex(
     if (range.lt() != null) {
       high = Math.min(high, predecessor(range.lt()));
     }
-    pairs.addTo(set, low, high);
+    return KeyRanges.between(low, high);
   }
 
   /** Returns the rows in value order from {@code from}, or {@code null} without range support. */
@@ -198,37 +236,42 @@ record NumberIndex(
   }
 
   @Override
-  public boolean count(
+  public @Nullable FacetCursor facets(
       @Nullable NestedElementRowMap elements,
       @Nullable RoaringBitmap among,
-      ObjLongConsumer<FacetValue> counts) {
+      @Nullable FacetValue after) {
     if (kind != Kind.INTEGER || !lookup) {
-      return false;
+      return null;
     }
-    var runs = pairs.runs();
-    var rows = new RangeIndexCursor(runs, elements, true, Long.MIN_VALUE, Integer.MAX_VALUE, false);
-    long value = 0;
-    long count = 0;
-    int last = -1;
-    while (rows.next()) {
-      if (rows.key() != value) {
-        if (count > 0) {
-          counts.accept(new FacetValue.Int(value), count);
+    long start = after instanceof FacetValue.Int(var value) ? value : Long.MIN_VALUE;
+    var rows = new RangeIndexCursor(pairs.runs(), elements, true, start, Integer.MAX_VALUE, false);
+    return new FacetCursor() {
+      private boolean hasRow = rows.next();
+
+      @Override
+      public @Nullable FacetHit next() {
+        while (hasRow) {
+          long value = rows.key();
+          long count = 0;
+          // Duplicates of a value within a row are adjacent; count the row once.
+          for (int last = -1; hasRow && rows.key() == value; hasRow = rows.next()) {
+            if (rows.row() != last && (among == null || among.contains(rows.row()))) {
+              count++;
+            }
+            last = rows.row();
+          }
+          if (count > 0 && (after == null || value > start)) {
+            return new FacetHit(new FacetValue.Int(value), count);
+          }
         }
-        value = rows.key();
-        count = 0;
-        last = -1;
+        return null;
       }
-      // Duplicates of a value within a row are adjacent; count the row once.
-      if (rows.row() != last && (among == null || among.contains(rows.row()))) {
-        count++;
-      }
-      last = rows.row();
-    }
-    if (count > 0) {
-      counts.accept(new FacetValue.Int(value), count);
-    }
-    return true;
+    };
+  }
+
+  @Override
+  public long facetEntries() {
+    return pairs.count(Long.MIN_VALUE, Long.MAX_VALUE);
   }
 
   /**

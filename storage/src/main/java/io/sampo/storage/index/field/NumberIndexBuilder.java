@@ -1,7 +1,5 @@
 package io.sampo.storage.index.field;
 
-import io.sampo.storage.payload.Cbor;
-import io.sampo.storage.payload.Datetimes;
 import io.sampo.storage.schema.FieldSchema;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -27,37 +25,7 @@ final class NumberIndexBuilder implements ValueToRowsIndex.Builder {
 
   @Override
   public void add(int row, byte[] bytes, int at) {
-    switch (kind) {
-      case INTEGER -> addInteger(bytes, at);
-      case FLOAT -> addFloat(bytes, at);
-      case DATETIME -> addDatetime(bytes, at);
-    }
-  }
-
-  private void addInteger(byte[] bytes, int at) {
-    switch (Cbor.type(bytes, at)) {
-      case INTEGER -> addKey(Cbor.integer(bytes, at));
-      case REAL -> {
-        double real = Cbor.real(bytes, at);
-        if (real == Math.rint(real) && Math.abs(real) < 0x1p63) {
-          addKey((long) real);
-        }
-      }
-      case UNSIGNED, NULL, BOOL, STRING, ARRAY, MAP -> {}
-    }
-  }
-
-  private void addFloat(byte[] bytes, int at) {
-    double number = Cbor.number(bytes, at);
-    if (!Double.isNaN(number)) {
-      addKey(NumberIndex.key(number));
-    }
-  }
-
-  private void addDatetime(byte[] bytes, int at) {
-    if (Cbor.isString(bytes, at)) {
-      Datetimes.parseMicros(Cbor.string(bytes, at)).ifPresent(this::addKey);
-    }
+    kind.keyOf(bytes, at).ifPresent(this::addKey);
   }
 
   private void addKey(long key) {

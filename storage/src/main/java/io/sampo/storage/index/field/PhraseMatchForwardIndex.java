@@ -8,6 +8,7 @@ import io.sampo.storage.index.column.Ints;
 import java.util.List;
 import java.util.Objects;
 import org.roaringbitmap.RoaringBitmap;
+import org.roaringbitmap.RoaringBitmapWriter;
 
 /**
  * The token sequence of each row, for phrase matching.
@@ -56,7 +57,7 @@ record PhraseMatchForwardIndex(Ints tokens, Ints starts) {
   /** Returns those of the candidate rows that contain these tokens consecutively. */
   RoaringBitmap containing(int[] phrase, RoaringBitmap candidates) {
     int rows = starts.size() - 1;
-    var found = new RowSet(rows);
+    var found = RoaringBitmapWriter.writer().get();
     var scanner = new Scanner(tokens, phrase);
     candidates.forEach(
         (int row) -> {
@@ -64,7 +65,7 @@ record PhraseMatchForwardIndex(Ints tokens, Ints starts) {
             found.add(row);
           }
         });
-    return found.toBitmap();
+    return found.get();
   }
 
   void validate() {

@@ -2,6 +2,7 @@ package io.sampo.storage.index.field;
 
 import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 
+import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /** The posting lists of an inverted index: the rows of each term, by term id. */
@@ -18,6 +19,15 @@ sealed interface PostingListReader permits PostingLists, MappedPostingLists {
   int count(int term, RoaringBitmap among);
 
   void addTo(RowSet set, int term);
+
+  /** Adds the term's rows to the set, but may omit those outside {@code scope}. */
+  default void addTo(RowSet set, int term, @Nullable RoaringBitmap scope) {
+    if (scope == null || count(term) <= MAX_ARRAY_ROWS) {
+      addTo(set, term);
+    } else {
+      set.add(RoaringBitmap.and(rows(term), scope));
+    }
+  }
 
   /** Returns the term's rows in a new bitmap. */
   RoaringBitmap rows(int term);

@@ -3,13 +3,14 @@ package io.sampo.storage.index.field;
 import io.sampo.storage.index.column.Ints;
 import io.sampo.storage.index.field.SortedKeyToRowIndex.Run;
 import io.sampo.storage.model.OrderValue;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over a snapshot of a range index in value order. A row appears once per value; ties are
- * in no specified order. Positioned before the first row until {@link #next} is called. Not
- * thread-safe.
+ * ordered by row, in the same direction. Positioned before the first row until {@link #next} is
+ * called. Not thread-safe.
  */
 public final class RangeIndexCursor {
   private final List<Run> runs;
@@ -53,13 +54,39 @@ public final class RangeIndexCursor {
       if (!nextNumber()) {
         return false;
       }
-      row = rowsOfElements == null ? number : rowsOfElements.get(number);
+      row = rowOf(number);
       // A row is indexed once per array element, so skip repeats of the same row and value.
       boolean isAgain = rowsOfElements != null && row == lastRow && key == lastKey;
       if (row < bound && !isAgain) {
         return true;
       }
     }
+  }
+
+  /**
+   * Moves past upcoming entries whose rows are not wanted, many times faster than {@link #next}.
+   *
+   * @return the number of entries skipped, at most {@code limit}
+   */
+  public long skip(BitSet wanted, long limit) {
+    long skipped = 0;
+    int step = ascending ? 1 : -1;
+    for (int i = 0; i < positions.length; i++) {
+      var numbers = runs.get(i).rows();
+      int start = positions[i];
+      int most = (int) Math.min(limit - skipped, ascending ? numbers.size() - start : start + 1);
+      int count = 0;
+      while (count < most && !wanted.get(rowOf(numbers.get(start + count * step)))) {
+        count++;
+      }
+      positions[i] += count * step;
+      skipped += count;
+    }
+    return skipped;
+  }
+
+  private int rowOf(int entry) {
+    return rowsOfElements == null ? entry : rowsOfElements.get(entry);
   }
 
   private boolean nextNumber() {

@@ -9,18 +9,19 @@ import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Reservation;
+import io.sampo.storage.payload.PayloadPathEvaluator;
 import io.sampo.storage.schema.FieldSchema;
 import java.lang.foreign.MemorySegment;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
-import java.util.function.ObjLongConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -291,14 +292,15 @@ public final class SegmentPayloadIndexes {
     if (!(condition instanceof Condition.Nested nested) || all.isEmpty()) {
       return Map.of();
     }
-    var inside = new LinkedHashMap<JsonPath, FieldSchema>();
-    all.forEach(
-        (field, slot) -> {
-          if (field.root().equals(nested.key().root())) {
-            inside.put(field, slot.schema());
-          }
-        });
+    var inside = schemasUnder(nested.key());
     return inside.keySet().stream().anyMatch(field -> failure(field) != null) ? inside : Map.of();
+  }
+
+  /** Returns the schemas of the fields that have the same top-level key as this path. */
+  public Map<JsonPath, FieldSchema> schemasUnder(JsonPath path) {
+    var schemas = schemas();
+    schemas.keySet().removeIf(field -> !field.root().equals(path.root()));
+    return schemas;
   }
 
   private static Map<JsonPath, FieldSchema> unloaded(
@@ -313,8 +315,14 @@ public final class SegmentPayloadIndexes {
    * payload scan.
    */
   public @Nullable RoaringBitmap rows(Condition condition, int bound) {
+    return rows(condition, bound, null);
+  }
+
+  /** Like {@link #rows(Condition, int)}, but may omit rows outside {@code scope} to save work. */
+  public @Nullable RoaringBitmap rows(
+      Condition condition, int bound, @Nullable RoaringBitmap scope) {
     return switch (condition) {
-      case Condition.Field field -> query(field.key(), index -> index.rows(field, bound));
+      case Condition.Field field -> query(field.key(), index -> index.rows(field, bound, scope));
       case Condition.IsEmpty(var key) -> query(key, index -> index.empties(bound));
       case Condition.IsNull(var key) -> query(key, index -> index.nulls(bound));
       case Condition.HasId _,
@@ -325,6 +333,19 @@ public final class SegmentPayloadIndexes {
           Condition.Sub _ ->
           null;
     };
+  }
+
+  /** Estimates the time to look up a condition in the index of {@code key}; 0 without one. */
+  public long lookupNanos(JsonPath key, Condition.Field condition, int bound) {
+    return Objects.requireNonNullElse(query(key, index -> index.lookupNanos(condition, bound)), 0L);
+  }
+
+  /**
+   * Returns a test of single payload values that agrees with the field's index, or {@code null} if
+   * the condition must be looked up.
+   */
+  public PayloadPathEvaluator.@Nullable Visitor matcher(Condition.Field condition) {
+    return query(condition.key(), index -> index.values().matcher(condition));
   }
 
   /**
@@ -368,6 +389,16 @@ public final class SegmentPayloadIndexes {
     }
   }
 
+  private <T> @Nullable T query(
+      @Nullable PayloadIndexState slot, Function<FieldIndex, @Nullable T> query) {
+    lock.readLock().lock();
+    try {
+      return slot == null ? null : slot.query(query);
+    } finally {
+      lock.readLock().unlock();
+    }
+  }
+
   /** Returns the postings of a text's terms, or {@code null} if the field has no BM25 index. */
   public @Nullable TermPostings ranked(JsonPath key, String text) {
     return query(key, index -> index.ranked(text));
@@ -383,14 +414,21 @@ public final class SegmentPayloadIndexes {
   }
 
   /**
-   * Reports the number of rows for each value of a field.
+   * Counts the rows of each value of a field, or returns {@code null} if no index supports that.
    *
    * @param among the rows to count, or {@code null} for all
-   * @return false if the field has no index that supports facets
+   * @param after the value after which to start, or {@code null} for the lowest
    */
-  public boolean count(
-      JsonPath key, @Nullable RoaringBitmap among, ObjLongConsumer<FacetValue> counts) {
-    return Boolean.TRUE.equals(query(key, index -> index.count(among, counts)));
+  public @Nullable FacetCursor facets(
+      JsonPath key, @Nullable RoaringBitmap among, @Nullable FacetValue after) {
+    var slot = slots.get(key);
+    var cursor = query(slot, index -> index.values().facets(index.elements(), among, after));
+    return cursor == null ? null : cursor.inBatches(batch -> query(slot, _ -> batch.get()));
+  }
+
+  /** Returns the number of index entries that a facet of the field visits. */
+  public long facetEntries(JsonPath key) {
+    return Objects.requireNonNullElse(query(key, index -> index.values().facetEntries()), 0L);
   }
 
   /** Returns the number of live rows with a value in the field's index, or 0 without an index. */

@@ -68,6 +68,15 @@ record SortedKeyToRowIndex(List<Run> runs) {
     }
   }
 
+  /** Counts the pairs with a key in {@code low..high}, both inclusive. */
+  long count(long low, long high) {
+    long count = 0;
+    for (var run : runs) {
+      count += Math.max(0, run.upper(high) - run.lower(low));
+    }
+    return count;
+  }
+
   void validate(int bound) {
     for (var run : runs) {
       require(run.keys.isSorted(), "the keys of a range index are out of order");

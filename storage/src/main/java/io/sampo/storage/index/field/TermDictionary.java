@@ -5,6 +5,7 @@ import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 import io.sampo.storage.payload.ByteSearch;
 import java.io.DataInput;
 import java.io.IOException;
+import java.lang.ref.SoftReference;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
 import java.util.function.IntUnaryOperator;
@@ -13,6 +14,7 @@ import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.BytesRefBuilder;
 import org.apache.lucene.util.BytesRefComparator;
 import org.apache.lucene.util.StringSorter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A growing term dictionary that numbers byte strings in insertion order. All terms share one
@@ -29,6 +31,9 @@ final class TermDictionary implements Terms {
   private int[] slots = new int[32];
 
   private int size;
+
+  /** The ids in term order, for repeated facets. Outside the memory budget, hence soft. */
+  private volatile @Nullable SoftReference<int[]> sorted;
 
   TermDictionary(IndexHeapAccounting memory) {
     this.memory = memory;
@@ -94,6 +99,15 @@ final class TermDictionary implements Terms {
 
   @Override
   public IntUnaryOperator sortedIds() {
+    var cache = sorted;
+    int[] ids =
+        cache != null && cache.get() instanceof int[] cached && cached.length == size
+            ? cached
+            : sort();
+    return position -> ids[position];
+  }
+
+  private int[] sort() {
     int[] ids = IntStream.range(0, size).toArray();
     new StringSorter(BytesRefComparator.NATURAL) {
       @Override
@@ -110,7 +124,8 @@ final class TermDictionary implements Terms {
         ids[j] = id;
       }
     }.sort(0, size);
-    return position -> ids[position];
+    sorted = new SoftReference<>(ids);
+    return ids;
   }
 
   private int slot(byte[] bytes, int from, int length) {

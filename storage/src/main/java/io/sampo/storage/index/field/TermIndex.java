@@ -6,8 +6,11 @@ import io.sampo.storage.index.column.IndexFileSectionReader;
 import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.Match;
+import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.FacetValue;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.payload.Cbor;
+import io.sampo.storage.payload.PayloadPathEvaluator;
 import io.sampo.storage.schema.FieldSchema;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +19,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -59,19 +63,20 @@ record TermIndex(
   }
 
   @Override
-  public @Nullable RoaringBitmap rows(Condition.Field condition, int bound) {
-    return condition.match() == null ? null : rows(condition.match(), bound);
+  public @Nullable RoaringBitmap rows(
+      Condition.Field condition, int bound, @Nullable RoaringBitmap scope) {
+    return condition.match() == null ? null : rows(condition.match(), bound, scope);
   }
 
-  private @Nullable RoaringBitmap rows(Match match, int bound) {
+  private @Nullable RoaringBitmap rows(Match match, int bound, @Nullable RoaringBitmap scope) {
     return switch (match) {
       case Match.Keyword(var value) -> {
         byte[] term = term(value);
         yield term == null ? null : rowsOf(term);
       }
       case Match.Bool(var value) -> kind == Kind.BOOL ? rowsOf(bool(value)) : null;
-      case Match.AnyKeyword(var values) -> any(values, bound);
-      case Match.ExceptKeyword(var values) -> except(values, bound);
+      case Match.AnyKeyword(var values) -> any(values, bound, scope);
+      case Match.ExceptKeyword(var values) -> except(values, bound, scope);
       case Match.AnyInt(var values) -> values.isEmpty() ? new RoaringBitmap() : null;
       case Match.ExceptInt(var values) -> values.isEmpty() ? indexed.copy() : null;
       case Match.Prefix(var prefix) -> kind == Kind.KEYWORD ? startingWith(prefix, bound) : null;
@@ -80,25 +85,110 @@ record TermIndex(
     };
   }
 
+  @Override
+  public long lookupNanos(Condition.Field condition, int bound) {
+    long scanNanos = terms.size() * ENTRY_NANOS + bound * ROW_NANOS;
+    return switch (condition.match()) {
+      case Match.Keyword(var value) -> count(term(value)) / COPIED_ROWS_PER_NANO;
+      case Match.Bool(var value) -> count(bool(value)) / COPIED_ROWS_PER_NANO;
+      case Match.AnyKeyword(var values) -> unionNanos(values);
+      case Match.ExceptKeyword(var values) ->
+          unionNanos(values)
+              + (several.copy().isEmpty() ? bound / COPIED_ROWS_PER_NANO : scanNanos);
+      case Match.Prefix(var prefix) ->
+          scanNanos
+              / Math.max(1, terms.size())
+              * terms.prefixCost(prefix.getBytes(StandardCharsets.UTF_8));
+      case Match.Substring _ -> scanNanos;
+      case Match.Int _,
+          Match.AnyInt _,
+          Match.ExceptInt _,
+          Match.Text _,
+          Match.TextAny _,
+          Match.Phrase _ ->
+          0;
+      case null -> 0;
+    };
+  }
+
+  private long unionNanos(Set<String> values) {
+    double rowsPerValue =
+        values.stream()
+            .limit(SAMPLED_VALUES)
+            .mapToInt(value -> count(term(value)))
+            .average()
+            .orElse(0);
+    return (long) (values.size() * (SEEK_NANOS + rowsPerValue * ROW_NANOS));
+  }
+
+  private int count(byte @Nullable [] term) {
+    int found = term == null ? -1 : terms.find(term);
+    return found < 0 ? 0 : rows.count(found);
+  }
+
+  @Override
+  public PayloadPathEvaluator.@Nullable Visitor matcher(Condition.Field condition) {
+    return switch (condition.match()) {
+      case Match.AnyKeyword(var values) -> listMatcher(values, true);
+      case Match.ExceptKeyword(var values) -> listMatcher(values, false);
+      case Match.Prefix(var prefix) -> keywordMatcher(value -> value.startsWith(prefix));
+      case Match.Substring(var part) -> keywordMatcher(value -> value.contains(part));
+      case Match.Keyword _,
+          Match.Bool _,
+          Match.Int _,
+          Match.AnyInt _,
+          Match.ExceptInt _,
+          Match.Text _,
+          Match.TextAny _,
+          Match.Phrase _ ->
+          null;
+      case null -> null;
+    };
+  }
+
+  private PayloadPathEvaluator.@Nullable Visitor keywordMatcher(Predicate<String> test) {
+    return kind == Kind.KEYWORD
+        ? (bytes, at) -> Cbor.isString(bytes, at) && test.test(Cbor.string(bytes, at))
+        : null;
+  }
+
+  private PayloadPathEvaluator.@Nullable Visitor listMatcher(Set<String> values, boolean isListed) {
+    var uuids = kind == Kind.UUID ? encode(values) : null;
+    if (uuids == null) {
+      return keywordMatcher(value -> values.contains(value) == isListed);
+    }
+    var listed = uuids.stream().map(ByteBuffer::wrap).collect(Collectors.toSet());
+    return (bytes, at) -> {
+      byte[] uuid = Cbor.isString(bytes, at) ? uuid(Cbor.string(bytes, at)) : null;
+      return uuid != null && listed.contains(ByteBuffer.wrap(uuid)) == isListed;
+    };
+  }
+
   private RoaringBitmap rowsOf(byte[] term) {
     int found = terms.find(term);
     return found < 0 ? new RoaringBitmap() : rows.rows(found);
   }
 
-  private @Nullable RoaringBitmap any(Set<String> values, int bound) {
+  private @Nullable RoaringBitmap any(
+      Set<String> values, int bound, @Nullable RoaringBitmap scope) {
     var wanted = encode(values);
-    return wanted == null ? null : union(known(wanted), bound);
+    return wanted == null ? null : union(known(wanted), bound, scope);
   }
 
   /** Returns the rows that have at least one term outside {@code values}. */
-  private @Nullable RoaringBitmap except(Set<String> values, int bound) {
+  private @Nullable RoaringBitmap except(
+      Set<String> values, int bound, @Nullable RoaringBitmap scope) {
     var unwanted = encode(values);
     if (unwanted == null) {
       return null;
     }
     var numbers = known(unwanted);
-    var hit = union(numbers, bound);
+    var hit = union(numbers, bound, scope);
     var passed = indexed.copy();
+    if (scope != null) {
+      passed.and(scope);
+      hit.and(scope);
+    }
     passed.andNot(hit);
     hit.and(several.copy());
     if (!hit.isEmpty()) {
@@ -128,13 +218,13 @@ record TermIndex(
     return set.toBitmap();
   }
 
-  private RoaringBitmap union(List<Integer> numbers, int bound) {
-    if (numbers.size() == 1) {
-      return rows.rows(numbers.getFirst());
+  private RoaringBitmap union(List<Integer> numbers, int bound, @Nullable RoaringBitmap scope) {
+    if (numbers.size() <= 1) {
+      return numbers.isEmpty() ? new RoaringBitmap() : rows.rows(numbers.getFirst());
     }
     var set = new RowSet(bound);
     for (int term : numbers) {
-      rows.addTo(set, term);
+      rows.addTo(set, term, scope);
     }
     return set.toBitmap();
   }
@@ -183,22 +273,41 @@ record TermIndex(
   }
 
   @Override
-  public boolean count(
+  public FacetCursor facets(
       @Nullable NestedElementRowMap elements,
       @Nullable RoaringBitmap among,
-      ObjLongConsumer<FacetValue> counts) {
-    for (int term = 0; term < terms.size(); term++) {
-      int count;
-      if (elements != null) {
-        count = elements.countRows(rows.rows(term), among);
-      } else {
-        count = among == null ? rows.count(term) : rows.count(term, among);
+      @Nullable FacetValue after) {
+    var ids = terms.sortedIds();
+    int size = terms.size();
+    int first =
+        after == null
+            ? 0
+            : terms.firstWhere(rank -> value(terms.get(ids.applyAsInt(rank))).compareTo(after) > 0);
+    return new FacetCursor() {
+      private int rank = first;
+
+      @Override
+      public @Nullable FacetHit next() {
+        while (rank < size) {
+          int term = ids.applyAsInt(rank++);
+          int count;
+          if (elements != null) {
+            count = elements.countRows(rows.rows(term), among);
+          } else {
+            count = among == null ? rows.count(term) : rows.count(term, among);
+          }
+          if (count > 0) {
+            return new FacetHit(value(terms.get(term)), count);
+          }
+        }
+        return null;
       }
-      if (count > 0) {
-        counts.accept(value(terms.get(term)), count);
-      }
-    }
-    return true;
+    };
+  }
+
+  @Override
+  public long facetEntries() {
+    return terms.size();
   }
 
   private FacetValue value(byte[] term) {

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -57,11 +58,12 @@ record TextIndex(
   }
 
   @Override
-  public @Nullable RoaringBitmap rows(Condition.Field condition, int bound) {
+  public @Nullable RoaringBitmap rows(
+      Condition.Field condition, int bound, @Nullable RoaringBitmap scope) {
     return switch (condition.match()) {
-      case Match.Text(var text) -> withAll(analysis.query(text));
-      case Match.TextAny(var text) -> withAny(analysis.query(text), bound);
-      case Match.Phrase(var text) -> withPhrase(analysis.query(text));
+      case Match.Text(var text) -> withAll(analysis.query(text), scope);
+      case Match.TextAny(var text) -> withAny(analysis.query(text), bound, scope);
+      case Match.Phrase(var text) -> withPhrase(analysis.query(text), scope);
       case null -> null;
       case Match.Keyword _,
           Match.Int _,
@@ -76,7 +78,26 @@ record TextIndex(
     };
   }
 
-  private RoaringBitmap withAll(List<String> tokens) {
+  @Override
+  public long lookupNanos(Condition.Field condition, int bound) {
+    if (condition.match() instanceof Match.Phrase(var text)) {
+      return counts(text).min().orElse(0) * ENTRY_NANOS;
+    }
+    if (condition.match() instanceof Match.TextAny(var text)) {
+      return counts(text).sum() * ROW_NANOS;
+    }
+    return condition.match() instanceof Match.Text(var text)
+        ? counts(text).sum() / COPIED_ROWS_PER_NANO
+        : 0;
+  }
+
+  private LongStream counts(String text) {
+    return analysis.query(text).stream()
+        .mapToInt(this::find)
+        .mapToLong(term -> term < 0 ? 0 : rows.count(term));
+  }
+
+  private RoaringBitmap withAll(List<String> tokens, @Nullable RoaringBitmap scope) {
     RoaringBitmap all = null;
     for (var token : new HashSet<>(tokens)) {
       int term = find(token);
@@ -85,7 +106,7 @@ record TextIndex(
       }
       var one = rows.rows(term);
       if (all == null) {
-        all = one;
+        all = scope == null ? one : RoaringBitmap.and(one, scope);
       } else {
         all.and(one);
       }
@@ -93,23 +114,23 @@ record TextIndex(
     return all == null ? new RoaringBitmap() : all;
   }
 
-  private RoaringBitmap withAny(List<String> tokens, int bound) {
+  private RoaringBitmap withAny(List<String> tokens, int bound, @Nullable RoaringBitmap scope) {
     var any = new RowSet(bound);
     for (var token : tokens) {
       int term = find(token);
       if (term >= 0) {
-        rows.addTo(any, term);
+        rows.addTo(any, term, scope);
       }
     }
     return any.toBitmap();
   }
 
   /** Returns the rows that contain the phrase, or none if phrase matching is disabled. */
-  private RoaringBitmap withPhrase(List<String> tokens) {
+  private RoaringBitmap withPhrase(List<String> tokens, @Nullable RoaringBitmap scope) {
     if (phrases == null) {
       return new RoaringBitmap();
     }
-    var candidates = withAll(tokens);
+    var candidates = withAll(tokens, scope);
     // A one-token phrase needs no position check, so tokens indexed without a position match too.
     return tokens.size() == 1 || candidates.isEmpty()
         ? candidates

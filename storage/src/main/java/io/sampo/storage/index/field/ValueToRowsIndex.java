@@ -2,12 +2,27 @@ package io.sampo.storage.index.field;
 
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.FacetValue;
-import java.util.function.ObjLongConsumer;
+import io.sampo.storage.payload.PayloadPathEvaluator;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /** The type-specific part of a payload index, which maps values to rows. */
 sealed interface ValueToRowsIndex permits TermIndex, NumberIndex, GeoIndex, TextIndex {
+
+  /** Time to add one row to a bitmap. */
+  long ROW_NANOS = 2;
+
+  /** Time to examine one entry of an index in a scan. */
+  long ENTRY_NANOS = 15;
+
+  /** Time to find one value in an index. */
+  long SEEK_NANOS = 100;
+
+  /** Rows of a stored bitmap that are copied per nanosecond. */
+  long COPIED_ROWS_PER_NANO = 16;
+
+  /** Values of a list whose rows are counted to estimate those of the whole list. */
+  int SAMPLED_VALUES = 16;
 
   /** Collects the values of a growing index. Rows must be added in ascending order. */
   interface Builder {
@@ -27,8 +42,22 @@ sealed interface ValueToRowsIndex permits TermIndex, NumberIndex, GeoIndex, Text
   /**
    * Returns a new bitmap of the rows below {@code bound} that satisfy the condition's match, range
    * or geo clause, or {@code null} if this index does not support that clause.
+   *
+   * @param scope if not {@code null}, other rows may be omitted
    */
-  @Nullable RoaringBitmap rows(Condition.Field condition, int bound);
+  @Nullable RoaringBitmap rows(Condition.Field condition, int bound, @Nullable RoaringBitmap scope);
+
+  /** Estimates the time that {@link #rows} takes without a scope. */
+  long lookupNanos(Condition.Field condition, int bound);
+
+  /**
+   * Returns a test that accepts exactly the payload values for which {@link #rows} returns a row.
+   * It does not read the index. Returns {@code null} if the clause is unsupported, or if a scope
+   * already makes its lookup cheap.
+   */
+  default PayloadPathEvaluator.@Nullable Visitor matcher(Condition.Field condition) {
+    return null;
+  }
 
   /** Returns the rows that have an indexed value. */
   RowBitmap indexed();
@@ -38,13 +67,19 @@ sealed interface ValueToRowsIndex permits TermIndex, NumberIndex, GeoIndex, Text
    *
    * @param elements the element numbering of a nested index, otherwise {@code null}
    * @param among the rows to count, or {@code null} for all
-   * @return false if this index does not support facets
+   * @param after the value after which to start, or {@code null} for the lowest
+   * @return {@code null} if this index does not support facets
    */
-  default boolean count(
+  default @Nullable FacetCursor facets(
       @Nullable NestedElementRowMap elements,
       @Nullable RoaringBitmap among,
-      ObjLongConsumer<FacetValue> counts) {
-    return false;
+      @Nullable FacetValue after) {
+    return null;
+  }
+
+  /** Returns the number of entries that {@link #facets} visits. */
+  default long facetEntries() {
+    return 0;
   }
 
   /**

@@ -29,12 +29,10 @@ final class BeamCandidateList {
     }
   }
 
-  /** Raises the capacity, retaining all entries. */
-  void widen(int most) {
+  /** Changes the capacity and retains the best entries. Memory is allocated as the list fills. */
+  void resize(int most) {
     capacity = most;
-    if (entries.length < most) {
-      entries = Arrays.copyOf(entries, most);
-    }
+    size = Math.min(size, most);
   }
 
   static long entry(float score, int row) {
@@ -84,6 +82,14 @@ final class BeamCandidateList {
     return size < rank ? Float.NEGATIVE_INFINITY : score(entries[rank - 1]);
   }
 
+  int countAbove(float score) {
+    int count = 0;
+    while (count < size && score(entries[count]) > score) {
+      count++;
+    }
+    return count;
+  }
+
   /** Inserts an entry if it is among the best so far. */
   void offer(long entry) {
     var all = entries;
@@ -99,6 +105,10 @@ final class BeamCandidateList {
     }
     if (length == 1 && all[low] > entry) {
       low++;
+    }
+    if (size == all.length && size < capacity) {
+      all = Arrays.copyOf(all, Math.min(capacity, 2 * size + 1));
+      entries = all;
     }
     int end = size < capacity ? size++ : size - 1;
     System.arraycopy(all, low, all, low + 1, end - low);

@@ -112,7 +112,8 @@ record DuplicateVectorMap(MemorySegment memory) {
     return new GraphSearchFilter(
         accepted == null ? null : row -> any(row, accepted),
         first == null ? null : Arrays.stream(first).filter(links::hasAny).toArray(),
-        scope.skips());
+        scope.skips(),
+        scope.maxWidening());
   }
 
   /**

@@ -54,7 +54,7 @@ final class EntryPointSelector {
         }
       }
     }
-    beam.widen(most);
+    beam.resize(most);
   }
 
   /** Seeds the candidate list with the rows in {@code first} that score best against the query. */
@@ -66,6 +66,6 @@ final class EntryPointSelector {
     for (int i = 0; i < first.length; i++) {
       beam.offer(BeamCandidateList.entry(scores[i], first[i]));
     }
-    beam.widen(most);
+    beam.resize(most);
   }
 }

@@ -222,14 +222,15 @@ public final class GraphIndex {
    * Passes the top rows for a query to {@code hits}, best first.
    *
    * @param query preprocessed like the stored vectors
-   * @param ef size of the candidate list
+   * @param ef number of accepted rows in the candidate list
    * @param limit maximum number of results
+   * @return false if the filter rejected so many rows near the query that the hits are unreliable
    */
-  public void search(float[] query, int ef, GraphSearchFilter scope, int limit, Hits hits) {
+  public boolean search(float[] query, int ef, GraphSearchFilter scope, int limit, Hits hits) {
     // Raise ef to compensate for quantization error. Filtered searches do not need this, because
     // they never stop early.
     boolean isWidened = isGuidedByFourBits() && scope.accepted() == null;
-    search(exact, query, isWidened ? ef + ef / 3 : ef, scope, limit, hits);
+    return search(exact, query, isWidened ? ef + ef / 3 : ef, scope, limit, hits);
   }
 
   /**
@@ -246,7 +247,7 @@ public final class GraphIndex {
    *
    * @param near a preprocessed vector that selects the entry points
    */
-  public void searchBy(
+  public boolean searchBy(
       float[] near,
       QuerySimilarityFunction similarity,
       int ef,
@@ -254,9 +255,9 @@ public final class GraphIndex {
       int limit,
       Hits hits) {
     int most = Math.min(limit, linked());
-    var _ =
-        PooledGraphSearcher.by(graph(), similarity)
-            .search(near, GraphSearchStopCriteria.of(width(ef, scope, most)), scope, most, hits);
+    return PooledGraphSearcher.by(graph(), similarity)
+            .search(near, GraphSearchStopCriteria.of(width(ef, scope, most)), scope, most, hits)
+        == SearchOutcome.COMPLETE;
   }
 
   private static int width(int ef, GraphSearchFilter scope, int most) {
@@ -267,8 +268,8 @@ public final class GraphIndex {
    * Like {@link #search}, but with approximate scores from the {@linkplain #compact() quantized
    * rows}, which must exist.
    */
-  public void estimate(float[] query, int ef, GraphSearchFilter scope, int limit, Hits hits) {
-    search(Objects.requireNonNull(estimating), query, widened(ef), scope, limit, hits);
+  public boolean estimate(float[] query, int ef, GraphSearchFilter scope, int limit, Hits hits) {
+    return search(Objects.requireNonNull(estimating), query, widened(ef), scope, limit, hits);
   }
 
   /** Raises ef by a quarter for 1-bit quantization, to compensate for its coarse ranking. */
@@ -276,7 +277,7 @@ public final class GraphIndex {
     return settings().bits() == 1 ? ef + ef / 4 : ef;
   }
 
-  private void search(
+  private boolean search(
       PooledGraphSearcher searches,
       float[] query,
       int ef,
@@ -291,8 +292,10 @@ public final class GraphIndex {
             ? GraphSearchStopCriteria.of(
                 settings(), wanted, most, content.graph().rows().distance())
             : GraphSearchStopCriteria.of(settings().width(wanted));
-    if (!searches.search(query, reach, scope, most, hits)) {
-      var _ = withoutCodes.search(query, GraphSearchStopCriteria.of(wanted), scope, most, hits);
+    var outcome = searches.search(query, reach, scope, most, hits);
+    if (outcome == SearchOutcome.TOO_COARSE) {
+      outcome = withoutCodes.search(query, GraphSearchStopCriteria.of(wanted), scope, most, hits);
     }
+    return outcome == SearchOutcome.COMPLETE;
   }
 }

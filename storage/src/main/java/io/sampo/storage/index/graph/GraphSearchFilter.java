@@ -10,14 +10,23 @@ import org.jspecify.annotations.Nullable;
  * @param first the entry points, or {@code null} for the graph's own
  * @param skips true to bypass filtered-out rows and visit their accepted neighbors instead (as in
  *     "ACORN", SIGMOD 2024)
+ * @param maxWidening the factor by which rejected rows may widen the beam before the search gives
+ *     up
  */
 public record GraphSearchFilter(
-    @Nullable IntPredicate accepted, int @Nullable [] first, boolean skips) {
-  public static final GraphSearchFilter ALL = new GraphSearchFilter(null, null, false);
+    @Nullable IntPredicate accepted, int @Nullable [] first, boolean skips, double maxWidening) {
+  public static final GraphSearchFilter ALL = new GraphSearchFilter(null, null, false, 1);
 
-  /** Returns a filter whose rejected rows are traversed normally but never returned as results. */
+  /** Returns a filter whose rejected rows are traversed, however many, but never returned. */
   public static GraphSearchFilter of(@Nullable IntPredicate accepted) {
-    return accepted == null ? ALL : new GraphSearchFilter(accepted, null, false);
+    return accepted == null
+        ? ALL
+        : new GraphSearchFilter(accepted, null, false, Double.POSITIVE_INFINITY);
+  }
+
+  /** Returns the largest beam in which to look for {@code width} accepted rows. */
+  int maxWidth(int width) {
+    return accepted == null ? width : (int) Math.max(width, width * maxWidening);
   }
 
   boolean has(int row) {

@@ -5,7 +5,7 @@ import io.sampo.storage.schema.Distance;
 /**
  * The stopping criteria of a graph search.
  *
- * @param rows the beam width
+ * @param rows the beam width, not counting rows that the filter rejects
  * @param beyond early termination margin: the search stops once the next candidate is farther than
  *     the worst result by this fraction of its distance; infinity disables it
  * @param rank the rank of that worst result, counted from 1

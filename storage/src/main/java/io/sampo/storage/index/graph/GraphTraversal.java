@@ -8,7 +8,7 @@ interface GraphTraversal {
    * @param vector preprocessed like the stored vectors
    * @param found an empty beam that receives the best rows and their scores
    */
-  void search(
+  SearchOutcome search(
       Graph graph,
       float[] vector,
       GraphSearchStopCriteria reach,

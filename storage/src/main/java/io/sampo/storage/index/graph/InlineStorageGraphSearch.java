@@ -11,11 +11,15 @@ import io.sampo.storage.quantization.PreQuantizationVectorTransform;
  * estimate cannot exclude it.
  */
 final class InlineStorageGraphSearch implements GraphTraversal {
+  /** Beam entries that one visited row uses up on average, as it is queued several times. */
+  private static final int ENTRIES_PER_ROW = 4;
+
   private final BinaryQuantizedQuery query;
   private final GraphQueryScorer comparison;
   private final VisitedRows expanded = new VisitedRows();
   private final BeamCandidateList beam = new BeamCandidateList();
 
+  private final BeamCandidateList rejected = new BeamCandidateList();
   private BinaryQuantizedKernels codes = BinaryQuantizedKernels.forWalk();
 
   /** Filtered-out neighbors whose own neighbors are still to be visited (ACORN). */
@@ -36,7 +40,7 @@ final class InlineStorageGraphSearch implements GraphTraversal {
   }
 
   @Override
-  public void search(
+  public SearchOutcome search(
       Graph graph,
       float[] vector,
       GraphSearchStopCriteria reach,
@@ -48,17 +52,31 @@ final class InlineStorageGraphSearch implements GraphTraversal {
     comparison.set(vector, query);
     expanded.reset(graph.rows().count());
     EntryPointSelector.choose(graph, vector, query, scope, reach.rows(), beam);
-    for (int row = beam.expand(); row >= 0; row = beam.expand()) {
+    int wanted = found.capacity();
+    boolean isFiltered = scope.accepted() != null;
+    if (isFiltered) {
+      found.resize(Math.max(wanted, reach.rows() / 2));
+    }
+    rejected.reset(0);
+    rejected.resize(1 + scope.maxWidth(reach.rows()) / 2);
+    for (int row = beam.expand(); row >= 0 && !isOverflowing(); row = beam.expand()) {
       if (!expanded.add(row)) {
         continue;
       }
-      float floor = reach.floor(graph.rows().distance(), found.floor());
+      float floor =
+          isFiltered && !scope.skips()
+              ? found.floor()
+              : reach.floor(graph.rows().distance(), found.floor());
       if (beam.lastScore() < floor) {
         break;
       }
       float score = compare(links, row);
       if (scope.has(row)) {
         found.offer(BeamCandidateList.entry(score, row));
+      } else {
+        // A rejected row must not take the place of an accepted one.
+        beam.resize(beam.capacity() + ENTRIES_PER_ROW);
+        rejected.offer(BeamCandidateList.entry(score, row));
       }
       if (scope.skips()) {
         skip(links, row, score, scope);
@@ -66,6 +84,19 @@ final class InlineStorageGraphSearch implements GraphTraversal {
         follow(links, row, score, floor);
       }
     }
+    var outcome = isFiltered ? judge(found, reach.rows()) : SearchOutcome.COMPLETE;
+    found.resize(wanted);
+    return outcome;
+  }
+
+  private boolean isOverflowing() {
+    return rejected.size() == rejected.capacity();
+  }
+
+  private SearchOutcome judge(BeamCandidateList found, int width) {
+    return isOverflowing() || found.size() < width / (2 * ENTRIES_PER_ROW)
+        ? SearchOutcome.INCOMPLETE
+        : SearchOutcome.of(rejected.countAbove(found.scoreAt(1)), rejected.size() + found.size());
   }
 
   @Override

@@ -21,6 +21,8 @@ final class PooledGraphSearcher {
    */
   private static final int EXTRA_CANDIDATES = 40;
 
+  private static final int RETRY_WIDENING = 3;
+
   private final Graph graph;
   private final Supplier<GraphTraversal> newWalk;
   private final boolean isRescored;
@@ -68,22 +70,14 @@ final class PooledGraphSearcher {
         similarity);
   }
 
-  /**
-   * Searches the graph and passes the top {@code most} rows to {@code hits}.
-   *
-   * @return false, with nothing passed, if quantized scores are too coarse to rank them
-   */
-  boolean search(
+  /** Searches the graph and passes the top {@code most} rows to {@code hits}. */
+  SearchOutcome search(
       float[] query, GraphSearchStopCriteria reach, GraphSearchFilter scope, int most, Hits hits) {
     var polled = idle.poll();
     var search = polled == null ? new Search() : polled;
-    var found = search.find(query, reach, scope, most);
-    for (int i = 0; found != null && i < Math.min(most, found.size()); i++) {
-      long entry = found.get(i);
-      hits.take(BeamCandidateList.row(entry), BeamCandidateList.score(entry));
-    }
+    var outcome = search.run(query, reach, scope, most, hits);
     idle.add(search);
-    return found != null;
+    return outcome;
   }
 
   /** The reusable state of one search. */
@@ -95,27 +89,50 @@ final class PooledGraphSearcher {
     private int[] rows = new int[0];
     private float[] scores = new float[0];
 
-    @Nullable BeamCandidateList find(
-        float[] query, GraphSearchStopCriteria reach, GraphSearchFilter scope, int most) {
+    SearchOutcome run(
+        float[] query,
+        GraphSearchStopCriteria reach,
+        GraphSearchFilter scope,
+        int most,
+        Hits hits) {
       var copies = graph.copies();
       boolean hasCopies = copies.count() > 0;
       int count = Math.max(isRescored ? widened(most) : most, GraphSearchStopCriteria.MIN_RESULTS);
-      found.reset(count);
-      walk.search(
-          graph, query, reach, hasCopies ? copies.ofOriginals(scope, graph.links()) : scope, found);
-      if (!walk.scorer().canRank(found, count)) {
-        return null;
+      var outcome =
+          traverse(
+              query, reach, hasCopies ? copies.ofOriginals(scope, graph.links()) : scope, count);
+      if (outcome == SearchOutcome.COMPLETE && !walk.scorer().canRank(found, count)) {
+        return SearchOutcome.TOO_COARSE;
       }
       if (isRescored) {
         rescore(query, most);
       }
-      if (!hasCopies) {
-        return found;
+      if (hasCopies) {
+        withCopies.reset(most);
+        offered.reset(graph.rows().count());
+        copies.expand(found, scope, similarity, offered, withCopies);
       }
-      withCopies.reset(most);
-      offered.reset(graph.rows().count());
-      copies.expand(found, scope, similarity, offered, withCopies);
-      return withCopies;
+      var best = hasCopies ? withCopies : found;
+      for (int i = 0; i < Math.min(most, best.size()); i++) {
+        hits.take(BeamCandidateList.row(best.get(i)), BeamCandidateList.score(best.get(i)));
+      }
+      return outcome;
+    }
+
+    /** Traverses the graph, and again with a wider beam while that is needed and affordable. */
+    private SearchOutcome traverse(
+        float[] query, GraphSearchStopCriteria reach, GraphSearchFilter scope, int count) {
+      found.reset(count);
+      var outcome = walk.search(graph, query, reach, scope, found);
+      if (outcome != SearchOutcome.SHADOWED || scope.maxWidening() < 2 * RETRY_WIDENING) {
+        return outcome;
+      }
+      return traverse(
+          query,
+          GraphSearchStopCriteria.of(RETRY_WIDENING * reach.rows()),
+          new GraphSearchFilter(
+              scope.accepted(), scope.first(), scope.skips(), scope.maxWidening() / RETRY_WIDENING),
+          count);
     }
 
     /**

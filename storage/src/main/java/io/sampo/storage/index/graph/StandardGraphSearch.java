@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Beam search on a graph whose links hold only row numbers. Each visited row is scored once, unless
  * its binary-quantized vector shows that it is too distant.
+ *
+ * <p>Rows that the filter rejects are traversed but do not count towards the beam's width, so a
+ * search looks past them if they surround the query.
  */
 final class StandardGraphSearch implements GraphTraversal {
   /** Rows expanded together, so that their cache misses overlap. */
@@ -42,7 +45,7 @@ final class StandardGraphSearch implements GraphTraversal {
   }
 
   @Override
-  public void search(
+  public SearchOutcome search(
       Graph graph,
       float[] vector,
       GraphSearchStopCriteria reach,
@@ -70,12 +73,16 @@ final class StandardGraphSearch implements GraphTraversal {
       near[i] = BeamCandidateList.row(beam.get(i));
       visited.add(near[i]);
     }
-    beam.reset(reach.rows());
+    int width = reach.rows();
+    int wanted = found.capacity();
+    beam.reset(width);
+    beam.resize(scope.maxWidth(width));
     // Without a filter, the best candidates are the results, so one sorted list serves for both.
-    var results = scope.accepted() == null && found.capacity() <= reach.rows() ? beam : found;
-    scoreAndOffer(entered, scope, results);
+    var results = scope.accepted() == null && wanted <= width ? beam : found;
+    results.resize(Math.max(wanted, width));
+    scoreAndOffer(entered, width, scope, results);
     for (int rows = next(graph, reach, results, batch);
-        rows > 0;
+        rows > 0 && !isOverflowing(results, width);
         rows = next(graph, reach, results, batch)) {
       int count = 0;
       for (int i = 0; i < rows; i++) {
@@ -86,13 +93,29 @@ final class StandardGraphSearch implements GraphTraversal {
                 : visited.addAll(slots, expanding[i], near, count);
       }
       if (prefilter != null) {
-        count = prefilter.keep(near, count, Math.min(beam.floor(), results.floor()));
+        count = prefilter.keep(near, count, results.floor());
       }
-      scoreAndOffer(count, scope, results);
+      scoreAndOffer(count, width, scope, results);
     }
     if (results == beam) {
       found.copyBest(beam);
+      return SearchOutcome.COMPLETE;
     }
+    var outcome = scope.accepted() == null ? SearchOutcome.COMPLETE : judge(found, width);
+    found.resize(wanted);
+    return outcome;
+  }
+
+  private SearchOutcome judge(BeamCandidateList found, int width) {
+    return found.size() < width || isOverflowing(found, width)
+        ? SearchOutcome.INCOMPLETE
+        : SearchOutcome.of(
+            beam.countAbove(found.scoreAt(1)), beam.countAbove(found.scoreAt(width)));
+  }
+
+  /** Returns true if the beam is full and has fewer than {@code width} accepted rows. */
+  private boolean isOverflowing(BeamCandidateList found, int width) {
+    return beam.floor() > found.scoreAt(width);
   }
 
   @Override
@@ -103,7 +126,10 @@ final class StandardGraphSearch implements GraphTraversal {
   /** Picks the next rows to expand and prefetches their links. Returns their count. */
   private int next(Graph graph, GraphSearchStopCriteria reach, BeamCandidateList found, int batch) {
     var links = graph.links();
-    float floor = reach.floor(graph.rows().distance(), found.scoreAt(reach.rank()));
+    float floor =
+        Math.max(
+            found.scoreAt(reach.rows()),
+            reach.floor(graph.rows().distance(), found.scoreAt(reach.rank())));
     int count = 0;
     while (count < batch) {
       int row = beam.expand();
@@ -149,10 +175,11 @@ final class StandardGraphSearch implements GraphTraversal {
     return all;
   }
 
-  private void scoreAndOffer(int count, GraphSearchFilter scope, BeamCandidateList found) {
+  private void scoreAndOffer(
+      int count, int width, GraphSearchFilter scope, BeamCandidateList found) {
     comparison.scores(near, count, scores);
     for (int i = 0; i < count; i++) {
-      if (scores[i] > beam.floor()) {
+      if (scores[i] > found.scoreAt(width)) {
         beam.offer(BeamCandidateList.entry(scores[i], near[i]));
       }
       if (found != beam && scores[i] > found.floor() && scope.has(near[i])) {

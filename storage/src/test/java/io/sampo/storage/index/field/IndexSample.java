@@ -114,7 +114,10 @@ public final class IndexSample {
     results.add(indexes.pointsWithValue(field, row -> row % 3 > 0));
     for (var among : Arrays.asList(null, RoaringBitmap.bitmapOfRange(0, bound / 2))) {
       var counts = new HashMap<FacetValue, Long>();
-      indexes.count(field, among, counts::put);
+      var facets = indexes.facets(field, among, null);
+      if (facets != null) {
+        facets.forEach(hit -> counts.put(hit.value(), hit.count()));
+      }
       results.add(counts);
     }
     for (var direction : OrderBy.Direction.values()) {

@@ -340,15 +340,19 @@ class GraphIndexTest {
         var nearest = nearest(rows, query, tenth);
         var found = new ArrayList<Integer>();
         index.search(
-            query, ef, new GraphSearchFilter(tenth, null, true), LIMIT, (row, _) -> found.add(row));
+            query,
+            ef,
+            new GraphSearchFilter(tenth, null, true, 100),
+            LIMIT,
+            (row, _) -> found.add(row));
         assertThat(found).allMatch(tenth::test).doesNotHaveDuplicates();
         skipping += (int) found.stream().filter(nearest::contains).count();
         found.clear();
-        found.addAll(found(index, query, 10 * ef, tenth));
+        found.addAll(found(index, query, ef, tenth));
         plain += (int) found.stream().filter(nearest::contains).count();
       }
-      assertThat(plain).isGreaterThan(850);
-      assertThat(skipping).isGreaterThanOrEqualTo(plain);
+      assertThat(plain).isGreaterThan(950);
+      assertThat(skipping).isGreaterThan(950);
     }
   }
 

@@ -4,7 +4,6 @@ import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.query.DistanceMatrixComputer;
 import io.sampo.cluster.data.query.ShardQuery;
-import io.sampo.cluster.data.query.ShardResultMerger;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.DistanceMatrix;
 import io.sampo.storage.model.FacetHit;
@@ -17,6 +16,7 @@ import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.search.QueryVectorValidator;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs facet and distance matrix requests across shards. Never blocks. */
 public final class FacetAndDistanceMatrixExecutor {
+  /** Values that a facet over several shards holds at once: about 2 % of the heap, at most. */
+  private static final int MAX_FACET_VALUES =
+      (int) Math.min(1 << 17, Runtime.getRuntime().maxMemory() >> 14);
+
   private final RoutingTable routes;
   private final LongSupplier seeds;
   private final Executor reads;
@@ -45,12 +49,30 @@ public final class FacetAndDistanceMatrixExecutor {
   public CompletionStage<List<FacetHit>> facet(
       String collection, FacetRequest request, ReadOptions options, Deadline deadline) {
     var shards = ScatterGather.over(routes.of(collection).readers(request.shardKey()), options);
-    // A value that is rare in one shard may be frequent overall, so fetch all values.
-    int limit = shards.sources().size() == 1 ? request.limit() : Integer.MAX_VALUE;
-    var read = new ShardReadRequest.Facet(request.key(), filter(request.filter()), limit);
-    return shards
-        .ask(_ -> read, (_, hits) -> hits, deadline)
-        .thenApply(found -> ShardResultMerger.facets(found, request.limit()));
+    var filter = filter(request.filter());
+    if (shards.sources().size() == 1) {
+      return read(
+          shards, new ShardReadRequest.Facet(request.key(), filter, request.limit()), deadline);
+    }
+    var sources = new ArrayList<FacetMerger.Source>();
+    for (var source : shards.sources()) {
+      var shard = new ScatterGather(List.of(source));
+      // Remote requests are sent first, so that they overlap with local reads.
+      sources.add(
+          source.view().isRemote() ? 0 : sources.size(),
+          (page, memory) ->
+              read(
+                  shard,
+                  new ShardReadRequest.Facet(request.key(), filter, Integer.MAX_VALUE, page),
+                  deadline.reserving(memory)));
+    }
+    return new FacetMerger(sources, MAX_FACET_VALUES, request.limit(), deadline.memory(), reads)
+        .run();
+  }
+
+  private static CompletionStage<List<FacetHit>> read(
+      ScatterGather shard, ShardReadRequest.Facet facet, Deadline deadline) {
+    return shard.ask(_ -> facet, (_, hits) -> hits, deadline).thenApply(List::getFirst);
   }
 
   public CompletionStage<ResultPage<DistanceMatrix>> matrix(

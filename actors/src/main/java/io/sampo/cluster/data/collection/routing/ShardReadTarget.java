@@ -41,8 +41,8 @@ public record ShardReadTarget(
           new ShardReadRequest.Count(filter.and(own), exact);
       case ShardReadRequest.MatchingIds(var filter) ->
           new ShardReadRequest.MatchingIds(filter.and(own));
-      case ShardReadRequest.Facet(var key, var filter, var limit) ->
-          new ShardReadRequest.Facet(key, filter.and(own), limit);
+      case ShardReadRequest.Facet(var key, var filter, var limit, var page) ->
+          new ShardReadRequest.Facet(key, filter.and(own), limit, page);
       case ShardReadRequest.Search(var search, var payload, var vectors) ->
           new ShardReadRequest.Search(search.among(own), payload, vectors);
       case ShardReadRequest.ByExamples(var search) ->

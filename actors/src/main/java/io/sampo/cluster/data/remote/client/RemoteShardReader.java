@@ -84,8 +84,8 @@ record RemoteShardReader(Sender sender) implements ShardReader {
               var threshold,
               var limit) ->
           new ReadRequest.Evaluate(formula, defaults, candidates, threshold, limit);
-      case ShardReadRequest.Facet(var key, var filter, var limit) ->
-          new ReadRequest.Facet(key, filter, limit);
+      case ShardReadRequest.Facet(var key, var filter, var limit, var page) ->
+          new ReadRequest.Facet(key, filter, limit, page);
       case ShardReadRequest.Count(var filter, var exact) -> new ReadRequest.Count(filter, exact);
       case ShardReadRequest.MatchingIds(var filter) -> new ReadRequest.Matching(filter);
       case ShardReadRequest.ReadPointStates(var after, var limit, var among) -> {

@@ -1,9 +1,11 @@
 package io.sampo.cluster.data.remote.codec;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.FacetHit;
+import io.sampo.storage.model.FacetPage;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.OrderBy;
@@ -80,7 +82,12 @@ public sealed interface ReadRequest<R> extends ShardRequest<R> {
       int limit)
       implements ForHits {}
 
-  record Facet(JsonPath key, Filter filter, int limit) implements ReadRequest<List<FacetHit>> {
+  record Facet(
+      JsonPath key,
+      Filter filter,
+      int limit,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FacetPage page)
+      implements ReadRequest<List<FacetHit>> {
     @Override
     public ShardResponseMapper<List<FacetHit>> responseType() {
       return ShardResponseMapper.FACETS;

@@ -86,7 +86,10 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
                   deadline));
       case ReadRequest.Facet r ->
           r.respond(
-              read(replica, new ShardReadRequest.Facet(r.key(), r.filter(), r.limit()), deadline));
+              read(
+                  replica,
+                  new ShardReadRequest.Facet(r.key(), r.filter(), r.limit(), r.page()),
+                  deadline));
       case ReadRequest.Count r ->
           r.respond(read(replica, new ShardReadRequest.Count(r.filter(), r.exact()), deadline));
       case ReadRequest.Matching r ->
