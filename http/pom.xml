@@ -29,7 +29,8 @@
           <configuration>
             <artifactItems>
               <artifactItem>
-                <groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>10.28.0</version>
+                <!-- 10.26.5 to 10.28.1 have CVE-2026-22028. -->
+                <groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>10.26.4</version>
                 <includes>**/preact.umd.js,**/hooks.umd.js,${webjar.legal.files}</includes>
                 <outputDirectory>${project.build.outputDirectory}/dashboard/vendor/preact</outputDirectory>
                 <fileMappers><org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/></fileMappers>
