@@ -29,12 +29,12 @@
     <pekko.version>1.7.0</pekko.version>
     <pekko-http.version>1.3.0</pekko-http.version>
     <pekko-grpc.version>1.1.1</pekko-grpc.version>
-    <jackson.version>2.21.1</jackson.version>
+    <jackson.version>2.21.9</jackson.version>
     <qdrant-client.version>1.18.3</qdrant-client.version>
     <grpc.version>1.82.0</grpc.version>
     <protobuf.version>3.25.8</protobuf.version>
     <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.18</logback.version>
+    <logback.version>1.5.38</logback.version>
     <microraft.version>0.7</microraft.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <s3proxy.version>2.6.0</s3proxy.version>
@@ -44,8 +44,8 @@
     <error-prone.version>2.50.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>1.36.1</google-java-format.version>
-    <junit.version>6.1.3</junit.version>
-    <assertj.version>3.27.3</assertj.version>
+    <junit.version>5.14.5</junit.version>
+    <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
     <commonmark.version>0.24.0</commonmark.version>
 
@@ -53,12 +53,14 @@
     <jvm.flags>--add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
     <!-- Most tests end before the optimizing compiler pays off. Modules with hot loops override this. -->
     <test.jvm.flags>-XX:TieredStopAtLevel=1</test.jvm.flags>
+    <test.os.flags/>
     <forkCount>2</forkCount>
-    <!-- Slow tests, and those that need Python or namespaces; -Dexcluded.tags= runs them too. -->
+    <!-- Slow tests, and those that need Python or namespaces; ./dev long runs them. -->
     <excluded.tags>long</excluded.tags>
 
     <format.mode>check</format.mode>
-    <format.skip>false</format.skip>
+    <format.skip>true</format.skip>
+    <ci.directory>${maven.multiModuleProjectDirectory}/.ci</ci.directory>
   </properties>
 
   <dependencyManagement>
@@ -177,6 +179,7 @@
   <dependencies>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>
 
@@ -187,47 +190,25 @@
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.14.1</version>
           <configuration>
             <parameters>true</parameters>
-            <showWarnings>true</showWarnings>
-            <fork>true</fork>
             <compilerArgs>
               <arg>--add-modules</arg><arg>jdk.incubator.vector</arg>
-              <!-- Disabled lints: incubating warns at every compilation; processing, because JUnit and JSpecify annotations have no processor; path, because a module without sources has no classes folder. -->
-              <arg>-Xlint:all,-processing,-incubating,-classfile,-path</arg>
-              <arg>-Werror</arg>
-              <arg>-Xdoclint:all,-missing</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <!-- Disabled checks: StringSplitter and UnusedVariable have false positives on record patterns; the rest conflict with this project's style. -->
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:UnusedVariable:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ImmutableEnumChecker:OFF -Xep:EqualsGetClass:OFF -Xep:JavaTimeDefaultTimeZone:OFF -Xep:ArrayRecordComponent:OFF -Xep:InlineMeSuggester:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:StringConcatToTextBlock:OFF -Xep:PatternMatchingInstanceof:OFF -Xep:VoidUsed:OFF -Xep:EffectivelyPrivate:OFF -Xep:AssignmentExpression:OFF</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-              <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-              <!-- javac runs for seconds, so the optimizing JIT compiler costs more than it saves. -->
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseParallelGC</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
-              <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-            </annotationProcessorPaths>
           </configuration>
+          <executions><execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots><root>${project.build.testSourceDirectory}</root><root>${ci.directory}/java</root></compileSourceRoots>
+            </configuration>
+          </execution></executions>
         </plugin>
         <plugin>
           <!-- With several forks, 3.5 loads the test classes in Maven's own JVM, which may be too old for them. -->
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
           <configuration>
-            <argLine>${jvm.flags} ${test.jvm.flags} -XX:+UseSerialGC -ea</argLine>
+            <argLine>${jvm.flags} ${test.jvm.flags} ${test.os.flags} -XX:+UseSerialGC -Xms512m -Xmn256m -ea</argLine>
             <excludedGroups>${excluded.tags}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
+            <additionalClasspathElements><element>${ci.directory}/resources</element></additionalClasspathElements>
           </configuration>
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.4.0</version></plugin>
@@ -251,13 +232,15 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.6.2</version>
+        <inherited>false</inherited>
         <executions><execution><goals><goal>enforce</goal></goals><configuration><rules>
           <requireMavenVersion><version>[3.8,)</version></requireMavenVersion>
         </rules></configuration></execution></executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-toolchains-plugin</artifactId><version>3.2.0</version>
-        <executions><execution><goals><goal>select-jdk-toolchain</goal></goals>
+        <!-- For the tests only: .ci/javac finds the JDK itself. -->
+        <executions><execution><phase>process-test-classes</phase><goals><goal>select-jdk-toolchain</goal></goals>
           <configuration><version>[25,)</version></configuration></execution></executions>
       </plugin>
       <!-- The formatter runs once for all modules, in a JVM of its own. -->
@@ -278,9 +261,8 @@
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
-        <inherited>false</inherited>
         <executions><execution>
-          <id>format</id><phase>process-sources</phase><goals><goal>exec</goal></goals>
+          <id>format</id><inherited>false</inherited><phase>process-sources</phase><goals><goal>exec</goal></goals>
           <configuration>
             <skip>${format.skip}</skip>
             <executable>bash</executable>
@@ -291,7 +273,7 @@
             </arguments>
           </configuration>
         </execution><execution>
-          <id>jit-options</id><phase>generate-test-resources</phase><goals><goal>exec</goal></goals>
+          <id>jit-options</id><inherited>false</inherited><phase>generate-test-resources</phase><goals><goal>exec</goal></goals>
           <configuration>
             <skip>${maven.test.skip}</skip>
             <executable>bash</executable>
@@ -302,4 +284,91 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Huge pages spare short-lived JVMs most of their page faults. -->
+      <id>linux</id>
+      <activation><os><name>linux</name></os></activation>
+      <properties><test.os.flags>-XX:+UseTransparentHugePages -Xlog:pagesize=off</test.os.flags></properties>
+    </profile>
+    <profile>
+      <!-- The console shows only each module's totals, and what FailurePrinter prints. -->
+      <id>quiet-tests</id>
+      <activation><property><name>!test.verbose</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <redirectTestOutputToFile>true</redirectTestOutputToFile>
+              <statelessTestsetInfoReporter><disable>true</disable></statelessTestsetInfoReporter>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The formatter and static analysis. With -Dquick, Maven compiles in its own JVM, which must be a JDK 25. -->
+      <id>checks</id>
+      <activation><property><name>!quick</name></property></activation>
+      <properties><format.skip>false</format.skip></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <fork>true</fork>
+              <executable>${ci.directory}/javac</executable>
+              <compilerArgs combine.children="append">
+                <!-- Selects the compiler server of this build. javac ignores it. -->
+                <arg>-XDbuild=${maven.build.timestamp}</arg>
+                <!-- Disabled lints: incubating warns at every compilation; processing, because JUnit and JSpecify annotations have no processor; path, because a module without sources has no classes folder. -->
+                <arg>-Xlint:all,-processing,-incubating,-classfile,-path</arg>
+                <arg>-Werror</arg>
+                <arg>-Xdoclint:all,-missing</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <!-- Disabled checks: StringSplitter and UnusedVariable have false positives on record patterns; the rest conflict with this project's style. -->
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:UnusedVariable:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ImmutableEnumChecker:OFF -Xep:EqualsGetClass:OFF -Xep:JavaTimeDefaultTimeZone:OFF -Xep:ArrayRecordComponent:OFF -Xep:InlineMeSuggester:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:StringConcatToTextBlock:OFF -Xep:PatternMatchingInstanceof:OFF -Xep:VoidUsed:OFF -Xep:EffectivelyPrivate:OFF -Xep:AssignmentExpression:OFF</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
+                <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+            <executions><execution>
+              <id>discard-unchecked</id><phase>initialize</phase><goals><goal>exec</goal></goals>
+              <configuration>
+                <executable>bash</executable>
+                <arguments>
+                  <argument>${ci.directory}/discard-unchecked</argument>
+                  <argument>${project.build.outputDirectory}</argument>
+                  <argument>${project.build.testOutputDirectory}</argument>
+                </arguments>
+              </configuration>
+            </execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- For ./dev test: modules that lack the file test.source neither compile nor run their tests. -->
+      <id>other-modules</id>
+      <activation>
+        <property><name>test.source</name></property>
+        <file><missing>${basedir}/${test.source}</missing></file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin><artifactId>maven-compiler-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
+          <plugin><artifactId>maven-surefire-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

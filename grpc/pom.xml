@@ -64,9 +64,7 @@
             <parameters>false</parameters>
             <showWarnings>false</showWarnings>
             <compilerArgs combine.self="override">
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseParallelGC</arg>
-              <arg>-J-Xms768m</arg>
+              <arg>-XDbuild=${maven.build.timestamp}</arg>
             </compilerArgs>
           </configuration>
         </execution></executions>

@@ -26,10 +26,11 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The servers that tests start are short-lived. SampoProcess.PRODUCTION undoes both settings. -->
+          <!-- The servers that tests start are short-lived. SampoProcess.PRODUCTION undoes the first two. -->
           <environmentVariables>
             <JAVA_OPTS>-XX:TieredStopAtLevel=1</JAVA_OPTS>
             <QDRANT__STORAGE__WARM_UP>false</QDRANT__STORAGE__WARM_UP>
+            <SAMPO_BUILD>never</SAMPO_BUILD>
           </environmentVariables>
         </configuration>
       </plugin>

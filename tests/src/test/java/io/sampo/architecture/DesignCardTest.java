@@ -75,6 +75,12 @@ class DesignCardTest {
   }
 
   @Test
+  void testsRunOnTheCardsJUnitVersion() {
+    assertThat(INTERNALS).contains("All tests use JUnit 5.");
+    assertThat(Test.class.getPackage().getImplementationVersion()).startsWith("5.");
+  }
+
+  @Test
   void replicasAndTheCoordinatorArePersistentActors() {
     assertThat(
             List.of(

@@ -23,7 +23,7 @@ class TidyTest {
    * scripts.
    */
   private static final Set<String> USES =
-      Set.of("java", "conf", "Configurator", "distribution", "sampo", "jvm", "pod");
+      Set.of("java", "conf", "Configurator", "train", "sampo", "jvm", "pod");
 
   private static final Pattern LEFT_TO_DO = Pattern.compile("\\b(TODO|FIXME|XXX)\\b");
   private static final Pattern SECTION =
