@@ -59,9 +59,7 @@ public final class Clusters implements AfterEachCallback, InvocationInterceptor 
 
   @Override
   public void interceptDynamicTest(
-      Invocation<@Nullable Void> invocation,
-      DynamicTestInvocationContext test,
-      ExtensionContext context)
+      Invocation<Void> invocation, DynamicTestInvocationContext test, ExtensionContext context)
       throws Throwable {
     try {
       invocation.proceed();
