@@ -201,6 +201,22 @@ class PagedReadsTest {
   }
 
   @Test
+  void hostedShardsOfferTheirIndexMemoryToReads() {
+    var peer = PEERS.getFirst();
+    var field = JsonPath.of("text");
+    var wait = new WriteOptions(true, WriteOptions.Ordering.WEAK, null);
+    var collections = peer.node().collections();
+
+    get(
+        collections.createFieldIndex(
+            "c", field, FieldSchema.of(FieldSchema.FieldType.KEYWORD), wait));
+    long spillableBytes = peer.memory().spiller().spillableBytes();
+    get(collections.deleteFieldIndex("c", field, wait));
+
+    assertThat(spillableBytes).isGreaterThan(TEXT.length() / 2);
+  }
+
+  @Test
   void retrievedPointsAreStreamedInTheOrderOfTheRequest() {
     var ids = LongStream.range(0, POINTS + 5).mapToObj(PointId::num).toList().reversed();
     var request =

@@ -117,6 +117,7 @@ final class MergeHistory {
         new MergeCandidateStats.Updates(
             view.payloads().count(),
             Math.max(segment.updates().bytes(), view.payloads().replacedBytes()),
-            segment.payloads().file().lengthBytes()));
+            segment.payloads().file().lengthBytes(),
+            segment.updates().lacksMemory()));
   }
 }

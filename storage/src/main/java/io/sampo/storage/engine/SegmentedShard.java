@@ -60,6 +60,7 @@ public final class SegmentedShard implements ShardEngine {
   private final ShardIntegrityChecker integrity;
   private final ShardOptimizer optimizer;
   private final BackgroundIndexFileMaintainer maintenance;
+  private final ShardSpiller spiller;
   private final EngineSettings settings;
   private final AtomicBoolean retrying = new AtomicBoolean();
   private volatile ShardSearcher current;
@@ -82,6 +83,7 @@ public final class SegmentedShard implements ShardEngine {
     current = writer.snapshot(operation);
     optimizer =
         new ShardOptimizer(writing, writer, settings, thresholds(config), new OptimizerOwner());
+    spiller = new ShardSpiller(writing, settings, new SpillOwner());
   }
 
   private MergeThresholds thresholds(CollectionConfig config) {
@@ -117,6 +119,38 @@ public final class SegmentedShard implements ShardEngine {
         // Flush now to delete the replaced segments' files, as no pending write will trigger it.
         startFlush(durable.replicaState());
       }
+    }
+  }
+
+  private final class SpillOwner implements ShardSpiller.Owner {
+    @Override
+    public List<Segment> segments() {
+      var retired = writer.retired().stream().filter(segment -> isServing() && segment.isSealed());
+      return Stream.concat(SegmentedShard.this.segments(), retired).toList();
+    }
+
+    @Override
+    public boolean isClosed() {
+      return optimizer.isClosed();
+    }
+
+    @Override
+    public void seal(Segment segment) {
+      for (var group : writer.groups()) {
+        if (!segment.isSealed() && group.segments().contains(segment)) {
+          sealAppendable(group);
+        }
+      }
+    }
+
+    @Override
+    public void spilled() {
+      finishIndexMaintenance();
+    }
+
+    @Override
+    public void spillFailed(StorageException failure) {
+      reportIfDamaged(failure);
     }
   }
 
@@ -212,6 +246,22 @@ public final class SegmentedShard implements ShardEngine {
     return false;
   }
 
+  /**
+   * Lets the shard move its indexes to files whenever memory is scarce. Not for a shard that is
+   * opened only to read a snapshot, whose files must not change.
+   */
+  public void enableSpilling() {
+    spiller.start();
+    relieveMemory();
+  }
+
+  private void relieveMemory() {
+    spiller.throttle();
+    if (writer.indexes().hasFailures()) {
+      spiller.recover();
+    }
+  }
+
   @Override
   public long flushedOperation() {
     return flush.durable().logged();
@@ -224,6 +274,12 @@ public final class SegmentedShard implements ShardEngine {
 
   @Override
   public Optional<Rejection> apply(long logged, Stamp stamp, UpdateOperation update) {
+    var rejection = applyLocked(logged, stamp, update);
+    relieveMemory();
+    return rejection;
+  }
+
+  private Optional<Rejection> applyLocked(long logged, Stamp stamp, UpdateOperation update) {
     writing.lock();
     try {
       long operation = logged + flush.durable().shift();
@@ -371,6 +427,8 @@ public final class SegmentedShard implements ShardEngine {
   public void retryIndexes() {
     boolean isDue =
         writer.indexes().isRetryDue()
+            || spiller.isRecoveryDue()
+            || optimizer.isRetryDue()
             || BackgroundIndexFileMaintainer.isDue(current)
             || hasUnlistedFiles();
     if (!isDue || !retrying.compareAndSet(false, true)) {
@@ -387,8 +445,9 @@ public final class SegmentedShard implements ShardEngine {
     try {
       if (isServing()) {
         if (maintenance.hasBecomeIdle(current)) {
-          sealAppendable();
+          sealAppendable(writer.points());
         }
+        spiller.recover();
         maintenance.run(current);
         finishIndexMaintenance();
       }
@@ -399,11 +458,11 @@ public final class SegmentedShard implements ShardEngine {
     }
   }
 
-  private void sealAppendable() {
+  private void sealAppendable(WritableSegmentSet group) {
     writing.lock();
     try {
       if (isServing()) {
-        writer.points().roll();
+        group.roll();
         current = writer.snapshot(current.operation());
         optimizer.wake();
       }
@@ -422,6 +481,9 @@ public final class SegmentedShard implements ShardEngine {
     try {
       if (isServing()) {
         writer.indexes().retry(writer.points().segments());
+        if (optimizer.isRetryDue()) {
+          optimizer.resume();
+        }
         if (hasUnlistedFiles()) {
           startFlush(flush.durable().replicaState());
         }
@@ -539,6 +601,7 @@ public final class SegmentedShard implements ShardEngine {
 
   @Override
   public void close() {
+    spiller.close();
     writing.lock();
     try {
       optimizer.close();

@@ -68,6 +68,7 @@ final class ShardOptimizer {
   private final EngineSettings settings;
   private final Owner owner;
   private final MergeHistory history = new MergeHistory();
+  private final RetryDelay memoryDelay;
 
   // The following fields are written under the shard's lock; volatile ones are read without it.
   private volatile MergeThresholds thresholds;
@@ -76,6 +77,7 @@ final class ShardOptimizer {
   private volatile boolean closed;
   private volatile @Nullable String error;
   private volatile @Nullable RunningMerge running;
+  private volatile boolean lacksMemory;
   private boolean scheduled;
   private boolean paused;
   private final BulkUploadDetector uploads = new BulkUploadDetector();
@@ -128,6 +130,7 @@ final class ShardOptimizer {
     this.thresholds = thresholds;
     this.owner = owner;
     idle = writing.newCondition();
+    memoryDelay = new RetryDelay(settings.clock());
   }
 
   /** Returns the most rows whose graph build needs no more than half of the memory budget. */
@@ -203,6 +206,11 @@ final class ShardOptimizer {
     wake();
   }
 
+  /** Returns true if a merge that was denied memory should be tried again. Thread-safe. */
+  boolean isRetryDue() {
+    return lacksMemory && running == null && memoryDelay.hasElapsed();
+  }
+
   /** Schedules a merge if one is due. Requires the lock. */
   void wake() {
     observeWrites();
@@ -212,6 +220,11 @@ final class ShardOptimizer {
     uploads.tick(settings.clock().instant());
     var next = next();
     due = next.isPresent();
+    if (lacksMemory && !(due && thresholds.enabled())) {
+      lacksMemory = false;
+      paused = false;
+      error = null;
+    }
     if (!due || paused || !thresholds.enabled() || owner.hasFailed()) {
       return;
     }
@@ -293,6 +306,8 @@ final class ShardOptimizer {
         outcome = new Outcome.Done();
       }
       error = null;
+      lacksMemory = false;
+      memoryDelay.recordAttempt(true);
     } catch (CancellationException _) {
       // `cancelled` holds the reason.
     } catch (StorageException e) {
@@ -303,6 +318,9 @@ final class ShardOptimizer {
       }
     } catch (RejectedException e) {
       outcome = fail(e.rejection().text());
+      memoryDelay.recordAttempt(false);
+      lacksMemory = true;
+      settings.memory().spiller().spillAll();
     } catch (RuntimeException | Error e) {
       // Pause merging: a retry with the same segments would fail again.
       outcome = fail(e.toString());
@@ -489,6 +507,7 @@ final class ShardOptimizer {
     writing.lock();
     try {
       error = why;
+      lacksMemory = false;
       paused = true;
     } finally {
       writing.unlock();

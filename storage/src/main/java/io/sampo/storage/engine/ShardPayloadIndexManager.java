@@ -166,6 +166,11 @@ final class ShardPayloadIndexManager {
     failures = current;
   }
 
+  /** Returns true if any index has failed. Thread-safe. */
+  boolean hasFailures() {
+    return !failures.isEmpty();
+  }
+
   /** Returns true if a missing payload index may now fit in memory. Thread-safe. */
   boolean isRetryDue() {
     return failures.values().stream().anyMatch(this::mayFit);

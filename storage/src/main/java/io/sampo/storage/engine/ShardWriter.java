@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ final class ShardWriter {
   private final UsageCounter tally = usage.tally();
   private final WritableSegmentSet points;
   private final WritableSegmentSet tombstones;
-  private final List<Segment> retired = new ArrayList<>();
+  private final List<Segment> retired = new CopyOnWriteArrayList<>();
   private final Reservation memory;
   private final ShardPayloadIndexManager indexes;
   private VectorSchema schema;
@@ -354,7 +355,7 @@ final class ShardWriter {
     return true;
   }
 
-  /** Returns the replaced segments, whose files the next flush deletes. */
+  /** Returns the replaced segments, whose files the next flush deletes. Thread-safe. */
   List<Segment> retired() {
     return List.copyOf(retired);
   }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  * progress under overload. Small requests bypass the queue and have their own share. If the oldest
  * waiter needs memory that other waiters hold, the youngest of them is rejected. Only one request
  * at a time may block a thread, so that the others have threads to finish on.
+ *
+ * <p>Indexes give way to requests and builds: while one waits, a background thread {@linkplain
+ * IndexSpiller moves indexes to files}. Until that ends, only an owner that would not fit without
+ * any indexes is rejected early.
  */
 public final class MemoryBudget {
   /** How long an owner waits for memory before it gets a retryable error. */
@@ -29,6 +34,12 @@ public final class MemoryBudget {
 
   /** The heap that an idle node needs for itself, with room for the garbage collector. */
   private static final long BASE_HEAP_BYTES = 48L << 20;
+
+  /** How often a request's wait starts over because indexes are still moving to files. */
+  private static final int MAX_WAIT_EXTENSIONS = 2;
+
+  /** How often one spill returns to owners that were busy or have grown again. */
+  private static final int MAX_SPILL_ROUNDS = 100;
 
   private static final String REMEDY =
       "raise the heap (SAMPO_JAVA_OPTS=-Xmx...) or service.memory_budget_percent";
@@ -75,10 +86,22 @@ public final class MemoryBudget {
    */
   private final List<Waiter> waiters = new ArrayList<>();
 
+  private final IndexSpiller spiller;
+  private final Executor spillExecutor;
+  private boolean isSpilling;
+
+  /** Creates a budget that spills on a thread of its own, as all pools may be waiting for it. */
   public MemoryBudget(long limitBytes, Duration maxWait) {
+    this(limitBytes, maxWait, task -> Thread.ofPlatform().daemon().name("sampo-spill").start(task));
+  }
+
+  /** Creates a budget whose {@code spillExecutor} must not run tasks on the submitting thread. */
+  public MemoryBudget(long limitBytes, Duration maxWait, Executor spillExecutor) {
     this.limitBytes = limitBytes;
     this.maxWait = maxWait;
     this.ledger = new MemoryBudgetUsageTracker(limitBytes);
+    this.spillExecutor = spillExecutor;
+    this.spiller = new IndexSpiller(ledger.capacity(Use.INDEX, 0), () -> usedBytes(Use.INDEX));
   }
 
   /**
@@ -98,6 +121,10 @@ public final class MemoryBudget {
   /** Opens an empty memory reservation, which the caller must close. */
   public Reservation open(Use use) {
     return new Share(use, opened.getAndIncrement());
+  }
+
+  public IndexSpiller spiller() {
+    return spiller;
   }
 
   public long limitBytes() {
@@ -135,14 +162,60 @@ public final class MemoryBudget {
       waiter = new Waiter(share, bytes, blocks, new CompletableFuture<>());
       waiters.add(waiter);
       waiters.sort(Comparator.comparingLong(each -> each.share.sequence));
+      if (gainsFromSpill(waiter)) {
+        startSpill();
+      }
     }
     settle();
+    startTimer(waiter, share.use == Use.REQUEST ? MAX_WAIT_EXTENSIONS : 0);
+    return waiter.result;
+  }
+
+  private void startTimer(Waiter waiter, int extensions) {
     if (!waiter.result.isDone()) {
       var timer = new CompletableFuture<Void>().orTimeout(maxWait.toNanos(), TimeUnit.NANOSECONDS);
-      timer.exceptionallyAsync(_ -> expire(waiter));
+      timer.exceptionallyAsync(_ -> expire(waiter, extensions));
       waiter.result.whenComplete((_, _) -> timer.complete(null));
     }
-    return waiter.result;
+  }
+
+  private boolean gainsFromSpill(Waiter waiter) {
+    var share = waiter.share;
+    return (share.use == Use.REQUEST || share.use == Use.BUILD)
+        && !share.closed
+        && waiter.bytes <= ledger.capacity(share.use, share.heldBytes, 0) - share.heldBytes;
+  }
+
+  private void startSpill() {
+    if (!isSpilling && spiller.hasOwners()) {
+      spillExecutor.execute(this::spill);
+      isSpilling = true;
+    }
+  }
+
+  private void spill() {
+    boolean isSatisfied = false;
+    try {
+      for (int round = 0;
+          round < MAX_SPILL_ROUNDS && !isSatisfied && spiller.spillWhile(this::needsSpill);
+          round++) {
+        isSatisfied = !needsSpill();
+      }
+    } finally {
+      synchronized (ledger) {
+        isSpilling = false;
+        if (isSatisfied && needsSpill()) {
+          startSpill(); // for a waiter that has just arrived
+        }
+      }
+      settle();
+    }
+  }
+
+  private boolean needsSpill() {
+    synchronized (ledger) {
+      return spiller.exceedsLowWatermark() || waiters.stream().anyMatch(this::gainsFromSpill);
+    }
   }
 
   private boolean grantNow(Share share, long bytes) {
@@ -164,9 +237,13 @@ public final class MemoryBudget {
         && !(share.use == Use.REQUEST && MemoryBudgetUsageTracker.isSmall(share.heldBytes + bytes));
   }
 
-  private @Nullable Void expire(Waiter waiter) {
+  private @Nullable Void expire(Waiter waiter, int extensions) {
     boolean waited;
     synchronized (ledger) {
+      if (isSpilling && extensions > 0) {
+        startTimer(waiter, extensions - 1);
+        return null;
+      }
       waited = waiters.remove(waiter);
     }
     if (waited) {
@@ -184,7 +261,10 @@ public final class MemoryBudget {
     var outcomes = new ArrayList<Outcome>();
     synchronized (ledger) {
       for (var waiter : List.copyOf(waiters)) {
-        var error = permanentError(waiter.share, waiter.bytes);
+        var error =
+            isSpilling && gainsFromSpill(waiter)
+                ? null
+                : permanentError(waiter.share, waiter.bytes);
         if (error != null || grantNow(waiter.share, waiter.bytes)) {
           waiters.remove(waiter);
           outcomes.add(new Outcome(waiter, error));
@@ -202,6 +282,9 @@ public final class MemoryBudget {
    * Picks the waiting request to reject in order to avoid a memory deadlock; {@code null} if none.
    */
   private @Nullable Waiter victim() {
+    if (isSpilling) {
+      return null;
+    }
     var requests = waiters.stream().filter(waiter -> waiter.share.use == Use.REQUEST).toList();
     var blocking = requests.stream().filter(Waiter::blocks).toList();
     if (blocking.size() > 1) {
@@ -266,6 +349,9 @@ public final class MemoryBudget {
     private void add(long bytes) {
       heldBytes += bytes;
       ledger.add(use, bytes);
+      if (use == Use.INDEX && spiller.exceedsHighWatermark()) {
+        startSpill();
+      }
     }
 
     @Override

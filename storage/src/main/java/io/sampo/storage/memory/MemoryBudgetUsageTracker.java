@@ -31,12 +31,17 @@ final class MemoryBudgetUsageTracker {
 
   /** Returns the size that a reservation of {@code heldBytes} could reach on an idle node. */
   long capacity(Use use, long heldBytes) {
-    long left = Math.max(0, sharedBytes() - used(Use.INDEX));
+    return capacity(use, heldBytes, used(Use.INDEX));
+  }
+
+  /** Returns the size that a reservation could reach if indexes held {@code indexBytes}. */
+  long capacity(Use use, long heldBytes, long indexBytes) {
+    long left = Math.max(0, sharedBytes() - indexBytes);
     return switch (use) {
       case REQUEST -> Math.max(left, SMALL_REQUEST_BYTES);
       case WRITE_BACKLOG -> limitBytes;
       case BUILD -> left / 4 * 3;
-      case INDEX -> Math.max(0, limitBytes / 4 * 3 - used(Use.INDEX) + heldBytes);
+      case INDEX -> Math.max(0, limitBytes / 4 * 3 - indexBytes + heldBytes);
     };
   }
 

@@ -25,8 +25,9 @@ public record MergeCandidateStats(
    *
    * @param bytes the size of the new payloads or of the replaced payloads, whichever is larger
    * @param originalBytes size of the payloads that the rows were written with
+   * @param lacksMemory true if there is too little memory to keep the updates indexed
    */
-  public record Updates(int count, long bytes, long originalBytes) {}
+  public record Updates(int count, long bytes, long originalBytes, boolean lacksMemory) {}
 
   public MergeCandidateStats(
       int number,
@@ -46,7 +47,7 @@ public record MergeCandidateStats(
         deadBytes,
         unindexedBytes,
         outdated,
-        new Updates(0, 0, 0));
+        new Updates(0, 0, 0, false));
   }
 
   /** Returns the fraction of rows that are deleted. */

@@ -22,6 +22,15 @@ public final class MergePolicy {
 
   private static final int MUCH_LARGER = 2;
 
+  /**
+   * Limits the bytes that are rewritten per byte of small segments or payload updates. A node that
+   * is short of memory produces those often.
+   */
+  private static final int MAX_WRITE_AMPLIFICATION = 32;
+
+  /** Minimum size of payload updates that are compacted because their indexes lack memory. */
+  private static final long MIN_SPILLED_BYTES = 16 << 10;
+
   /** Bytes of metadata written per row when a segment's payloads are compacted. */
   private static final long ROW_BYTES = 72;
 
@@ -84,6 +93,11 @@ public final class MergePolicy {
 
   private static boolean hasManyUpdates(MergeCandidateStats segment, MergeThresholds thresholds) {
     var updates = segment.updates();
+    if (updates.lacksMemory()
+        && updates.bytes()
+            >= Math.max(MIN_SPILLED_BYTES, updates.originalBytes() / MAX_WRITE_AMPLIFICATION)) {
+      return true;
+    }
     double share = thresholds.deadShare();
     boolean savesSpace = updates.bytes() >= MIN_RECLAIMED_BYTES;
     if (savesSpace
@@ -158,6 +172,10 @@ public final class MergePolicy {
     long bytes = 0;
     long rows = 0;
     for (var segment : smallestFirst) {
+      if (batch.size() >= MIN_MERGE_SEGMENTS - 1
+          && segment.liveBytes() > Math.max(MIN_RECLAIMED_BYTES, MAX_WRITE_AMPLIFICATION * bytes)) {
+        break;
+      }
       bytes += segment.liveBytes();
       rows += segment.liveRows();
       var isEnough = batch.size() >= MIN_MERGE_SEGMENTS && batch.size() > surplus;

@@ -14,12 +14,21 @@ import org.jspecify.annotations.Nullable;
  * On-heap payload indexes over a segment's payload updates. Their entries are positions in the
  * update log rather than rows. They use the schemas of the segment's own indexes, and exist only
  * for fields that an update has changed. Thread-safe.
+ *
+ * <p>When memory is scarce they move to temporary files, which serve until the next update. After
+ * that, a read that needs the indexes rebuilds them, and the segment is due for compaction.
  */
 final class DeltaPayloadIndexes {
   private final Segment segment;
   private volatile @Nullable SegmentPayloadIndexes indexes;
   private volatile int indexed;
   private boolean released;
+
+  /** True while some of the indexes are files, which cannot grow. */
+  private boolean isMapped;
+
+  /** The number of updates that the first spill covered. */
+  private volatile int spilledCount = Integer.MAX_VALUE;
 
   DeltaPayloadIndexes(Segment segment) {
     this.segment = segment;
@@ -30,10 +39,24 @@ final class DeltaPayloadIndexes {
    * that they lack. An index that does not fit in memory is left unloaded.
    */
   SegmentPayloadIndexes covering(PointInTimePayloadReader versions) {
+    int count = indexed; // Read first: a newer count may belong to newer indexes.
     var known = indexes;
-    return known != null && indexed >= versions.count() && known.schemas().equals(wanted(versions))
+    return known != null
+            && count >= versions.count()
+            && known.schemas().equals(wanted(versions))
+            && !mayFitAgain(known)
         ? known
         : catchUp();
+  }
+
+  /** Returns true if an index was denied memory, and twice as much is free now. */
+  private boolean mayFitAgain(SegmentPayloadIndexes known) {
+    long bytes = known.isDeniedMemory() ? 2 * known.neededHeapBytes() : 0;
+    if (bytes == 0 || !segment.memory().tryGrow(bytes)) {
+      return false;
+    }
+    segment.memory().shrink(bytes);
+    return true;
   }
 
   private Map<JsonPath, FieldSchema> wanted(PointInTimePayloadReader versions) {
@@ -47,6 +70,12 @@ final class DeltaPayloadIndexes {
     var wanted = wanted(versions);
     if (released) {
       return unloaded(wanted);
+    }
+    var old = indexes;
+    if (old != null && ((isMapped && indexed < versions.count()) || mayFitAgain(old))) {
+      old.release();
+      indexes = null;
+      isMapped = false;
     }
     var known =
         Objects.requireNonNullElseGet(indexes, () -> SegmentPayloadIndexes.empty(segment.memory()));
@@ -68,6 +97,33 @@ final class DeltaPayloadIndexes {
           });
     }
     return known;
+  }
+
+  long heapBytes() {
+    var known = indexes;
+    return known == null ? 0 : known.heapBytes();
+  }
+
+  /** Returns true if the indexes need memory that they were denied or had to give up. */
+  boolean lacksMemory(PointInTimePayloadReader versions) {
+    var known = indexes;
+    return versions.count() > spilledCount || (known != null && known.isDeniedMemory());
+  }
+
+  /** Moves the indexes to temporary files. */
+  synchronized void spill(IndexFileWriter writer) {
+    var known = indexes;
+    if (known == null || released) {
+      return;
+    }
+    for (var index : known.schemas().entrySet()) {
+      var content = known.fileContent(index.getKey(), index.getValue());
+      if (content != null) {
+        known.map(index.getKey(), index.getValue(), writer.spill(content), error -> error);
+        isMapped = true;
+        spilledCount = Math.min(spilledCount, indexed);
+      }
+    }
   }
 
   private static SegmentPayloadIndexes unloaded(Map<JsonPath, FieldSchema> schemas) {

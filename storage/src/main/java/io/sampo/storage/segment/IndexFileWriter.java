@@ -18,7 +18,7 @@ record IndexFileWriter(SegmentIo place, BooleanSupplier cancelled) {
   static final long CHUNK_BYTES = 16L << 20;
 
   /** Name of the temporary files of an index build, which are unlinked once they are mapped. */
-  private static final String SPILL = SegmentIndexFiles.PREFIX + "spill";
+  static final String SPILL = SegmentIndexFiles.PREFIX + "spill";
 
   private static final String SCRATCH = SegmentIndexFiles.PREFIX + "scratch";
 

@@ -99,9 +99,14 @@ public final class PayloadUpdateStore {
 
   /** Indexes pending payload updates, to spare the next filtered read that work. Thread-safe. */
   public void index() {
-    if (current.count() > 0) {
+    if (current.count() > 0 && !lacksMemory()) {
       indexes.covering(current);
     }
+  }
+
+  /** Returns true if there is too little memory to keep the updates indexed. Thread-safe. */
+  public boolean lacksMemory() {
+    return indexes.lacksMemory(current);
   }
 
   private void publish() {

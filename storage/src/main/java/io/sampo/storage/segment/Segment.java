@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A set of point rows with their own files and indexes. Rows are immutable: one operation appends a
@@ -29,6 +30,9 @@ import java.util.stream.IntStream;
  * <p>One writer thread. Any thread may read the rows below the bound of its view.
  */
 public final class Segment {
+  /** The id table is charged in steps, so that most writes avoid the budget's lock. */
+  private static final long ID_TABLE_STEP_BYTES = 16 << 10;
+
   private final int number;
   private final SegmentIo place;
   private final Layout layout;
@@ -48,6 +52,7 @@ public final class Segment {
   private volatile boolean sealed;
   private volatile Reservation memory = Reservation.UNLIMITED;
   private final AtomicLong footprintBytes = new AtomicLong();
+  private final AtomicLong idTableBytes = new AtomicLong();
   private int rowCount;
 
   private Segment(
@@ -160,6 +165,23 @@ public final class Segment {
   void useIds(PointIdFile stored) {
     ids = stored;
     order.use(stored.order());
+    memory.shrink(idTableBytes.getAndSet(0));
+  }
+
+  /**
+   * Charges the growth of the in-memory id table to the budget. The table is outside the heap, but
+   * the JVM limits such memory to the heap's size too. Writer thread only.
+   */
+  void reserveIdTable() {
+    long missingBytes = ids.anonymousBytes() - idTableBytes.get();
+    if (missingBytes >= ID_TABLE_STEP_BYTES) {
+      idTableBytes.addAndGet(missingBytes);
+      memory.force(missingBytes);
+    }
+  }
+
+  long idTableBytes() {
+    return idTableBytes.get();
   }
 
   /** Indexes an appended row by its id. Returns the id's previous row, or -1. */
@@ -172,12 +194,15 @@ public final class Segment {
     memory = reservation;
     footprintBytes.set(ShardHeapOverhead.ofSegment(layout.slots()));
     reservation.force(footprintBytes.get());
-    for (var slot : vectors) {
-      if (slot instanceof SparseFieldStorage sparse) {
-        sparse.reserveFrom(reservation);
-      }
-    }
+    reserveIdTable();
+    sparseVectors().forEach(sparse -> sparse.reserveFrom(reservation));
     return this;
+  }
+
+  Stream<SparseFieldStorage> sparseVectors() {
+    return vectors.stream()
+        .filter(SparseFieldStorage.class::isInstance)
+        .map(SparseFieldStorage.class::cast);
   }
 
   /** Opens each payload index in {@code wanted} that has a file. The others stay unloaded. */
@@ -401,14 +426,10 @@ public final class Segment {
 
   /** Releases the segment's memory reservation. Running reads are unaffected. Idempotent. */
   public void releaseMemory() {
-    memory.shrink(footprintBytes.getAndSet(0));
+    memory.shrink(footprintBytes.getAndSet(0) + idTableBytes.getAndSet(0));
     indexes.release();
     updates.indexes().release();
-    for (var slot : vectors) {
-      if (slot instanceof SparseFieldStorage sparse) {
-        sparse.releaseMemory();
-      }
-    }
+    sparseVectors().forEach(SparseFieldStorage::releaseMemory);
   }
 
   /** Closes the files for writing. Running reads are unaffected. */

@@ -196,6 +196,26 @@ public final class SegmentIndexFiles {
   }
 
   /**
+   * Frees all index memory of a sealed segment. Beside its missing index files, it writes temporary
+   * files for sparse indexes and for the indexes of payload updates.
+   *
+   * @throws CancellationException if {@code cancelled} returns true
+   */
+  public void spill(MemoryBudget budget, BooleanSupplier cancelled) {
+    change(
+        _ -> {
+          if (!isComplete()) {
+            adjust(segment.indexes().schemas(), budget, cancelled);
+          }
+          var writer = new IndexFileWriter(segment.place(), cancelled);
+          segment.updates().indexes().spill(writer);
+          segment
+              .sparseVectors()
+              .forEach(sparse -> sparse.spill(segment.place(), segment.rowCount()));
+        });
+  }
+
+  /**
    * Writes the missing files of a sealed segment's id index and of the given payload indexes, and
    * drops all other payload indexes.
    *

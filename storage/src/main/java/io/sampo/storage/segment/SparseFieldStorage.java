@@ -18,13 +18,15 @@ import io.sampo.storage.vector.VariableLengthRows;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stores one named sparse vector of a segment with its inverted index. A merged segment has the
- * index on disk; other segments build it lazily in memory. If the index does not fit in the memory
- * budget, each search builds temporary postings for the dimensions of its query.
+ * index on disk; other segments build it lazily in memory, and move it to a temporary file when
+ * memory is scarce. While there is neither, each search builds postings for the dimensions of its
+ * query.
  */
 public final class SparseFieldStorage extends VectorFieldStorage {
   private static final int RESERVATION_STEP_BYTES = 16 << 10;
@@ -33,7 +35,7 @@ public final class SparseFieldStorage extends VectorFieldStorage {
   private final SparseVectorRows rows;
   private final DeletedRowPostingCounter ended;
   private volatile Reservation memory = Reservation.UNLIMITED;
-  private long reservedBytes;
+  private final AtomicLong reservedBytes = new AtomicLong();
 
   /**
    * The in-memory inverted index, or {@code null} after it was released or outgrew the memory
@@ -45,6 +47,9 @@ public final class SparseFieldStorage extends VectorFieldStorage {
   private volatile int indexed;
 
   private volatile @Nullable PostingsFile file;
+
+  /** The replacement of the in-memory index. It has the same weights, and no manifest lists it. */
+  private volatile @Nullable PostingsFile spilled;
 
   private SparseFieldStorage(VectorField field, VariableLengthRows store) {
     super(field);
@@ -77,7 +82,7 @@ public final class SparseFieldStorage extends VectorFieldStorage {
    * in {@code wanted}.
    */
   public InvertedIndex upTo(int bound, int[] wanted, Deadline deadline) {
-    var written = file;
+    var written = file != null ? file : spilled;
     if (written != null) {
       return written;
     }
@@ -92,13 +97,13 @@ public final class SparseFieldStorage extends VectorFieldStorage {
     var index = growing;
     for (int row = indexed; index != null && row < bound; row++) {
       var vector = rows.get(row);
-      long lackingBytes = index.heapBytes(vector.indices().length) - reservedBytes;
+      long lackingBytes = index.heapBytes(vector.indices().length) - reservedBytes.get();
       if (lackingBytes > 0) {
         if (!memory.tryGrow(lackingBytes + RESERVATION_STEP_BYTES)) {
           releaseMemory();
           break;
         }
-        reservedBytes += lackingBytes + RESERVATION_STEP_BYTES;
+        reservedBytes.addAndGet(lackingBytes + RESERVATION_STEP_BYTES);
       }
       index.add(row, vector.indices(), vector.values());
     }
@@ -126,8 +131,33 @@ public final class SparseFieldStorage extends VectorFieldStorage {
   /** Drops the in-memory index. Running searches can finish. */
   synchronized void releaseMemory() {
     growing = null;
-    memory.shrink(reservedBytes);
-    reservedBytes = 0;
+    memory.shrink(reservedBytes.getAndSet(0));
+  }
+
+  long heapBytes() {
+    return reservedBytes.get();
+  }
+
+  /** Returns true if searches have no index, because it could not stay in memory. */
+  boolean isDeniedMemory() {
+    return growing == null && spilled == null && file == null;
+  }
+
+  /** Moves a sealed segment's index to a temporary file, unless no search has needed it yet. */
+  void spill(SegmentIo place, int rowCount) {
+    if (heapBytes() == 0 && !isDeniedMemory()) {
+      return;
+    }
+    releaseMemory(); // first, because the writer may need a part of it
+    var path = place.file(IndexFileWriter.SPILL);
+    try {
+      var written =
+          PostingsWriter.write(place.disk(), path, rows, rowCount, WeightEncoding.FLOAT32, memory);
+      written.file().close();
+      spilled = written;
+    } finally {
+      place.disk().delete(path);
+    }
   }
 
   @Override

@@ -192,6 +192,7 @@ public final class WritableSegmentSet {
           replace(new Location(segment, row), replaced.get(row - first), operation);
         });
     replaced.clear();
+    segment.reserveIdTable();
   }
 
   private void replace(Location row, @Nullable Location old, long operation) {

@@ -115,7 +115,7 @@ class IndexBudgetTest {
     try (var rig = rig()) {
       upsert(rig, 0, POINTS);
       index(rig, FieldType.INTEGER);
-      leave(0);
+      others.force(LIMIT_BYTES); // more than sealing the segment frees
       var ids = IntStream.range(0, POINTS / 2).mapToObj(PointId::num).toList();
       rig.apply(new UpdateOperation.SetPayload(ids, Payloads.encode(Map.of("INTEGER", -1L)), null));
       var view = rig.engine().view();
@@ -173,7 +173,9 @@ class IndexBudgetTest {
 
       assertThat(rig.engine().failedIndexes()).isEmpty();
       assertThat(rig.engine().info().indexedPoints()).containsEntry(TEXT, POINTS / 4L);
-      assertThat(used()).isLessThan(before / 10);
+      long tombstoneIdBytes =
+          rig.engine().view().tombstones().getLast().segment().ids().anonymousBytes();
+      assertThat(used() - tombstoneIdBytes).isLessThan(before / 10);
     }
   }
 
@@ -208,11 +210,11 @@ class IndexBudgetTest {
     return budget.usedBytes(Use.INDEX) - others.bytes();
   }
 
-  private static void index(EngineHarness rig, FieldType type) {
+  static void index(EngineHarness rig, FieldType type) {
     rig.apply(new UpdateOperation.CreateFieldIndex(JsonPath.of(type.name()), FieldSchema.of(type)));
   }
 
-  private static List<PointId> matching(EngineHarness rig, int id) {
+  static List<PointId> matching(EngineHarness rig, int id) {
     var match = new Condition.Match.Keyword(keyword(id));
     var field = new Condition.Field(TEXT, match, null, null, null, null, null, null, null, null);
     return rig.engine()
@@ -220,7 +222,7 @@ class IndexBudgetTest {
         .readSync(new ShardReadRequest.MatchingIds(Filter.must(field)), EngineHarness.LATE);
   }
 
-  private static void upsert(EngineHarness rig, int from, int to) {
+  static void upsert(EngineHarness rig, int from, int to) {
     rig.apply(
         new UpdateOperation.Upsert(
             IntStream.range(from, to).mapToObj(IndexBudgetTest::point).toList()));
@@ -241,7 +243,7 @@ class IndexBudgetTest {
     return new Point(PointId.num(id), Map.of("s", sparse), Payloads.encode(payload));
   }
 
-  private static String keyword(int id) {
+  static String keyword(int id) {
     return id + "x".repeat(200);
   }
 }

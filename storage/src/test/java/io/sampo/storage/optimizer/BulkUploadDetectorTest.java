@@ -35,7 +35,7 @@ class BulkUploadDetectorTest {
         0,
         isIndexed ? 0 : bytes,
         false,
-        new MergeCandidateStats.Updates(0, 0, 0));
+        new MergeCandidateStats.Updates(0, 0, 0, false));
   }
 
   private boolean delays(MergeTask task) {

@@ -100,6 +100,20 @@ class MergePolicyTest {
   }
 
   @Test
+  void tinySegmentsDoNotRewriteALargeOne() {
+    var large = sealed(1, 10, 0, 300 * MB);
+    assertThat(plan(large, sealed(2, 10, 0, MB), sealed(3, 10, 0, MB))).isEmpty();
+    assertThat(
+            plan(
+                large,
+                sealed(2, 10, 0, MB),
+                sealed(3, 10, 0, MB),
+                sealed(4, 10, 0, MB),
+                appendable(9, 0, 0, 0)))
+        .containsExactly(2, 3, 4);
+  }
+
+  @Test
   void aGraphOfOtherSettingsIsBuiltAnewWhateverItsSize() {
     var mergeStats = new MergeCandidateStats(1, false, 10, 0, 100, 0, 0, true);
     assertThat(MergePolicy.next(List.of(mergeStats, appendable(2, 0, 0, 0)), TWO))

@@ -32,6 +32,7 @@ public final class LocalShardEngineFactory implements EngineFactory {
   @Override
   public ShardEngine open(Path folder, CollectionConfig config) {
     var shard = SegmentedShard.open(folder, config, settings);
+    shard.enableSpilling();
     scrubber.add(shard);
     copies.refresh();
     return shard;

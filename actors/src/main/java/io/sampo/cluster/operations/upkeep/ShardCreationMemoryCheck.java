@@ -4,6 +4,7 @@ import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.segment.ShardHeapOverhead;
 import java.util.Collection;
@@ -31,7 +32,7 @@ public record ShardCreationMemoryCheck(MemoryBudget memory) {
             .reduce(0L, Math::max);
     long bytes = replicas * ShardHeapOverhead.of(params);
     try (var probe = memory.open(MemoryBudget.Use.INDEX)) {
-      if (replicas > 0 && !probe.tryGrow(bytes)) {
+      if (replicas > 0 && !probe.tryGrow(bytes) && !fitsAfterSpill(probe, bytes)) {
         throw new RejectedException(
             new Rejection.TooLarge(
                 ("%d more shards need %d KiB, which the existing shards and indexes do not leave of"
@@ -40,5 +41,10 @@ public record ShardCreationMemoryCheck(MemoryBudget memory) {
                     .formatted(replicas, bytes >> 10)));
       }
     }
+  }
+
+  private boolean fitsAfterSpill(Reservation probe, long bytes) {
+    long missingBytes = bytes - memory.spiller().spillableBytes();
+    return missingBytes <= 0 || probe.tryGrow(missingBytes);
   }
 }

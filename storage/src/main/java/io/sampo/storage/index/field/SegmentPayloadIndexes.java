@@ -122,6 +122,22 @@ public final class SegmentPayloadIndexes {
     return slot == null || slot instanceof PayloadIndexState.Unloaded ? 0 : slot.neededHeapBytes();
   }
 
+  /** Returns the heap size of the loaded indexes. May be stale. */
+  public long heapBytes() {
+    return slots.keySet().stream().mapToLong(this::heapBytes).sum();
+  }
+
+  /** Returns true if an index is unloaded because it could not grow on the heap. */
+  public boolean isDeniedMemory() {
+    for (var slot : slots.values()) {
+      if (slot instanceof PayloadIndexState.Unloaded(_, Failure(RejectedException _, long bytes))
+          && bytes > 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /**
    * Returns the total heap size of the indexes. A failed index counts with the size it had reached
    * at the failure. The result may be stale.

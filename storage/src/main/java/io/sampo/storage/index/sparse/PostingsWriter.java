@@ -3,7 +3,6 @@ package io.sampo.storage.index.sparse;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.WriteBuffer;
-import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.vector.SparseVectorRows;
 import java.lang.foreign.Arena;
@@ -61,7 +60,7 @@ public final class PostingsWriter {
     var file = AppendFile.create(disk, path, PostingsFile.CHUNK);
     try {
       return writer.write(file);
-    } catch (RejectedException e) {
+    } catch (RuntimeException e) {
       file.close();
       throw e;
     } finally {
