@@ -57,7 +57,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * seed; {@code -Dseed=N} runs only that seed, and {@code -Dseeds=N} runs more.
  */
 class ConvergenceTest {
-  private static final int SEEDS = Integer.getInteger("seeds", 40);
+  private static final int SEEDS = Integer.getInteger("seeds", 6);
   private static final int REPLICAS = 2;
 
   /** Operations in each of the two phases. Tombstones may be purged between the phases. */
@@ -80,8 +80,7 @@ class ConvergenceTest {
           new VectorValue.Sparse(new int[] {3}, new float[] {1}),
           new VectorValue.Sparse(new int[] {3, 7, -1}, new float[] {2, 0, -1}));
 
-  @TempDir(factory = TmpfsDirFactory.class)
-  Path folder;
+  @TempDir Path folder;
 
   static LongStream seeds() {
     var one = Long.getLong("seed");
@@ -429,7 +428,6 @@ class ConvergenceTest {
     }
   }
 
-  /** By then the other shard has dropped the key's stamp, as it does after a few minutes. */
   @ParameterizedTest
   @Tag("long")
   @MethodSource("moreSeeds")
@@ -438,6 +436,7 @@ class ConvergenceTest {
     mergingStatesEqualsApplyingOperationsInAnyOrderAndIsIdempotent(seed);
   }
 
+  /** By then the other shard has dropped the key's stamp, as it does after a few minutes. */
   @Test
   void aPointThatComesBackFromAnotherShardHasTheValuesThatItGotThere() {
     var id = PointId.num(1);

@@ -15,6 +15,7 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
@@ -26,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,17 +59,15 @@ class DatatypeTest {
 
   @ParameterizedTest
   @CsvSource({
-    "FLOAT16, COSINE",
     "FLOAT16, EUCLID",
     "UINT8, COSINE",
-    "UINT8, DOT",
-    "UINT8, MANHATTAN",
     "TURBO4, COSINE",
     "TURBO8, EUCLID",
     "TURBO16, DOT"
   })
   void scoresAreThoseOfTheVectorsThatAreGivenBack(Datatype datatype, Distance distance) {
-    var params = new VectorParams(DIMENSIONS, distance, null, null, null, null, datatype, false);
+    var hnsw = new HnswConfig(null, 32L, null, null, null, null, null, null);
+    var params = new VectorParams(DIMENSIONS, distance, hnsw, null, null, null, datatype, false);
     var config = EngineHarness.config(VectorsConfig.unnamed(params), SOON);
     try (var rig = new EngineHarness(folder, config, LocalDisk.INSTANCE, 1 << 20)) {
       for (int first = 0; first < POINTS; first += 500) {
@@ -90,6 +90,13 @@ class DatatypeTest {
       assertThat(kept(rig)).isEqualTo(kept);
       check(rig, kept, datatype, distance);
     }
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @CsvSource({"FLOAT16, COSINE", "UINT8, DOT", "UINT8, MANHATTAN"})
+  void scoresMatchTheStoredVectorsWithMoreMetrics(Datatype datatype, Distance distance) {
+    scoresAreThoseOfTheVectorsThatAreGivenBack(datatype, distance);
   }
 
   private static Map<PointId, VectorValue> kept(EngineHarness rig) {

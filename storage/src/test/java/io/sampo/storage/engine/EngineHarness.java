@@ -49,6 +49,10 @@ public final class EngineHarness implements AutoCloseable {
   /** A seal size for large shards. They are mapped as in production, not in tiny chunks. */
   public static final long LARGE_SEGMENTS = 1L << 40;
 
+  /** A graph that is quick to build, for tests that need an indexed segment but no graph search. */
+  public static final HnswConfig CHEAP_GRAPH =
+      new HnswConfig(null, 8L, null, null, null, null, null, null);
+
   private static final Executor HERE = Runnable::run;
 
   private final Path folder;

@@ -46,7 +46,9 @@ class InterruptedBuildTest {
         EngineHarness.config(VectorsConfig.unnamed(VectorParams.of(32, Distance.DOT)), soon);
     return new CollectionConfig(
         plain.params(),
-        new HnswConfig(null, null, null, threads, null, null, null, null).over(HnswConfig.DEFAULTS),
+        new HnswConfig(null, null, null, threads, null, null, null, null)
+            .over(EngineHarness.CHEAP_GRAPH)
+            .over(HnswConfig.DEFAULTS),
         soon,
         plain.wal(),
         null,

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 
 /** Tests the memory residency of segment files, as reported by the kernel. */
 @EnabledOnOs(OS.LINUX)
@@ -50,7 +51,8 @@ class SegmentPageCachePolicyTest {
 
   private static final Pattern RANGE = Pattern.compile("([0-9a-f]+)-([0-9a-f]+) ");
 
-  @TempDir Path folder;
+  @TempDir(factory = TempDirFactory.Standard.class)
+  Path folder;
 
   private static CollectionConfig config(
       @Nullable Memory vectors, @Nullable Boolean onDisk, @Nullable Memory graph) {

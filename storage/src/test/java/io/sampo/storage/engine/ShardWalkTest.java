@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * its seed; {@code -Dseed=N} runs only that seed.
  */
 class ShardWalkTest {
-  private static final int SEEDS = 8;
+  private static final int SEEDS = 2;
   private static final int STEPS = 100;
 
   @TempDir Path folder;

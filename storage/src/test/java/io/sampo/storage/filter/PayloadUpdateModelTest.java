@@ -48,9 +48,11 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Applies random operations to a shard and to a map. A second shard receives the map's points only
@@ -94,7 +96,7 @@ class PayloadUpdateModelTest {
   }
 
   static LongStream seeds() {
-    return LongStream.range(0, Long.getLong("seeds", 3));
+    return LongStream.range(0, Long.getLong("seeds", 1));
   }
 
   @BeforeEach
@@ -143,6 +145,13 @@ class PayloadUpdateModelTest {
     }
     shard.flush();
     ValidatedShardSnapshot.of(shard.folder());
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @ValueSource(longs = {1, 2})
+  void updatedPayloadsReadLikeUpsertedOnesWithMoreSeeds(long seed) {
+    updatedPayloadsReadLikeUpsertedOnes(seed);
   }
 
   private void crashAndReplay() {

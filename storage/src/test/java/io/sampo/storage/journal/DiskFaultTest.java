@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,8 +36,7 @@ class DiskFaultTest {
   private static final long NO_HISTORY_IS_GIVEN_UP = 1L << 40;
   private static final String FULL = "No space left on device";
 
-  @TempDir(factory = TmpfsJournalDirFactory.class)
-  Path folder;
+  @TempDir Path folder;
 
   private static StorageFailure failureOf(Throwable e) {
     var cause = e instanceof CompletionException ? e.getCause() : e;
@@ -217,11 +217,24 @@ class DiskFaultTest {
   @ParameterizedTest
   @ValueSource(longs = {0, NO_HISTORY_IS_GIVEN_UP, JournalFixture.SEGMENT_BYTES})
   void whatWasAcknowledgedSurvivesEveryCrash(long historyBytes) throws Exception {
-    long seed = Long.getLong("seed", 99L);
-    System.out.println("DiskFaultTest seed " + seed);
-    for (long round = seed; round < seed + 60; round++) {
-      crashAndRecover(
-          new PowerLossSimulator(folder.resolve("round-" + round), round), historyBytes);
+    runCrashes(Long.getLong("seed", 99L), 10, historyBytes);
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @ValueSource(longs = {0, NO_HISTORY_IS_GIVEN_UP, JournalFixture.SEGMENT_BYTES})
+  void acknowledgedEventsSurviveCrashesWithMoreSeeds(long historyBytes) throws Exception {
+    runCrashes(109, 50, historyBytes);
+  }
+
+  private void runCrashes(long first, int count, long historyBytes) throws Exception {
+    for (long seed = first; seed < first + count; seed++) {
+      try {
+        crashAndRecover(
+            new PowerLossSimulator(folder.resolve("round-" + seed), seed), historyBytes);
+      } catch (AssertionError | RuntimeException e) {
+        throw new AssertionError("-Dseed=" + seed, e);
+      }
     }
   }
 
@@ -315,7 +328,7 @@ class DiskFaultTest {
 
   /** Writes many times the disk's size; everything but the latest data is reclaimable history. */
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
+  @ValueSource(booleans = true)
   void aRealDiskIsNeverFullBecauseOfHistory(boolean nativeIndex) throws Exception {
     onSmallDisk(
         mount -> {
@@ -333,6 +346,13 @@ class DiskFaultTest {
             assertThat(assertKept(journal, "a")).isBetween(4000L, 5900L);
           }
         });
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @ValueSource(booleans = false)
+  void historyFillsNoRealDiskWithTheJavaIndex(boolean nativeIndex) throws Exception {
+    aRealDiskIsNeverFullBecauseOfHistory(nativeIndex);
   }
 
   private interface OnDisk {

@@ -38,18 +38,17 @@ class HistoryFaultTest {
   private static final int STEPS = 60;
   private static final List<String> PIDS = List.of("a", "b", "c", "d");
 
-  @TempDir(factory = TmpfsJournalDirFactory.class)
-  Path folder;
+  @TempDir Path folder;
 
   @Test
   void whatIsSaidToBeKeptIsThere() throws Exception {
-    runWalks(Long.getLong("seed", 2207L), Integer.getInteger("walks", 2));
+    runWalks(Long.getLong("seed", 2207L), Integer.getInteger("walks", 1));
   }
 
   @Test
   @Tag("long")
   void retainedEventsArePresentWithMoreSeeds() throws Exception {
-    runWalks(2209, 3);
+    runWalks(2208, 4);
   }
 
   private void runWalks(long seed, int count) throws Exception {

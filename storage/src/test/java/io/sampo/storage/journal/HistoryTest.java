@@ -39,8 +39,7 @@ class HistoryTest {
   /** Number of events of {@link #EVENT_BYTES} that roughly fill a segment. */
   private static final int PER_SEGMENT = 16;
 
-  @TempDir(factory = TmpfsJournalDirFactory.class)
-  Path folder;
+  @TempDir Path folder;
 
   private JournalSettings settings(int segments) {
     return JournalFixture.settings(folder, (long) segments * SEGMENT_BYTES);
@@ -447,9 +446,8 @@ class HistoryTest {
       files.usable = settings.reserveBytes() - 1;
 
       // No writes occur, so the journal must check the free space by itself.
-      long deadline = System.nanoTime() + 20_000_000_000L;
-      while (JournalFixture.segments(folder).size() > 1 && System.nanoTime() < deadline) {
-        Thread.onSpinWait();
+      while (JournalFixture.segments(folder).size() > 1 || stats.historyBytes() >= SEGMENT_BYTES) {
+        Thread.sleep(10); // the class's timeout bounds this poll
       }
 
       assertThat(JournalFixture.segments(folder)).hasSize(1);

@@ -22,8 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 class ReclaimTest {
-  @TempDir(factory = TmpfsJournalDirFactory.class)
-  Path folder;
+  @TempDir Path folder;
 
   /**
    * Writes about {@code segments} segments for one persistence id and deletes all but the last

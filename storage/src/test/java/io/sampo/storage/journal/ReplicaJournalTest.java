@@ -54,8 +54,7 @@ import scala.jdk.javaapi.CollectionConverters;
 class ReplicaJournalTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  @TempDir(factory = TmpfsJournalDirFactory.class)
-  Path folder;
+  @TempDir Path folder;
 
   private Config config() {
     return ConfigFactory.parseString(

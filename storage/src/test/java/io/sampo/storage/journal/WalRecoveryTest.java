@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,8 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class WalRecoveryTest {
-  @TempDir(factory = TmpfsJournalDirFactory.class)
-  Path temp;
+  @TempDir Path temp;
 
   /** Opens and closes the journal, and returns the warnings that it logged. */
   private static List<String> warningsOfStart(Path folder) {
@@ -71,7 +71,18 @@ class WalRecoveryTest {
   }
 
   @Test
+  void aCutInTheLastRecordsLeavesWhatWasWholeBeforeIt() throws IOException {
+    checkCuts(8);
+  }
+
+  @Test
+  @Tag("long")
   void everyCutOfTheLastRecordsLeavesWhatWasWholeBeforeIt() throws IOException {
+    checkCuts(1);
+  }
+
+  /** Cuts the WAL at every multiple of the stride, and within one byte of each record's end. */
+  private void checkCuts(int strideBytes) throws IOException {
     var home = temp.resolve("home");
     try (var journal = open(home)) {
       write(journal, "a", 1, 20);
@@ -98,6 +109,10 @@ class WalRecoveryTest {
     long[] highest = {20, 21, 22, 24, 24};
 
     for (long length = ends.getFirst(); length <= ends.getLast(); length++) {
+      if (length % strideBytes != 0
+          && LongStream.rangeClosed(length - 1, length + 1).noneMatch(ends::contains)) {
+        continue;
+      }
       var folder = crashed("cut-" + length, old, home);
       cut(last(folder), length);
       int whole = 0;

@@ -16,7 +16,7 @@ class HugePageAllocatorTest {
     var memory = HugePageAllocator.allocate(bytes, arena);
 
     assertThat(memory.byteSize()).isEqualTo(bytes);
-    assertThat(memory.toArray(ValueLayout.JAVA_BYTE)).containsOnly(0);
+    assertThat(memory.mismatch(arena.allocate(bytes))).as("first non-zero byte").isEqualTo(-1);
     memory.set(ValueLayout.JAVA_BYTE, bytes - 1, (byte) 7);
     assertThat(memory.get(ValueLayout.JAVA_BYTE, bytes - 1)).isEqualTo((byte) 7);
     arena.close();

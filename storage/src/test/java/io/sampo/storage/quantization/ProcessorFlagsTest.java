@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,9 +29,9 @@ class ProcessorFlagsTest {
             "cosine " + KernelProbe.normalisedHash());
   }
 
-  /** The virtual processors {@code x86-64-v2} and {@code kvm64}. Neither has FMA. */
+  /** The virtual processor {@code x86-64-v2}, which has no FMA. */
   @ParameterizedTest
-  @CsvSource({"-XX:UseAVX=0, AdaptiveDistanceKernels", "-XX:UseAVX=0 -XX:UseSSE=3, ScalarKernels"})
+  @CsvSource("-XX:UseAVX=0, AdaptiveDistanceKernels")
   @EnabledOnOs(architectures = {"amd64", "x86_64"})
   void kernelsWithoutAvxAllocateNothing(String flags, String floatKernels) throws Exception {
     assertThat(probe(flags))
@@ -39,6 +40,15 @@ class ProcessorFlagsTest {
             "uses NonSimdBinaryKernels",
             "uses NonSimdQuantizedKernels",
             "cosine " + KernelProbe.normalisedHash());
+  }
+
+  /** The virtual processor {@code kvm64}. */
+  @ParameterizedTest
+  @Tag("long")
+  @CsvSource("-XX:UseAVX=0 -XX:UseSSE=3, ScalarKernels")
+  @EnabledOnOs(architectures = {"amd64", "x86_64"})
+  void kernelsWithoutSse4AllocateNothing(String flags, String floatKernels) throws Exception {
+    kernelsWithoutAvxAllocateNothing(flags, floatKernels);
   }
 
   @Test

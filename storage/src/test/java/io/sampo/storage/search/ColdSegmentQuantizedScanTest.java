@@ -21,8 +21,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -45,7 +47,8 @@ class ColdSegmentQuantizedScanTest {
               ValueLayout.JAVA_LONG,
               ValueLayout.JAVA_INT));
 
-  @TempDir Path folder;
+  @TempDir(factory = TempDirFactory.Standard.class)
+  Path folder;
 
   private RecallHarness indexed(VectorDistribution data, Distance metric) {
     var rig =
@@ -80,14 +83,7 @@ class ColdSegmentQuantizedScanTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "ORDINARY, COSINE",
-    "SHIFTED, EUCLID",
-    "CLUSTERED, EUCLID",
-    "SKEWED, EUCLID",
-    "DUPLICATES, COSINE",
-    "UNEQUAL_LENGTHS, DOT"
-  })
+  @CsvSource({"ORDINARY, COSINE", "SHIFTED, EUCLID"})
   void findsTheNearestWithAndWithoutAFilter(VectorDistribution data, Distance metric) {
     try (var rig = indexed(data, metric)) {
       evictGraph(rig);
@@ -96,6 +92,13 @@ class ColdSegmentQuantizedScanTest {
       assertThat(rig.recall(PARAMS, 3)).isGreaterThan(0.95);
       assertThat(rig.recall(PARAMS, 100)).isEqualTo(1);
     }
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @CsvSource({"CLUSTERED, EUCLID", "SKEWED, EUCLID", "DUPLICATES, COSINE", "UNEQUAL_LENGTHS, DOT"})
+  void findsTheNearestInMoreDistributions(VectorDistribution data, Distance metric) {
+    findsTheNearestWithAndWithoutAFilter(data, metric);
   }
 
   @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.sampo.storage.engine.EngineHarness;
-import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Point;
@@ -24,13 +23,16 @@ import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardRecommendRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,41 +47,41 @@ class ExampleSearchTest {
   private static final OptimizersConfig SOON =
       new OptimizersConfig(null, null, null, null, null, 80L, null, null, null);
 
-  @TempDir Path folder;
+  /** The indexed shard of each metric. The tests only read, so they share it. */
+  private static final Map<Distance, EngineHarness> SHARDS = new EnumMap<>(Distance.class);
 
-  private final Random random = new Random(5);
+  @TempDir static Path folder;
+
+  private final Random random = new Random(6);
   private EngineHarness rig;
 
   @BeforeEach
-  void create() {
-    rig = rig(Distance.COSINE);
+  void selectCosine() {
+    rig = SHARDS.computeIfAbsent(Distance.COSINE, ExampleSearchTest::createShard);
   }
 
-  private EngineHarness rig(Distance distance) {
+  private static EngineHarness createShard(Distance distance) {
     var vectors = VectorsConfig.unnamed(VectorParams.of(DIMENSIONS, distance));
-    return new EngineHarness(
-        folder.resolve(distance.name()),
-        EngineHarness.config(vectors, SOON),
-        LocalDisk.INSTANCE,
-        1 << 20);
-  }
-
-  private void fill() {
+    var rig =
+        new EngineHarness(folder.resolve(distance.name()), EngineHarness.config(vectors, SOON));
+    var random = new Random(5);
     var points = new ArrayList<Point>();
     for (int id = 0; id < POINTS; id++) {
-      points.add(point(id, vector()));
+      points.add(point(id, vector(random)));
     }
     rig.apply(new UpdateOperation.Upsert(points));
     rig.runBackground();
+    return rig;
   }
 
-  @AfterEach
-  void close() {
-    rig.close();
+  @AfterAll
+  static void close() {
+    SHARDS.values().forEach(EngineHarness::close);
+    SHARDS.clear();
   }
 
   /** Returns a vector near one of twenty cluster centers. */
-  private float[] vector() {
+  private static float[] vector(Random random) {
     var centre = new Random(random.nextInt(20));
     var vector = new float[DIMENSIONS];
     for (int i = 0; i < DIMENSIONS; i++) {
@@ -89,7 +91,7 @@ class ExampleSearchTest {
   }
 
   private List<VectorValue> vectors(int count) {
-    return Stream.generate(() -> (VectorValue) new VectorValue.Dense(vector()))
+    return Stream.generate(() -> (VectorValue) new VectorValue.Dense(vector(random)))
         .limit(count)
         .toList();
   }
@@ -136,11 +138,9 @@ class ExampleSearchTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Distance.class)
+  @EnumSource(names = "COSINE")
   void theBestScoreIsLookedForAroundEachPositive(Distance distance) {
-    rig.close();
-    rig = rig(distance);
-    fill();
+    rig = SHARDS.computeIfAbsent(distance, ExampleSearchTest::createShard);
     double sum = 0;
     for (int i = 0; i < QUERIES; i++) {
       sum += recall(new RecommendQueryVectors.BestScore(vectors(3), vectors(1)), Filter.ALL);
@@ -150,9 +150,15 @@ class ExampleSearchTest {
         .isGreaterThan(10);
   }
 
+  @ParameterizedTest
+  @Tag("long")
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "COSINE")
+  void findsTheBestScoreWithMoreMetrics(Distance distance) {
+    theBestScoreIsLookedForAroundEachPositive(distance);
+  }
+
   @Test
   void negativesThatWinEverywhereLeaveAComparisonOfAll() {
-    fill();
     var same = vectors(1);
     assertThat(recall(new RecommendQueryVectors.BestScore(same, same), Filter.ALL)).isEqualTo(1);
     assertThat(recall(new RecommendQueryVectors.BestScore(List.of(), same), Filter.ALL))
@@ -161,7 +167,6 @@ class ExampleSearchTest {
 
   @Test
   void aFilterThatLeavesFewIsKept() {
-    fill();
     var few = LongStream.range(0, 30).mapToObj(PointId::num).collect(Collectors.toSet());
     var filter = Filter.must(new Condition.HasId(few));
     var examples = new RecommendQueryVectors.BestScore(vectors(2), vectors(1));
@@ -173,7 +178,6 @@ class ExampleSearchTest {
 
   @Test
   void sumsOfDotProductsAreOneSearch() {
-    fill();
     double sums = 0;
     double feedback = 0;
     for (int i = 0; i < QUERIES; i++) {

@@ -40,9 +40,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Model-based random test in which graphs are built, dropped and rebuilt across configuration
@@ -62,7 +64,7 @@ class IndexedWalkTest {
 
   static LongStream seeds() {
     var one = Long.getLong("seed");
-    return one == null ? LongStream.range(0, Long.getLong("seeds", 6)) : LongStream.of(one);
+    return one == null ? LongStream.range(0, Long.getLong("seeds", 2)) : LongStream.of(one);
   }
 
   /** One random run: the shard, its model and all applied operations. */
@@ -389,11 +391,12 @@ class IndexedWalkTest {
             record.payload() == null ? null : Payloads.decode(record.payload()).get("version");
         now.put(record.id(), version instanceof Long number ? number : -1L);
       }
-      assertThat(model.points().keySet()).containsAll(now.keySet());
+      assertThat(now.keySet()).allMatch(model.points()::containsKey, "is in the model");
       assertThat(view.count(Filter.ALL, true, EngineHarness.LATE)).isEqualTo(now.size());
-      seen.forEach(
-          (id, version) ->
-              assertThat(now.get(id)).as("%s", id).isNotNull().isGreaterThanOrEqualTo(version));
+      assertThat(seen.entrySet())
+          .allMatch(
+              before -> now.getOrDefault(before.getKey(), Long.MIN_VALUE) >= before.getValue(),
+              "is still visible, in this version or a later one");
       seen.putAll(now);
     }
 
@@ -429,5 +432,12 @@ class IndexedWalkTest {
         throw new AssertionError("-Dseed=" + seed + " step " + step, e);
       }
     }
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @ValueSource(longs = {2, 3, 4, 5})
+  void anIndexedShardIsItsModelWithMoreSeeds(long seed) {
+    anIndexedShardIsItsModelAfterEveryStep(seed);
   }
 }

@@ -28,6 +28,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,7 +108,7 @@ class MultiGraphTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"COSINE,", "DOT,", "EUCLID,", "MANHATTAN,FLOAT16"})
+  @CsvSource("COSINE,")
   void findsNearlyAllOfTheBestAlsoAfterAMergeAndARestart(
       Distance distance, @Nullable Datatype datatype) {
     try (var rig = rig(distance, datatype)) {
@@ -127,6 +128,13 @@ class MultiGraphTest {
       var some = LongStream.range(1_000, 3_000).mapToObj(PointId::num).collect(Collectors.toSet());
       assertThat(recall(rig, Filter.mustNot(new Condition.HasId(some)))).isGreaterThan(0.9);
     }
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @CsvSource({"DOT,", "EUCLID,", "MANHATTAN,FLOAT16"})
+  void findsNearlyAllOfTheBestWithMoreMetrics(Distance distance, @Nullable Datatype datatype) {
+    findsNearlyAllOfTheBestAlsoAfterAMergeAndARestart(distance, datatype);
   }
 
   @Test

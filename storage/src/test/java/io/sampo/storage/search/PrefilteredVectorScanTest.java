@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -85,7 +86,7 @@ class PrefilteredVectorScanTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"COSINE", "DOT", "EUCLID"})
+  @EnumSource(names = "COSINE")
   void findsWhatAnExactSearchFinds(Distance distance) {
     var vectors = VectorsConfig.unnamed(VectorParams.of(DIMENSIONS, distance));
     try (var rig =
@@ -112,5 +113,12 @@ class PrefilteredVectorScanTest {
       }
       assertThat(found).isGreaterThan(495);
     }
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @EnumSource(names = {"DOT", "EUCLID"})
+  void findsWhatAnExactSearchFindsWithMoreMetrics(Distance distance) {
+    findsWhatAnExactSearchFinds(distance);
   }
 }

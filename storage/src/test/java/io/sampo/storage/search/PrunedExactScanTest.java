@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -106,9 +107,12 @@ class PrunedExactScanTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Distance.class)
+  @EnumSource(names = {"DOT", "EUCLID"})
   void findsWhatIsFoundAmongAllRows(Distance distance) {
-    var vectors = VectorsConfig.unnamed(VectorParams.of(DIMENSIONS, distance));
+    var vectors =
+        VectorsConfig.unnamed(
+            new VectorParams(
+                DIMENSIONS, distance, EngineHarness.CHEAP_GRAPH, null, null, null, null, false));
     try (var rig =
         new EngineHarness(
             folder, EngineHarness.config(vectors, SOON), LocalDisk.INSTANCE, 1 << 26)) {
@@ -144,5 +148,14 @@ class PrunedExactScanTest {
         }
       }
     }
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"DOT", "EUCLID"})
+  void matchesAFullScanWithMoreMetrics(Distance distance) {
+    findsWhatIsFoundAmongAllRows(distance);
   }
 }

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -101,7 +102,7 @@ class QuantizedMultivectorScanTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Distance.class)
+  @EnumSource(names = "COSINE")
   void findsNearlyAllOfTheBest(Distance distance) {
     var params = new VectorParams(DIMENSIONS, distance, SCANS_ALWAYS, null, null, null, null, true);
     var soon = new OptimizersConfig(null, null, 1L, null, null, 80L, null, null, null);
@@ -128,5 +129,12 @@ class QuantizedMultivectorScanTest {
         assertThat(compared(rig, SearchParams.DEFAULT)).isLessThan(compared(rig, EXACT) / 2);
       }
     }
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "COSINE")
+  void findsNearlyAllOfTheBestWithMoreMetrics(Distance distance) {
+    findsNearlyAllOfTheBest(distance);
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.sampo.storage.engine.EngineHarness;
-import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.engine.Folders;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
@@ -39,6 +39,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,9 +60,12 @@ class QuantizedSearchTest {
       new HnswConfig(null, null, 10L, null, null, null, null, null);
   private static final SearchParams EXACT = new SearchParams(null, true, false, null, null, null);
 
+  /** An indexed shard that each test copies. Quantizing it reuses the links of its graph. */
+  @TempDir static Path template;
+
   @TempDir Path folder;
 
-  private final Random random = new Random(3);
+  private final Random random = new Random(4);
   private EngineHarness rig;
 
   private static CollectionConfig config(@Nullable QuantizationConfig quantization) {
@@ -82,14 +86,26 @@ class QuantizedSearchTest {
         null);
   }
 
-  @BeforeEach
-  void fill() {
-    rig = new EngineHarness(folder, config(null), LocalDisk.INSTANCE, 1 << 20);
+  @BeforeAll
+  static void createTemplate() {
+    var random = new Random(3);
     var points = new ArrayList<Point>();
     for (int id = 0; id < POINTS; id++) {
-      points.add(new Point(PointId.num(id), Map.of("", vector()), Payload.EMPTY));
+      points.add(new Point(PointId.num(id), Map.of("", vector(random)), Payload.EMPTY));
     }
-    rig.apply(new UpdateOperation.Upsert(points));
+
+    try (var rig = new EngineHarness(template, config(null))) {
+      rig.apply(new UpdateOperation.Upsert(points));
+      rig.runBackground();
+      rig.flush();
+    }
+  }
+
+  @BeforeEach
+  void copyTemplate() {
+    var shard = folder.resolve("shard");
+    Folders.copy(template, shard);
+    rig = new EngineHarness(shard, config(null));
   }
 
   @AfterEach
@@ -103,7 +119,7 @@ class QuantizedSearchTest {
   }
 
   /** Returns a vector near one of twenty cluster centers. */
-  private VectorValue.Dense vector() {
+  private static VectorValue.Dense vector(Random random) {
     var centre = new Random(random.nextInt(20));
     var vector = new float[DIMENSIONS];
     for (int i = 0; i < DIMENSIONS; i++) {
@@ -144,7 +160,8 @@ class QuantizedSearchTest {
       quantize(quantization);
       for (var params : List.of(SearchParams.DEFAULT, widest)) {
         var search =
-            new ShardVectorSearchRequest("", vector(), Filter.ALL, params, null, Integer.MAX_VALUE);
+            new ShardVectorSearchRequest(
+                "", vector(random), Filter.ALL, params, null, Integer.MAX_VALUE);
         assertThat(rig.searching(search).join()).hasSize(POINTS);
       }
     }
@@ -157,7 +174,7 @@ class QuantizedSearchTest {
     int hits = 0;
     double error = 0;
     for (int i = 0; i < QUERIES; i++) {
-      var query = vector();
+      var query = vector(random);
       var exact =
           search(query, filter, EXACT).stream()
               .collect(Collectors.toMap(ScoredPoint::id, ScoredPoint::score));
@@ -174,7 +191,7 @@ class QuantizedSearchTest {
 
   private long bytesPerSearch(SearchParams params) {
     long before = rig.engine().stats().usage().vectorBytesCompared();
-    search(vector(), Filter.ALL, params);
+    search(vector(random), Filter.ALL, params);
     return rig.engine().stats().usage().vectorBytesCompared() - before;
   }
 
@@ -235,7 +252,6 @@ class QuantizedSearchTest {
 
   @Test
   void changedSettingsAreCarriedOut() {
-    rig.runBackground();
     quantize(new QuantizationConfig.Binary(null, null, null, null));
     long few = bytesPerSearch(params(false, false, null));
     quantize(new QuantizationConfig.Scalar(null, null, null));

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -78,8 +79,18 @@ class RecallGateTest {
   }
 
   @ParameterizedTest
-  @MethodSource("distributionsAndMetrics")
-  @CsvSource({"HUGE, EUCLID", "SHIFTED_WITH_ZEROS, EUCLID", "OUTLIERS, EUCLID", "OUTLIERS, DOT"})
+  @CsvSource({
+    "SHIFTED, EUCLID",
+    "TINY, DOT",
+    "CLUSTERED, COSINE",
+    "SKEWED, MANHATTAN",
+    "DUPLICATES, COSINE",
+    "ZEROS, COSINE",
+    "UNEQUAL_LENGTHS, DOT",
+    "HUGE, EUCLID",
+    "SHIFTED_WITH_ZEROS, EUCLID",
+    "OUTLIERS, EUCLID"
+  })
   void denseVectorsAreFound(VectorDistribution data, Distance metric) {
     try (var rig = new RecallHarness(folder, data, VectorParams.of(64, metric), POINTS)) {
       checkWithoutQuantization(rig);
@@ -91,6 +102,14 @@ class RecallGateTest {
         require(name + " filtered", rig.recall(kind.params(), 4), MIN_QUANTIZED_RECALL);
       }
     }
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @MethodSource("distributionsAndMetrics")
+  @CsvSource("OUTLIERS, DOT")
+  void denseVectorsAreFoundWithEveryMetric(VectorDistribution data, Distance metric) {
+    denseVectorsAreFound(data, metric);
   }
 
   /**
@@ -127,13 +146,7 @@ class RecallGateTest {
    * The second batch of points is large enough to be inserted in bulk, on top of inherited links.
    */
   @ParameterizedTest
-  @CsvSource({
-    "SHIFTED, EUCLID, 64",
-    "CLUSTERED, COSINE, 64",
-    "SKEWED, EUCLID, 70",
-    "OUTLIERS, EUCLID, 64",
-    "SHIFTED, EUCLID, 2"
-  })
+  @CsvSource("SHIFTED, EUCLID, 64")
   void bulkInsertedVectorsAreFound(VectorDistribution data, Distance metric, int dimension) {
     int points = 9_000;
     try (var rig = new RecallHarness(folder, data, VectorParams.of(dimension, metric), points)) {
@@ -143,6 +156,19 @@ class RecallGateTest {
       rig.index(null);
       require("graph", rig.graphRecall(3 * EF, 1), MIN_RECALL);
     }
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @CsvSource({
+    "CLUSTERED, COSINE, 64",
+    "SKEWED, EUCLID, 70",
+    "OUTLIERS, EUCLID, 64",
+    "SHIFTED, EUCLID, 2"
+  })
+  void bulkInsertedVectorsAreFoundInMoreDistributions(
+      VectorDistribution data, Distance metric, int dimension) {
+    bulkInsertedVectorsAreFound(data, metric, dimension);
   }
 
   private void checkWithoutQuantization(RecallHarness rig) {
@@ -163,12 +189,19 @@ class RecallGateTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"ORDINARY, COSINE", "SHIFTED, EUCLID", "UNEQUAL_LENGTHS, DOT", "ZEROS, MANHATTAN"})
+  @CsvSource({"SHIFTED, EUCLID", "UNEQUAL_LENGTHS, DOT"})
   void multivectorsAreFound(VectorDistribution data, Distance metric) {
     var params = new VectorParams(64, metric, null, null, null, null, null, true);
     try (var rig = new RecallHarness(folder, data, params, POINTS)) {
       // Links built from mean vectors lead less directly to the best points, even on ordinary data.
       checkWithoutQuantization(rig, 3 * EF, MIN_QUANTIZED_RECALL);
     }
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @CsvSource({"ORDINARY, COSINE", "ZEROS, MANHATTAN"})
+  void multivectorsAreFoundInMoreDistributions(VectorDistribution data, Distance metric) {
+    multivectorsAreFound(data, metric);
   }
 }

@@ -30,6 +30,7 @@ import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -112,13 +113,10 @@ class SparseSearchTest {
     var scores = new ArrayList<Float>();
     vectors.forEach(
         (id, vector) -> {
-          var weights = new HashMap<Integer, Float>();
-          for (int i = 0; i < vector.indices().length; i++) {
-            weights.put(vector.indices()[i], vector.values()[i]);
-          }
           float score = 0;
           for (int i = 0; i < query.indices().length; i++) {
-            score += query.values()[i] * weights.getOrDefault(query.indices()[i], 0f);
+            int at = Arrays.binarySearch(vector.indices(), query.indices()[i]);
+            score += at < 0 ? 0 : query.values()[i] * vector.values()[at];
           }
           if (score != 0 && (!filtered || id % KINDS == 3)) {
             scores.add(score);

@@ -26,6 +26,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,7 +152,7 @@ class GraphIndexTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"COSINE, 384", "EUCLID, 128", "DOT, 100"})
+  @CsvSource("DOT, 100")
   void oneBitCodesRuleOutRowsBeforeScoring(Distance distance, int dimension) {
     try (var arena = Arena.ofConfined()) {
       var rows = rows(arena, ROWS, dimension, distance);
@@ -177,12 +178,14 @@ class GraphIndexTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "COSINE, 96, true", "COSINE, 96, false",
-    "DOT, 130, true", "DOT, 7, false",
-    "EUCLID, 64, true", "EUCLID, 33, false",
-    "MANHATTAN, 48, false"
-  })
+  @Tag("long")
+  @CsvSource({"COSINE, 384", "EUCLID, 128"})
+  void oneBitCodesRuleOutRowsWithMoreMetrics(Distance distance, int dimension) {
+    oneBitCodesRuleOutRowsBeforeScoring(distance, dimension);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"COSINE, 96, true", "DOT, 7, false", "MANHATTAN, 48, false"})
   void findsNearlyAllOfTheNearest(Distance distance, int dimension, boolean coded) {
     try (var arena = Arena.ofConfined()) {
       var rows = rows(arena, ROWS, dimension, distance);
@@ -190,6 +193,14 @@ class GraphIndexTest {
       assertThat(recall(index, rows, 100, _ -> true)).isGreaterThan(0.97);
       assertThat(recall(index, rows, 400, row -> row % 4 == 0)).isGreaterThan(0.95);
     }
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @CsvSource({"COSINE, 96, false", "DOT, 130, true", "EUCLID, 64, true", "EUCLID, 33, false"})
+  void findsNearlyAllOfTheNearestInMoreCombinations(
+      Distance distance, int dimension, boolean coded) {
+    findsNearlyAllOfTheNearest(distance, dimension, coded);
   }
 
   @Test
@@ -327,7 +338,7 @@ class GraphIndexTest {
    * many rows.
    */
   @ParameterizedTest
-  @CsvSource({"true, 10", "true, 20", "false, 10"})
+  @CsvSource({"true, 10", "false, 10"})
   void recallHoldsWhenFilteredOutRowsAreSkipped(boolean coded, int ef) {
     try (var arena = Arena.ofShared()) {
       var rows = rows(arena, 10_000, 64, Distance.COSINE);
@@ -356,6 +367,13 @@ class GraphIndexTest {
     }
   }
 
+  @ParameterizedTest
+  @Tag("long")
+  @CsvSource("true, 20")
+  void recallHoldsWhenRowsAreSkippedWithAWiderBeam(boolean coded, int ef) {
+    recallHoldsWhenFilteredOutRowsAreSkipped(coded, ef);
+  }
+
   @Test
   void servesFromItsFile() {
     try (var arena = Arena.ofConfined()) {
@@ -373,7 +391,7 @@ class GraphIndexTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"COSINE, 8, true, 0.94", "DOT, 4, false, 0.85", "EUCLID, 1, false, 0.4"})
+  @CsvSource("COSINE, 8, true, 0.94")
   void findsNearlyAsMuchByCompactRows(Distance distance, int bits, boolean coded, double least) {
     try (var arena = Arena.ofConfined()) {
       var rows = rows(arena, ROWS, 96, distance);
@@ -392,6 +410,14 @@ class GraphIndexTest {
       }
       assertThat(hits / (double) (QUERIES * LIMIT)).isBetween(least, 1 - 1e-9);
     }
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @CsvSource({"DOT, 4, false, 0.85", "EUCLID, 1, false, 0.4"})
+  void findsNearlyAsMuchByCompactRowsOfFewerBits(
+      Distance distance, int bits, boolean coded, double least) {
+    findsNearlyAsMuchByCompactRows(distance, bits, coded, least);
   }
 
   /** Compares early termination with a search that is limited only by its width. */

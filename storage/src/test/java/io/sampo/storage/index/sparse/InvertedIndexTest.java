@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,11 +75,9 @@ class InvertedIndexTest {
     }
   }
 
-  /**
-   * The buffer sizes cause one pass over the rows, several passes, and one pass per sparse index.
-   */
+  /** The buffer sizes cause one pass over the rows, and several passes. */
   @ParameterizedTest
-  @ValueSource(longs = {1 << 30, 50_000, 1})
+  @ValueSource(longs = {1 << 30, 50_000})
   void theOnDiskIndexMatchesTheInMemoryIndex(long bufferBytes) {
     var rows = rows();
     var growing = new AppendableSparseIndex();
@@ -116,6 +115,13 @@ class InvertedIndexTest {
         assertThat(added(postings)).isEqualTo(sums);
       }
     }
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @ValueSource(longs = 1)
+  void theOnDiskIndexMatchesWithOnePassPerSparseIndex(long bufferBytes) {
+    theOnDiskIndexMatchesTheInMemoryIndex(bufferBytes);
   }
 
   /** Accumulates all weights with factor 2, in two row ranges. */
