@@ -22,13 +22,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Injects each fault into each kind of actor, in random order, during writes, shard moves and
- * resharding. {@code -Dseed=N} selects another order.
+ * Injects faults into each kind of actor during writes, shard moves and resharding. {@code
+ * -Dseed=N} selects another schedule.
  */
 @Timeout(300)
 class ActorChaosTest {
@@ -51,9 +52,25 @@ class ActorChaosTest {
 
   @Test
   void nothingIsLostOrDoubledAndNothingStaysUnfinished() throws IOException {
+    run(
+        List.of(
+            new Strike(Victim.TRANSFER, Fault.KILLED),
+            new Strike(Victim.BALANCER, Fault.STALLED),
+            new Strike(Victim.REPLICA, Fault.FAILED),
+            new Strike(Victim.RESHARDING, Fault.FAILED),
+            new Strike(Victim.COORDINATOR, Fault.KILLED)));
+  }
+
+  @Test
+  @Tag("long")
+  void everyActorSurvivesEveryFault() throws IOException {
+    run(strikes());
+  }
+
+  private void run(List<Strike> strikes) throws IOException {
     TestNode.startAll(folder, 3, peers);
     peers.getFirst().create(2, 2, null);
-    for (var strike : strikes()) {
+    for (var strike : strikes) {
       while (!round(strike)) {
         // The target actor finished before the fault could be injected.
       }

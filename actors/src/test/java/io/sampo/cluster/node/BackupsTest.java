@@ -93,9 +93,7 @@ class BackupsTest {
       assertThat(backups(first)).containsExactly(whole, again);
 
       assertThat(frozen(1)).isEmpty();
-      while (!frozen(2).isEmpty()) {
-        Thread.onSpinWait(); // the other peer releases its files asynchronously
-      }
+      Polling.await(() -> frozen(2).isEmpty()); // the other peer releases its files asynchronously
 
       write(second, "c", 100, POINTS + 100, 2);
       restore(first, whole, "c");
@@ -461,7 +459,7 @@ class BackupsTest {
             null,
             null,
             null);
-    TestNode.get(peer.node().collections().create(collection, settings, null));
+    TestNode.get(peer.node().collections().create(collection, settings, TestNode.PATIENCE));
   }
 
   private static void write(TestNode peer, String collection, long from, long to, float x) {

@@ -21,14 +21,7 @@ import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.payload.Payloads;
-import io.sampo.storage.schema.Distance;
-import io.sampo.storage.schema.HnswConfig;
-import io.sampo.storage.schema.NewCollection;
-import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.ShardingMethod;
-import io.sampo.storage.schema.VectorParams;
-import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.schema.WalConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,23 +43,7 @@ class CopiedPointsTest {
   @TempDir Path folder;
 
   private static void create(TestNode peer) {
-    var settings =
-        new NewCollection(
-            VectorsConfig.unnamed(VectorParams.of(2, Distance.EUCLID)),
-            Map.of(),
-            1,
-            ShardingMethod.CUSTOM,
-            null,
-            null,
-            null,
-            null,
-            HnswConfig.UNSET,
-            OptimizersConfig.UNSET,
-            WalConfig.UNSET,
-            null,
-            null,
-            null);
-    get(peer.node().collections().create("c", settings, null));
+    peer.create(1, null, ShardingMethod.CUSTOM);
     key(peer, SHARED, null);
     key(peer, TENANT, ReplicaState.PARTIAL);
   }

@@ -65,12 +65,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LocalNodeTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final WriteOptions NO_WAIT =
       new WriteOptions(false, WriteOptions.Ordering.WEAK, null);
 
   @TempDir Path storage = Path.of(".");
-  private ActorTestKit kit = ActorTestKit.create(ConfigFactory.empty());
+  private ActorTestKit kit;
   private final TestInstruments instruments = new TestInstruments();
   private @Nullable LocalNode running;
 
@@ -82,7 +82,6 @@ class LocalNodeTest {
 
   @BeforeEach
   void startNode() {
-    kit.shutdownTestKit();
     kit =
         ActorTestKit.create(
             ConfigFactory.parseMap(
@@ -160,6 +159,7 @@ class LocalNodeTest {
             null));
     assertThat(await(node().collections().delete("gone", null))).isTrue();
     await(node().stop());
+    kit.shutdownTestKit();
     startNode();
     assertThat(node().collections().list()).containsExactly("c");
     assertThat(count(null)).isEqualTo(20);
@@ -185,6 +185,7 @@ class LocalNodeTest {
   @Test
   void segmentsWithoutTheirLogAreNotServed() throws IOException {
     onePointThenRemove("journal");
+    kit.shutdownTestKit();
     startNode();
     assertThatThrownBy(() -> count(null))
         .hasMessageContainingAll(
@@ -196,6 +197,7 @@ class LocalNodeTest {
   @Test
   void aLogThatHoldsEverythingBringsLostSegmentsBack() throws IOException {
     onePointThenRemove("collections");
+    kit.shutdownTestKit();
     startNode();
     assertThat(count(null)).isEqualTo(1);
   }

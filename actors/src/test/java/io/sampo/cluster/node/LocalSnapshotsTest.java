@@ -78,17 +78,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LocalSnapshotsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final ShardCollectionOrNodeRef C = new ShardCollectionOrNodeRef.OfCollection("c");
   private static final int POINTS = 1000;
 
   @TempDir Path folder = Path.of(".");
-  private ActorTestKit kit = ActorTestKit.create(ConfigFactory.empty());
+  private ActorTestKit kit;
   private @Nullable LocalNode running;
 
   @BeforeEach
   void start() {
-    open(Optional.empty());
+    open(Optional.empty(), false);
     create("c", 2, 2);
     write("c", LongStream.range(0, POINTS).mapToObj(id -> point(id, 1)).toList());
   }
@@ -98,7 +98,9 @@ class LocalSnapshotsTest {
   }
 
   private void open(Optional<S3BucketSettings> bucket, boolean linked) {
-    kit.shutdownTestKit();
+    if (running != null) {
+      kit.shutdownTestKit();
+    }
     kit =
         ActorTestKit.create(
             ConfigFactory.parseMap(

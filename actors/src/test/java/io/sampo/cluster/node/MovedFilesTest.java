@@ -19,7 +19,6 @@ import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.model.WriteOptions;
-import io.sampo.transfer.files.FileTransferProgress;
 import io.sampo.transfer.model.TransferMethod;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +28,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,24 +79,47 @@ class MovedFilesTest {
   }
 
   @Test
-  void aShardMovesThereAndBackWhileItIsWrittenTo() throws IOException {
+  void aShardMovesThereAndBackWhileItIsWrittenTo() {
+    moveDuringWrites(2);
+  }
+
+  @Test
+  @Tag("long")
+  void aShardMovesRepeatedlyWhileItIsWrittenTo() {
+    moveDuringWrites(4);
+  }
+
+  private void moveDuringWrites(int rounds) {
     try (var first = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0);
         var second =
             TestNode.start(folder, 2, FreePortAllocator.next(), Optional.of(first.uri()), 0)) {
       first.create(1, null, null);
       write(first, 0, 5000);
       long written = 5000;
-      for (int round = 0; round < 4; round++) {
+      // Polling could miss a short transfer.
+      var method = new AtomicReference<@Nullable TransferMethod>();
+      first
+          .node()
+          .metadataPlane()
+          .metadata()
+          .catalog()
+          .listenToCollections(
+              state ->
+                  state
+                      .resolve("c")
+                      .orElseThrow()
+                      .transfers()
+                      .forEach(transfer -> method.set(transfer.method())));
+      for (int round = 0; round < rounds; round++) {
         var from = holder(first).equals(first.id()) ? first : second;
         var to = from.equals(first) ? second : first;
+        method.set(null);
         transfer(first, from, to, false);
-        var method = Optional.<TransferMethod>empty();
-        for (var now = report(first); !now.transfers().isEmpty(); now = report(first)) {
-          method = Optional.of(now.transfers().getFirst().method());
+        while (!report(first).transfers().isEmpty()) {
           write(from, written, written + 100);
           written += 100;
         }
-        assertThat(method).contains(TransferMethod.SNAPSHOT);
+        assertThat(method.get()).isEqualTo(TransferMethod.SNAPSHOT);
         assertThat(holder(first)).isEqualTo(to.id());
         assertThat(count(first)).isEqualTo(written);
         assertThat(count(second)).isEqualTo(written);
@@ -137,20 +162,19 @@ class MovedFilesTest {
     }
   }
 
-  /** Waits until the transfer has copied some but not all files, and returns its progress. */
-  private static FileTransferProgress awaitSome(TestNode peer) {
-    while (true) {
-      var report = report(peer);
-      assertThat(report.transfers()).hasSize(1);
-      var come =
-          Optional.ofNullable(report.progress().get(report.transfers().getFirst().number()))
-              .flatMap(TransferProgress::files)
-              .filter(files -> files.bytes() > 0);
-      if (come.isPresent()) {
-        assertThat(come.get().bytes()).isLessThan(come.get().ofBytes());
-        return come.get();
-      }
-    }
+  /** Waits until the transfer has copied some but not all files. */
+  private static void awaitSome(TestNode peer) {
+    Polling.await(
+        () -> {
+          var report = report(peer);
+          assertThat(report.transfers()).hasSize(1);
+          var copied =
+              Optional.ofNullable(report.progress().get(report.transfers().getFirst().number()))
+                  .flatMap(TransferProgress::files)
+                  .filter(files -> files.bytes() > 0);
+          copied.ifPresent(files -> assertThat(files.bytes()).isLessThan(files.ofBytes()));
+          return copied.isPresent();
+        });
   }
 
   private static boolean isCopied(TestNode peer) {

@@ -48,9 +48,10 @@ class NodeExecutorsTest {
   @Test
   void mergesYieldToRequests() throws Exception {
     int usual = nice();
+    int lowered = Math.min(usual + 10, 19);
 
-    assertThat(nice(executors.background())).isGreaterThanOrEqualTo(10);
-    assertThat(nice(executors.spare())).isGreaterThanOrEqualTo(10);
+    assertThat(nice(executors.background())).isEqualTo(lowered);
+    assertThat(nice(executors.spare())).isEqualTo(lowered);
     assertThat(nice(executors.reads())).isEqualTo(usual);
   }
 

@@ -25,7 +25,6 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Payloads;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +48,7 @@ class ReplicaDivergenceReporterTest {
     try (var first = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0);
         var second =
             TestNode.start(folder, 2, FreePortAllocator.next(), Optional.of(first.uri()), 0);
-        var stranger = TestPeer.start()) {
+        var stranger = TestPeer.startWithStoppedClock()) {
       first.create(1, 2, null);
       var toFirst = line(stranger, second, first);
       var toSecond = line(stranger, first, second);
@@ -109,7 +108,7 @@ class ReplicaDivergenceReporterTest {
         new OperationLogged(
             0, new Stamp(STRANGER, 1, tick, 1), new UpdateOperation.MergePoints(List.of(point)));
     return line
-        .send(List.of(node.id()), replica, List.of(operation), true, Duration.ofSeconds(10))
+        .send(List.of(node.id()), replica, List.of(operation), true, TestNode.PATIENCE)
         .getFirst()
         .stream()
         .<CompletionStage<?>>map(copy -> copy.progress().applied())

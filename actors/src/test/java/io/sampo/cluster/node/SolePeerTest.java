@@ -52,7 +52,6 @@ class SolePeerTest {
   private Running start(boolean reinit) {
     var system =
         TestPeer.system(
-            0,
             ConfigFactory.parseMap(
                 Map.of(
                     "pekko.persistence.journal.plugin",
@@ -107,9 +106,7 @@ class SolePeerTest {
                     "pekko.actor.provider",
                     "cluster",
                     "pekko.cluster.downing-provider-class",
-                    "io.sampo.cluster.control.formation.RaftDowningProvider",
-                    "pekko.cluster.jmx.enabled",
-                    "off"))
+                    "io.sampo.cluster.control.formation.RaftDowningProvider"))
             .withFallback(TestPeer.remoting(0))
             .withFallback(
                 ConfigFactory.load().getConfig(CollectionSupervisorShardRegion.CONFIG_PATH))

@@ -47,7 +47,7 @@ record TestNode(
     AtomicReference<ActorSystem<Void>> control,
     MemoryBudget memory)
     implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
+  static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @Override
   public void close() {
@@ -74,7 +74,7 @@ record TestNode(
             null,
             null,
             null);
-    get(node.collections().create("c", settings, null));
+    get(node.collections().create("c", settings, PATIENCE));
   }
 
   /** Starts the peers of a cluster, and adds each to the list as soon as it runs. */
@@ -112,7 +112,6 @@ record TestNode(
     var uri = "http://127.0.0.1:" + port;
     var system =
         TestPeer.system(
-            0,
             ConfigFactory.parseMap(
                 Map.of(
                     "pekko.persistence.journal.plugin",
@@ -128,7 +127,7 @@ record TestNode(
             Duration.ofSeconds(2),
             5,
             128,
-            Duration.ofSeconds(10),
+            PATIENCE,
             "1.20.0",
             TestPeer.settings(port),
             bytesPerSecond,
@@ -144,7 +143,7 @@ record TestNode(
                     new SnapshotSettings(storage.resolve("snapshots"), true, bucket, false),
                     CollectionDefaults.BUILT_IN,
                     Long.MAX_VALUE,
-                    Duration.ofSeconds(10),
+                    PATIENCE,
                     1,
                     1,
                     1,

@@ -197,7 +197,7 @@ final class VerifyingPointWriter {
                 .toList();
         assertThat(found)
             .as("search of client %d at %s", client, peer.id())
-            .containsExactlyElementsOf(book.keySet());
+            .isEqualTo(List.copyOf(book.keySet()));
       }
     }
   }

@@ -28,13 +28,13 @@ class ReplicationSimTest {
 
   @Test
   void acknowledgedWritesSurvive() {
-    runSeeds(1, 100);
+    runSeeds(1, 12);
   }
 
   @Test
   @Tag("long")
   void acknowledgedWritesSurviveWithMoreSeeds() {
-    runSeeds(101, 200);
+    runSeeds(13, 288);
   }
 
   private static void runSeeds(long first, long count) {

@@ -34,13 +34,13 @@ class ReshardingSimTest {
 
   @Test
   void eachPointIsFoundOnceInEveryStage() {
-    runSeeds(1, 50);
+    runSeeds(1, 6);
   }
 
   @Test
   @Tag("long")
   void eachPointIsFoundOnceWithMoreSeeds() {
-    runSeeds(51, 150);
+    runSeeds(7, 194);
   }
 
   private static void runSeeds(long first, long count) {
@@ -67,9 +67,16 @@ class ReshardingSimTest {
    * In these seeds, a peer misses the removal of a shard whose id a later resharding uses again.
    */
   @ParameterizedTest
-  @ValueSource(longs = {1192, 1606, 2025, 2353, 3570, 3622, 4562, 4610})
+  @ValueSource(longs = {1192, 1606})
   void aNewShardDoesNotKeepForeignPointsOfItsPredecessor(long seed) {
     assertThat(run(seed, Set.of()).reshardings()).isPositive();
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @ValueSource(longs = {2025, 2353, 3570, 3622, 4562, 4610})
+  void aNewShardKeepsNoForeignPointsWithMoreSeeds(long seed) {
+    aNewShardDoesNotKeepForeignPointsOfItsPredecessor(seed);
   }
 
   /**

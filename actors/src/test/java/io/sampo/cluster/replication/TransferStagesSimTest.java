@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -57,33 +58,50 @@ class TransferStagesSimTest {
   @MethodSource("cases")
   void noWriteIsLostOrDoubled(
       ClusterFaultInjector.Kind fault, Party party, TransferStage stage, TransferMethod method) {
-    for (int seed = 1; seed <= SEEDS; seed++) {
-      var random = new SplittableRandom(seed);
-      var cluster = new SimulatedCluster(random.split(), 5, 1_000, 2_000, Set.of(), null);
-      var clients = new SimulatedShardClients(cluster, random.split());
-      var faults = new ClusterFaultInjector(cluster, clients, random.split());
-      ReplicationSimulation.begin(cluster, 2, 1);
-      var victim = peer(cluster, party);
-      cluster
-          .consensus()
-          .onStage(
-              begun -> {
-                if (begun.equals(stage) && faults.count() == 0) {
-                  cluster.time().after(0, () -> faults.strike(fault, victim));
-                }
-                work(cluster, clients, random, 10, 20);
-              });
-      work(cluster, clients, random, 80, 8_000);
-      cluster.pass(1_000 * MILLI);
+    run(fault, party, stage, method, 1);
+  }
 
-      move(cluster, method);
-      cluster.pass(8_000 * MILLI);
-      faults.end();
-      new ConvergenceCheck(cluster).await();
-
-      assertThat(faults.count()).as("faults with seed %d", seed).isOne();
-      assertThat(cluster.book().acknowledged()).isGreaterThan(40);
+  @ParameterizedTest(name = "{0} of the {1} in {2} of {3}")
+  @Tag("long")
+  @MethodSource("cases")
+  void noWriteIsLostOrDoubledWithMoreSeeds(
+      ClusterFaultInjector.Kind fault, Party party, TransferStage stage, TransferMethod method) {
+    for (int seed = 2; seed <= SEEDS; seed++) {
+      run(fault, party, stage, method, seed);
     }
+  }
+
+  private static void run(
+      ClusterFaultInjector.Kind fault,
+      Party party,
+      TransferStage stage,
+      TransferMethod method,
+      int seed) {
+    var random = new SplittableRandom(seed);
+    var cluster = new SimulatedCluster(random.split(), 5, 1_000, 2_000, Set.of(), null);
+    var clients = new SimulatedShardClients(cluster, random.split());
+    var faults = new ClusterFaultInjector(cluster, clients, random.split());
+    ReplicationSimulation.begin(cluster, 2, 1);
+    var victim = peer(cluster, party);
+    cluster
+        .consensus()
+        .onStage(
+            begun -> {
+              if (begun.equals(stage) && faults.count() == 0) {
+                cluster.time().after(0, () -> faults.strike(fault, victim));
+              }
+              work(cluster, clients, random, 10, 20);
+            });
+    work(cluster, clients, random, 80, 8_000);
+    cluster.pass(1_000 * MILLI);
+
+    move(cluster, method);
+    cluster.pass(8_000 * MILLI);
+    faults.end();
+    new ConvergenceCheck(cluster).await();
+
+    assertThat(faults.count()).as("faults with seed %d", seed).isOne();
+    assertThat(cluster.book().acknowledged()).isGreaterThan(40);
   }
 
   /** Schedules {@code times} writes and as many reads within {@code millis}. */

@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Moves a shard's only replica from peer to peer, without faults. */
 class UndisturbedMoveSimTest {
   private static final long MILLI = 1_000_000;
-  private static final int MOVES = 9;
 
   /**
    * Peers learn of a finished move at different times, so they may forward a write back to the
@@ -32,11 +32,22 @@ class UndisturbedMoveSimTest {
   @ParameterizedTest
   @EnumSource(WriteOptions.Ordering.class)
   void everyWriteSucceeds(WriteOptions.Ordering ordering) {
+    writeDuringMoves(ordering, 3);
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @EnumSource(WriteOptions.Ordering.class)
+  void everyWriteSucceedsDuringMoreMoves(WriteOptions.Ordering ordering) {
+    writeDuringMoves(ordering, 9);
+  }
+
+  private static void writeDuringMoves(WriteOptions.Ordering ordering, int moves) {
     var cluster = new SimulatedCluster(new SplittableRandom(1), 3, 1_000_000, 1, Set.of(), null);
     ReplicationSimulation.begin(cluster, 1, 1);
     var peers = cluster.peers();
     var options = new WriteOptions(true, ordering, null);
-    for (int move = 0; move < MOVES; move++) {
+    for (int move = 0; move < moves; move++) {
       var from = peers.get(move % 3);
       var to = peers.get((move + 1) % 3);
       var start =

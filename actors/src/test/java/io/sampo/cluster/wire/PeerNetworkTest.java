@@ -3,6 +3,7 @@ package io.sampo.cluster.wire;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -49,13 +50,18 @@ class PeerNetworkTest {
   /** Number of empty messages, enough to overflow the socket buffers. */
   private static final int EMPTY = 700_000;
 
-  private final TestPeer one = TestPeer.start();
+  private TestPeer one = TestPeer.startWithStoppedClock();
   private TestPeer other = TestPeer.start();
 
   @AfterEach
   void stop() {
     one.close();
     other.close();
+  }
+
+  private void useRealClock() {
+    one.close();
+    one = TestPeer.start();
   }
 
   private CompletionStage<byte[]> ask(PeerRpcService service, byte[] body, Duration limit) {
@@ -204,6 +210,7 @@ class PeerNetworkTest {
 
   @Test
   void aPeerThatIsNotThereIsKnownAtOnceAndReachedWhenItComesBack() throws Exception {
+    useRealClock();
     other.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
     assertThat(get(ask(PeerRpcService.JOIN, new byte[1], PATIENCE))).hasSize(1);
     var at = other.address();
@@ -227,6 +234,7 @@ class PeerNetworkTest {
   /** A peer sends itself no heartbeats, so the silence timeout must not apply. */
   @Test
   void aPeerThatAsksItselfWaitsAsLongAsItTakes() throws Exception {
+    useRealClock();
     var slow = new CompletableFuture<byte[]>();
     one.network().onRequest(PeerRpcService.SHARD, _ -> slow);
     var response = one.network().ask(one.address(), PeerRpcService.SHARD, new byte[0], PATIENCE);
@@ -335,7 +343,7 @@ class PeerNetworkTest {
         }
         for (int i = 0; i < EMPTY; i++) {
           int length = in.readInt();
-          assertThat(length).isEqualTo(Frame.HEAD_BYTES);
+          assertEquals(Frame.HEAD_BYTES, length);
           in.skipNBytes(length);
         }
       }
@@ -449,6 +457,7 @@ class PeerNetworkTest {
   @Test
   @Tag("long")
   void pingsKeepASlowRequestAliveWhenHeartbeatsAreRelayed() throws Exception {
+    useRealClock();
     var late = CompletableFuture.delayedExecutor(2 * SILENCE.toMillis(), TimeUnit.MILLISECONDS);
     other
         .network()

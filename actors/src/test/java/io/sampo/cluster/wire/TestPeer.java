@@ -13,6 +13,13 @@ public final class TestPeer implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final String HOST = "127.0.0.1";
   private static final String ARTERY = "pekko.remote.artery.";
+  private static final Config LOCAL =
+      ConfigFactory.parseMap(
+          Map.of(
+              "pekko.loglevel",
+              "OFF",
+              "pekko.coordinated-shutdown.run-by-actor-system-terminate",
+              "off"));
 
   private final PeerNetwork network;
 
@@ -29,35 +36,40 @@ public final class TestPeer implements AutoCloseable {
     return new TestPeer(PeerNetwork.start(settings(port), System::nanoTime));
   }
 
+  /**
+   * Starts a peer whose clock stands still, so that it waits for peers that send it no heartbeats.
+   * It does not reconnect after a refused connection.
+   */
+  public static TestPeer startWithStoppedClock() {
+    return new TestPeer(PeerNetwork.start(settings(FreePortAllocator.next()), () -> 0));
+  }
+
   /** Returns loopback network settings. Port 0 selects any free port. */
   public static NetworkSettings settings(int port) {
     return new NetworkSettings(new PeerAddress(HOST, port), HOST, port, PATIENCE, Optional.empty());
   }
 
-  /** Creates an empty actor system, configured like a peer's. */
-  public static ActorSystem<Void> system(int port, Config more) {
+  /** Creates an empty actor system, without remoting like a peer's data plane. */
+  public static ActorSystem<Void> system(Config more) {
     return ActorSystem.create(
         Behaviors.empty(),
         "sampo-test",
-        more.withFallback(remoting(port)).withFallback(ConfigFactory.load()));
+        more.withFallback(LOCAL).withFallback(ConfigFactory.load()));
   }
 
   /** Returns a Pekko remoting configuration for loopback. Port 0 selects any free port. */
   public static Config remoting(int port) {
     return ConfigFactory.parseMap(
-        Map.of(
-            "pekko.loglevel",
-            "OFF",
-            "pekko.actor.provider",
-            "remote",
-            "pekko.coordinated-shutdown.run-by-actor-system-terminate",
-            "off",
-            ARTERY + "transport",
-            "tcp",
-            ARTERY + "canonical.hostname",
-            HOST,
-            ARTERY + "canonical.port",
-            port));
+            Map.of(
+                "pekko.actor.provider",
+                "remote",
+                ARTERY + "transport",
+                "tcp",
+                ARTERY + "canonical.hostname",
+                HOST,
+                ARTERY + "canonical.port",
+                port))
+        .withFallback(LOCAL);
   }
 
   public PeerNetwork network() {

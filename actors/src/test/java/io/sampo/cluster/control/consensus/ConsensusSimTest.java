@@ -16,14 +16,14 @@ class ConsensusSimTest {
   @Test
   @Timeout(300)
   void committedEntriesSurviveAndAllMembersConverge() {
-    runSeeds(Long.getLong("seed", 1), Long.getLong("seed", 100));
+    runSeeds(Long.getLong("seed", 1), Long.getLong("seed", 15));
   }
 
   @Test
   @Tag("long")
   @Timeout(300)
   void committedEntriesSurviveWithMoreSeeds() {
-    runSeeds(101, 300);
+    runSeeds(16, 300);
   }
 
   private static void runSeeds(long first, long last) {

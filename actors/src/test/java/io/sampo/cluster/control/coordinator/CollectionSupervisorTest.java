@@ -251,13 +251,10 @@ class CollectionSupervisorTest {
                 """
                 pekko.actor.provider = cluster
                 pekko.remote.artery.untrusted-mode = on
-                pekko.remote.artery.advanced.shutdown-flush-timeout = 50ms
                 pekko.cluster {
-                  jmx.enabled = off
                   gossip-interval = 50ms
                   leader-actions-interval = 50ms
                   unreachable-nodes-reaper-interval = 50ms
-                  periodic-tasks-initial-delay = 50ms
                   failure-detector.heartbeat-interval = 100ms
                   failure-detector.acceptable-heartbeat-pause = 500ms
                   sharding.rebalance-interval = 1h

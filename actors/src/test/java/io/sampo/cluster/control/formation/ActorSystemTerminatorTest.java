@@ -16,7 +16,6 @@ class ActorSystemTerminatorTest {
   void aSystemWhoseStreamsDoNotEndByThemselvesEnds() throws Exception {
     var system =
         TestPeer.system(
-            0,
             ConfigFactory.parseString(
                 """
                 pekko.coordinated-shutdown {

@@ -30,6 +30,7 @@ import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
+import io.sampo.cluster.node.Polling;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.TestPeer;
@@ -53,11 +54,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Tests a joining peer and an admitting peer over the network, with a single-member Raft log. */
+@Timeout(60)
 class MembershipServiceTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final UUID CLUSTER = new UUID(1, 2);
@@ -174,6 +178,20 @@ class MembershipServiceTest {
         .join(peer, uri, "1.19.0", member, new UUID(6, token), at, limit);
   }
 
+  /** Gives up after four attempts, however slow: each reading of its clock takes a second. */
+  private void joinBriefly(PeerId peer, long token) throws JoinFailedException {
+    var seconds = new AtomicLong();
+    new JoinClient(there.network(), () -> TimeUnit.SECONDS.toNanos(seconds.getAndIncrement()))
+        .join(
+            peer,
+            there.uri(),
+            "1.19.0",
+            null,
+            new UUID(6, token),
+            List.of(here.address()),
+            Duration.ofSeconds(9));
+  }
+
   @Test
   void aJoinerGetsItsFirstIncarnationAndThePeerList() throws Exception {
     letIn();
@@ -190,8 +208,7 @@ class MembershipServiceTest {
   @Test
   void noJoinIsAcceptedBeforeTheLeaderIsAnnounced() throws Exception {
     begin();
-    assertThatThrownBy(
-            () -> join(COMER, there.uri(), null, 1, List.of(here.address()), Duration.ofSeconds(1)))
+    assertThatThrownBy(() -> joinBriefly(COMER, 1))
         .isInstanceOf(JoinFailedException.class)
         .hasMessageEndingWith("this peer is still joining the cluster");
     assertThat(metadata.state().peers().known()).isEmpty();
@@ -308,15 +325,7 @@ class MembershipServiceTest {
             Map.of(new ShardId(0), List.of(new PeerId(1), COMER)),
             ReplicaState.ACTIVE));
 
-    assertThatThrownBy(
-            () ->
-                join(
-                    new PeerId(6),
-                    there.uri(),
-                    null,
-                    2,
-                    List.of(here.address()),
-                    Duration.ofSeconds(1)))
+    assertThatThrownBy(() -> joinBriefly(new PeerId(6), 2))
         .hasMessageContaining("peer 5 is still heard at " + there.uri());
     alive.remove(COMER);
     join(new PeerId(6), there.uri(), null, 2);
@@ -347,10 +356,9 @@ class MembershipServiceTest {
     group.see(() -> following(member(1), Optional.empty()));
     letIn();
 
-    assertThatThrownBy(
-            () -> join(COMER, there.uri(), null, 1, List.of(here.address()), Duration.ofSeconds(1)))
+    assertThatThrownBy(() -> joinBriefly(COMER, 1))
         .isInstanceOf(JoinFailedException.class)
-        .hasMessageStartingWith("no peer let this one in within 1 s: 127.0.0.1:")
+        .hasMessageStartingWith("no peer let this one in within 9 s: 127.0.0.1:")
         .hasMessageEndingWith("no leader is known");
   }
 
@@ -366,11 +374,7 @@ class MembershipServiceTest {
     letIn();
     join(COMER, there.uri(), null, 1);
 
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (group.changes().isEmpty()) {
-      assertThat(System.nanoTime()).isLessThan(deadline);
-      Thread.onSpinWait();
-    }
+    Polling.await(() -> !group.changes().isEmpty());
     assertThat(group.changes()).startsWith(new MembershipChange.AddLearner(member(5)));
   }
 

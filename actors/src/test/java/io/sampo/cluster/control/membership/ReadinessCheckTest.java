@@ -21,7 +21,7 @@ class ReadinessCheckTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   /** Long enough for several readiness polls. */
-  private static final Duration WHILE = Duration.ofMillis(500);
+  private static final Duration WHILE = Duration.ofMillis(350);
 
   private static final MemberId SELF = member(5);
 

@@ -18,6 +18,7 @@ import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,11 +30,12 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class JournalFencingSimTest {
   private static final int SEEDS = 300;
+  private static final int DEFAULT_SEEDS = 40;
   private static final int STEPS = 400;
 
   static LongStream seeds() {
     var one = Long.getLong("seed");
-    return one == null ? LongStream.range(0, SEEDS) : LongStream.of(one);
+    return one == null ? LongStream.range(0, DEFAULT_SEEDS) : LongStream.of(one);
   }
 
   @ParameterizedTest
@@ -45,6 +47,12 @@ class JournalFencingSimTest {
       assertThat(sim.violation).as("seed %d, step %d", seed, step).isEmpty();
     }
     assertThat(sim.settles()).as("seed %d: a lone coordinator can write", seed).isTrue();
+  }
+
+  @Test
+  @Tag("long")
+  void theHistoryIsOneSequenceWithMoreSeeds() {
+    LongStream.range(DEFAULT_SEEDS, SEEDS).forEach(this::theHistoryIsOneSequenceWhoeverWrites);
   }
 
   /** Mutation test: the simulation must detect a missing epoch check on appends. */

@@ -21,19 +21,23 @@ import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BalancePlannerTest {
-  private static final int SEEDS = 2000;
+  private static final int SEEDS = 300;
   private static final int MAX_STEPS = 500;
   private static final PeerId ONE = new PeerId(1);
   private static final PeerId TWO = new PeerId(2);
   private static final PeerId THREE = new PeerId(3);
   private static final ReplicaId SHARD = new ReplicaId(new UUID(0, 1), new ShardId(0));
 
-  @Test
-  void noStepCostsAGoodCopyThatIsNeeded() {
-    for (int seed = 0; seed < SEEDS; seed++) {
+  @ParameterizedTest
+  @ValueSource(ints = SEEDS)
+  void noStepCostsAGoodCopyThatIsNeeded(int seeds) {
+    for (int seed = 0; seed < seeds; seed++) {
       var layout = GeneratedLayout.troubled(new Random(seed), 1 + seed % 3);
       for (var step : plan(layout, true)) {
         var next = GeneratedLayout.after(layout, step);
@@ -68,9 +72,10 @@ class BalancePlannerTest {
     return shard.replicas().containsValue(ReplicaHealth.LISTENING) && shard.wanted() > 1 ? 1 : 0;
   }
 
-  @Test
-  void nothingIsLeftToDoWhenAllIsDone() {
-    for (int seed = 0; seed < SEEDS; seed++) {
+  @ParameterizedTest
+  @ValueSource(ints = SEEDS)
+  void nothingIsLeftToDoWhenAllIsDone(int seeds) {
+    for (int seed = 0; seed < seeds; seed++) {
       var layout = GeneratedLayout.troubled(new Random(seed), 1 + seed % 3);
       var plan = plan(layout, true);
       assertThat(plan).as("seed %d", seed).hasSizeLessThan(MAX_STEPS);
@@ -81,9 +86,10 @@ class BalancePlannerTest {
     }
   }
 
-  @Test
-  void peersHoldEquallyManyReplicasInTheEnd() {
-    for (int seed = 0; seed < SEEDS; seed++) {
+  @ParameterizedTest
+  @ValueSource(ints = SEEDS)
+  void peersHoldEquallyManyReplicasInTheEnd(int seeds) {
+    for (int seed = 0; seed < seeds; seed++) {
       var end = end(GeneratedLayout.healthy(new Random(seed), 1));
       var counts = counts(end);
       assertThat(counts.getMax() - counts.getMin()).as("%s, seed %d", counts, seed).isLessThan(2);
@@ -109,9 +115,10 @@ class BalancePlannerTest {
         .summaryStatistics();
   }
 
-  @Test
-  void replicasOfAShardAreInAsManyZonesAsThereAre() {
-    for (int seed = 0; seed < SEEDS; seed++) {
+  @ParameterizedTest
+  @ValueSource(ints = SEEDS)
+  void replicasOfAShardAreInAsManyZonesAsThereAre(int seeds) {
+    for (int seed = 0; seed < seeds; seed++) {
       var end = end(GeneratedLayout.healthy(new Random(seed), 3));
       long zones = end.sites().stream().map(ReplicaPlacementCandidate::zone).distinct().count();
       for (var shard : end.shards()) {
@@ -125,6 +132,16 @@ class BalancePlannerTest {
             .isEqualTo(Math.min(zones, shard.replicas().size()));
       }
     }
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @ValueSource(ints = 2000)
+  void invariantsHoldWithMoreSeeds(int seeds) {
+    noStepCostsAGoodCopyThatIsNeeded(seeds);
+    nothingIsLeftToDoWhenAllIsDone(seeds);
+    peersHoldEquallyManyReplicasInTheEnd(seeds);
+    replicasOfAShardAreInAsManyZonesAsThereAre(seeds);
   }
 
   @Test
