@@ -36,6 +36,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,8 @@ class GrpcLoadTest {
   private static final int MAX_MESSAGE_BYTES = 1 << 20;
   private static final int TIMEOUT_SECONDS = 20;
 
-  private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "grpc-load-test");
+  private static final ActorSystem<Void> SYSTEM =
+      ActorSystem.create(Behaviors.empty(), "grpc-load-test");
 
   private MemoryBudget memory = new MemoryBudget(7 << 20, Duration.ZERO);
 
@@ -60,7 +62,7 @@ class GrpcLoadTest {
   void start() throws Exception {
     var binding =
         GrpcServer.start(
-                system,
+                SYSTEM,
                 new GrpcSettings(
                     "127.0.0.1",
                     0,
@@ -90,7 +92,11 @@ class GrpcLoadTest {
   @AfterEach
   void stop() {
     channel.shutdownNow();
-    system.terminate();
+  }
+
+  @AfterAll
+  static void stopServers() {
+    SYSTEM.terminate();
   }
 
   private <T> T fake(Class<T> type) {
@@ -153,7 +159,7 @@ class GrpcLoadTest {
             .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .upsert(bulkUpsert());
     while (memory.waiting() == 0 && !call.isDone()) {
-      Thread.onSpinWait();
+      Thread.sleep(1); // the call's deadline bounds this poll
     }
     assertThat(call).isNotDone();
 

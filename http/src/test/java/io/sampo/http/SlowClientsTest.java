@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,20 +38,20 @@ class SlowClientsTest {
   private static final int MAX_BODY_BYTES = 1 << 20;
   private static final int PATIENCE_MS = 20_000;
 
-  /** The idle timeout. It also runs while a cold server parses its first request. */
+  /** The idle timeout. */
   private static final Duration SILENCE = Duration.ofSeconds(1);
 
   private static final String CHUNKED =
       "PUT /collections/c/points HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n";
 
-  private final ActorSystem<Void> system =
+  private static final ActorSystem<Void> SYSTEM =
       ActorSystem.create(Behaviors.empty(), "slow-clients-test");
   private final List<Socket> sockets = new ArrayList<>();
 
   private final MemoryBudget memory = new MemoryBudget(32 << 20, Duration.ZERO);
 
   /** The result that the fake API returns for updates. */
-  private CompletableFuture<UpdateResult> response = new CompletableFuture<>();
+  private volatile CompletableFuture<UpdateResult> response = new CompletableFuture<>();
 
   @BeforeEach
   void responseAtOnce() {
@@ -63,15 +64,27 @@ class SlowClientsTest {
     for (var socket : sockets) {
       socket.close();
     }
-    system.terminate();
-    system.getWhenTerminated().toCompletableFuture().join();
+  }
+
+  @AfterAll
+  static void stopServers() {
+    SYSTEM.terminate();
+    SYSTEM.getWhenTerminated().toCompletableFuture().join();
+  }
+
+  /** Sends a request to another server first, because loading classes would count as idle time. */
+  private int startWithShortTimeout() throws IOException {
+    var client = connect(start(Duration.ofMinutes(1)));
+    write(client, CHUNKED + "d\r\n{\"points\":[]}\r\n0\r\n\r\n");
+    assertThat(firstLine(client)).contains(" 200 ");
+    return start(SILENCE);
   }
 
   private int start(Duration silence) {
     var cluster = new FakeCluster();
     var responses = new ResponseMetricsRecorder(InstantSource.system());
     return RestServer.start(
-            system,
+            SYSTEM,
             new RestSettings(
                 "127.0.0.1",
                 0,
@@ -182,8 +195,8 @@ class SlowClientsTest {
 
   @Test
   void aConnectionIsNotCutWhileItsRequestIsAnswered() throws Exception {
+    int port = startWithShortTimeout();
     response = new CompletableFuture<>();
-    int port = start(SILENCE);
     var client = connect(port);
     var idle = connect(port);
     write(client, CHUNKED + "d\r\n{\"points\":[]}\r\n0\r\n\r\n");
@@ -198,7 +211,7 @@ class SlowClientsTest {
 
   @Test
   void aConnectionIsCutWhereNothingIsAskedAnyMore() throws IOException {
-    var client = connect(start(SILENCE));
+    var client = connect(startWithShortTimeout());
     write(client, "GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n");
     var response = new String(client.getInputStream().readAllBytes(), UTF_8);
     assertThat(response).startsWith("HTTP/1.1 200 ").endsWith("healthz check passed");
@@ -206,7 +219,7 @@ class SlowClientsTest {
 
   @Test
   void aBodyThatStopsComingIsGivenUp() throws IOException {
-    var client = connect(start(SILENCE));
+    var client = connect(startWithShortTimeout());
     write(client, CHUNKED + "c\r\n{\"points\":[ \r\n");
     assertThat(firstLine(client)).contains(" 408 ");
   }

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the fast path with the generated parser. */
@@ -63,12 +64,21 @@ class UpsertDecoderTest {
     for (int at = 0; at < whole.length; at++) {
       decodesAlike(Arrays.copyOf(whole, at));
       var changed = whole.clone();
-      for (int tagOrLength = 0; tagOrLength < 64; tagOrLength++) {
-        changed[at] = (byte) tagOrLength;
-        decodesAlike(changed);
-      }
       for (int bit = 0; bit < Byte.SIZE; bit++) {
         changed[at] = (byte) (whole[at] ^ (1 << bit));
+        decodesAlike(changed);
+      }
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void requestsWithAnyTagOrLengthDecodeAlikeOrFallBack() throws IOException {
+    var whole = request(List.of(DENSE, FLAT));
+    for (int at = 0; at < whole.length; at++) {
+      var changed = whole.clone();
+      for (int tagOrLength = 0; tagOrLength < 64; tagOrLength++) {
+        changed[at] = (byte) tagOrLength;
         decodesAlike(changed);
       }
     }

@@ -7,7 +7,10 @@ import java.math.MathContext;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DecimalParserTest {
   private static final long SEED = Long.getLong("seed", 20_260_101);
@@ -20,10 +23,11 @@ class DecimalParserTest {
     }
   }
 
-  @Test
-  void everyKindOfFloatSurvivesItsShortestText() {
+  @ParameterizedTest
+  @ValueSource(ints = 10_000)
+  void everyKindOfFloatSurvivesItsShortestText(int rounds) {
     var random = new Random(SEED);
-    for (int i = 0; i < 100_000; i++) {
+    for (int i = 0; i < rounds; i++) {
       float value = Float.intBitsToFloat(random.nextInt());
       if (Float.isFinite(value)) {
         check(Float.toString(value).replace("E", "e"));
@@ -32,14 +36,22 @@ class DecimalParserTest {
     }
   }
 
+  @ParameterizedTest
+  @Tag("long")
+  @ValueSource(ints = 100_000)
+  void moreFloatsSurviveTheirShortestText(int rounds) {
+    everyKindOfFloatSurvivesItsShortestText(rounds);
+  }
+
   /**
    * Tests values at, just above and just below the midpoint of two floats, where approximations
    * fail.
    */
-  @Test
-  void midpointsBetweenFloatsAreRoundedToEven() {
+  @ParameterizedTest
+  @ValueSource(ints = 1_000)
+  void midpointsBetweenFloatsAreRoundedToEven(int rounds) {
     var random = new Random(SEED);
-    for (int i = 0; i < 10_000; i++) {
+    for (int i = 0; i < rounds; i++) {
       float low = Float.intBitsToFloat(random.nextInt(0x7F00_0000));
       var middle =
           new BigDecimal(low).add(new BigDecimal(Math.nextUp(low))).divide(BigDecimal.valueOf(2));
@@ -51,6 +63,13 @@ class DecimalParserTest {
       check(middle.round(new MathContext(19)).toString());
       check(middle.round(new MathContext(17)).toString());
     }
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @ValueSource(ints = 10_000)
+  void moreMidpointsAreRoundedToEven(int rounds) {
+    midpointsBetweenFloatsAreRoundedToEven(rounds);
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -121,18 +122,26 @@ class JsonReaderTest {
   }
 
   /** The reader must accept a corrupted text exactly when Jackson does. */
-  @Test
-  void agreesWithJacksonOnDamagedTexts() {
+  @ParameterizedTest
+  @ValueSource(ints = 3_000)
+  void agreesWithJacksonOnDamagedTexts(int rounds) {
     var random = new Random(SEED);
     var seeds =
         List.of(
             "{\"points\":[{\"id\":1,\"vector\":[0.1,-2e3,4],\"payload\":{\"k\":\"v\\n\"}}]}",
             "[true,false,null,\"\\u00e9\\\\\",{\"\":[[],{}]},1.5E+3, -0.0 ]",
             " {\"filter\" : {\"must\":[ {\"key\":\"a\",\"match\":{\"value\":1844674407}}]}}");
-    for (int i = 0; i < 20_000; i++) {
+    for (int i = 0; i < rounds; i++) {
       var text = damage(seeds.get(random.nextInt(seeds.size())), random);
       assertThat(ours(text)).as("%s (seed %d)", text, SEED).isEqualTo(jacksons(text));
     }
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @ValueSource(ints = 20_000)
+  void agreesWithJacksonOnMoreDamagedTexts(int rounds) {
+    agreesWithJacksonOnDamagedTexts(rounds);
   }
 
   private static String damage(String text, Random random) {

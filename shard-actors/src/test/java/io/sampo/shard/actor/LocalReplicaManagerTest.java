@@ -782,6 +782,7 @@ class LocalReplicaManagerTest {
     kit.createTestProbe()
         .awaitAssert(
             PATIENCE,
+            Duration.ofMillis(10),
             () -> {
               assertThat(condition.getAsBoolean()).isTrue();
               return true;

@@ -10,10 +10,13 @@ import io.sampo.storage.model.PeerId;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplicaSetTrackerTest {
-  private static final long ROUNDS = 5_000;
 
   private final ThreeReplicas committed =
       new ThreeReplicas(ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
@@ -57,8 +60,9 @@ class ReplicaSetTrackerTest {
   }
 
   /** A replica set computed concurrently with a replica's failure must not stay cached. */
-  @Test
-  void aReplicaThatFailsWhileItsSetIsReadStaysUnused() throws InterruptedException {
+  @ParameterizedTest
+  @ValueSource(ints = 500)
+  void aReplicaThatFailsWhileItsSetIsReadStaysUnused(int rounds) throws InterruptedException {
     var reads = new AtomicLong();
     var done = new AtomicBoolean();
     var reader =
@@ -71,14 +75,14 @@ class ReplicaSetTrackerTest {
                   }
                 });
     try {
-      for (long index = 2; index < ROUNDS; index++) {
+      for (long index = 2; index < rounds; index++) {
         // A state change re-enables the failed replica and rebuilds its set.
         var other = index % 2 == 0 ? ReplicaState.ACTIVE_READ : ReplicaState.ACTIVE;
         committed.agree(ReplicaState.ACTIVE, other, ReplicaState.ACTIVE);
         assertThat(sets.disable(SHARD, OTHER)).isTrue();
         long begun = reads.get() + 2; // concurrent reads have finished by then
         while (reads.get() < begun) {
-          Thread.onSpinWait();
+          LockSupport.parkNanos(1); // spinning would starve a reader on the same core
         }
         assertThat(sets.of(SHARD).isEnabled(OTHER)).as("round %d", index).isFalse();
       }
@@ -86,6 +90,13 @@ class ReplicaSetTrackerTest {
       done.set(true);
       reader.join();
     }
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @ValueSource(ints = 5_000)
+  void aFailedReplicaStaysUnusedOverMoreRounds(int rounds) throws InterruptedException {
+    aReplicaThatFailsWhileItsSetIsReadStaysUnused(rounds);
   }
 
   @Test
