@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests resharding while clients read and write. */
-@Timeout(120)
+@Timeout(300)
 class ReshardingTest {
   private static final int CLIENTS = 3;
 

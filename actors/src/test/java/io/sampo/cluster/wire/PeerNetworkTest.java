@@ -15,6 +15,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.channels.Channels;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -339,13 +340,25 @@ class PeerNetworkTest {
         var in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
         in.skipNBytes(in.readInt()); // skip the handshake
         for (int i = 1; i < EMPTY; i++) {
+          keepAlive(socket, i);
           one.network().tell(at, PeerRpcService.SHARD, new byte[0]);
         }
         for (int i = 0; i < EMPTY; i++) {
+          keepAlive(socket, i);
           int length = in.readInt();
           assertEquals(Frame.HEAD_BYTES, length);
           in.skipNBytes(length);
         }
+      }
+    }
+  }
+
+  /** Sends an echo now and then, because a peer closes a connection that stays silent. */
+  private static void keepAlive(Socket socket, int messages) throws IOException {
+    if (messages % 10_000 == 0) {
+      var channel = Channels.newChannel(socket.getOutputStream());
+      for (var buffer : Frame.echo().toBuffers()) {
+        channel.write(buffer);
       }
     }
   }
