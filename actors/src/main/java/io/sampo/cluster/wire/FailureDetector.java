@@ -37,7 +37,7 @@ final class FailureDetector {
    * If nothing arrives from a peer for this long (about three heartbeats), the peer is considered
    * paused or partitioned.
    */
-  private static final Duration SILENCE = Duration.ofMillis(700);
+  static final Duration SILENCE = Duration.ofMillis(700);
 
   /** If a liveness check runs late by this much, this process is assumed to have paused. */
   private static final Duration PAUSE_THRESHOLD = Duration.ofMillis(200);
@@ -49,6 +49,14 @@ final class FailureDetector {
   private static final Duration GRACE = Duration.ofMillis(400);
 
   private static final Duration PROBE_TIMEOUT = Duration.ofMillis(200);
+
+  /** Probes of a suspected peer are rare, because they queue up at the port of a paused process. */
+  private static final Duration SUSPECT_PROBE_INTERVAL = Duration.ofSeconds(1);
+
+  /**
+   * A suspicion ends if nothing has checked it for this long, since nothing pings the peer then.
+   */
+  private static final Duration SUSPICION_EXPIRY = Duration.ofSeconds(1);
 
   private final LongSupplier nanoTime;
   private final Executor probeExecutor;
@@ -65,9 +73,13 @@ final class FailureDetector {
     volatile boolean trying;
     volatile long rejectedNanos;
     volatile boolean rejected;
+    volatile long probedNanos;
+    volatile long suspectedNanos;
+    volatile boolean suspected;
 
     PeerContact(long nanos) {
       this.nanos = nanos;
+      this.probedNanos = nanos;
     }
   }
 
@@ -90,48 +102,88 @@ final class FailureDetector {
       peers.put(peer, new PeerContact(now));
     } else {
       known.nanos = now;
+      known.suspected = false;
     }
   }
 
-  /** Fails a pending request with {@link PeerRequestException} if its peer is found dead. */
-  void watch(PeerAddress peer, CompletableFuture<?> request) {
-    later(peer, request, nanoTime.getAsLong(), FIRST_CHECK_DELAY);
+  /**
+   * Returns true if a request has recently failed because the peer was silent, and it still is.
+   * Each call also looks for a sign of life or a closed port, either of which ends the suspicion.
+   */
+  boolean checkSuspected(PeerAddress peer) {
+    var known = peers.get(peer);
+    if (known == null || !known.suspected) {
+      return false;
+    }
+    long now = nanoTime.getAsLong();
+    if (now - known.suspectedNanos > SUSPICION_EXPIRY.toNanos()) {
+      return false;
+    }
+    known.suspectedNanos = now;
+    pingIfDue(peer, known, now);
+    probeIfDue(peer, known, now, SUSPECT_PROBE_INTERVAL);
+    return known.suspected;
   }
 
-  private void later(
-      PeerAddress peer, CompletableFuture<?> request, long askedNanos, Duration pause) {
+  /**
+   * Fails a pending request with {@link PeerRequestException} if its peer refuses connections or
+   * has been silent for {@code maxSilence}.
+   */
+  void watch(PeerAddress peer, CompletableFuture<?> request, Duration maxSilence) {
+    later(new Watch(peer, request, nanoTime.getAsLong(), maxSilence), FIRST_CHECK_DELAY);
+  }
+
+  private record Watch(
+      PeerAddress peer, CompletableFuture<?> request, long askedNanos, Duration maxSilence) {}
+
+  private void later(Watch watch, Duration pause) {
     long dueNanos = nanoTime.getAsLong() + pause.toNanos();
     CoarseTimeoutScheduler.later(
-        pause, () -> !request.isDone(), () -> check(peer, request, askedNanos, dueNanos));
+        pause, () -> !watch.request().isDone(), () -> check(watch, dueNanos));
   }
 
-  private void check(
-      PeerAddress peer, CompletableFuture<?> request, long askedNanos, long dueNanos) {
+  private void check(Watch watch, long dueNanos) {
+    var peer = watch.peer();
+    var request = watch.request();
     long now = nanoTime.getAsLong();
     if (now - dueNanos > PAUSE_THRESHOLD.toNanos()) {
       lastStallNanos = now;
       stalled = true;
     }
     boolean grace = stalled && now - lastStallNanos < GRACE.toNanos();
-    var known = peers.computeIfAbsent(peer, _ -> new PeerContact(askedNanos));
-    if (usesPings && known.pings.takeDue(known.nanos, now)) {
-      ping.accept(peer);
-    }
+    var known = peers.computeIfAbsent(peer, _ -> new PeerContact(watch.askedNanos()));
+    pingIfDue(peer, known, now);
     long silentSinceNanos = known.pings.silentSinceNanos(known.nanos);
     long silence = now - silentSinceNanos;
-    if (!grace && silence >= SILENCE.toNanos()) {
-      request.completeExceptionally(new PeerRequestException(peer + " sends no heartbeats"));
+    boolean silent = silence >= SILENCE.toNanos();
+    if (!grace && silent && silence >= watch.maxSilence().toNanos()) {
+      known.suspectedNanos = now;
+      known.suspected = true;
+      request.completeExceptionally(PeerRequestException.silent(peer));
       return;
     }
     if (known.rejected && known.rejectedNanos - silentSinceNanos > 0) {
       request.completeExceptionally(new PeerRequestException("connection refused by " + peer));
       return;
     }
-    if (silence >= PROBE_AFTER.toNanos() && !known.trying) {
+    if (silence >= PROBE_AFTER.toNanos()) {
+      probeIfDue(peer, known, now, silent ? SUSPECT_PROBE_INTERVAL : Duration.ZERO);
+    }
+    later(watch, CHECK_INTERVAL);
+  }
+
+  private void pingIfDue(PeerAddress peer, PeerContact known, long now) {
+    if (usesPings && known.pings.takeDue(known.nanos, now)) {
+      ping.accept(peer);
+    }
+  }
+
+  private void probeIfDue(PeerAddress peer, PeerContact known, long now, Duration interval) {
+    if (!known.trying && now - known.probedNanos >= interval.toNanos()) {
       known.trying = true;
+      known.probedNanos = now;
       probeExecutor.execute(() -> tryPort(peer, known));
     }
-    later(peer, request, askedNanos, CHECK_INTERVAL);
   }
 
   private void tryPort(PeerAddress peer, PeerContact known) {
@@ -142,6 +194,7 @@ final class FailureDetector {
     } catch (ConnectException _) {
       known.rejectedNanos = nanoTime.getAsLong();
       known.rejected = true;
+      known.suspected = false;
     } catch (IOException _) {
       known.rejected = false; // inconclusive, so leave the decision to the heartbeat timeout
     } finally {

@@ -181,13 +181,30 @@ public final class PeerNetwork implements AutoCloseable {
    */
   public CompletionStage<byte[]> ask(
       PeerAddress to, PeerRpcService service, byte[] body, Duration limit) {
+    return ask(to, service, body, limit, FailureDetector.SILENCE);
+  }
+
+  /** Sends a request that stays pending until its peer has been silent for {@code maxSilence}. */
+  public CompletionStage<byte[]> ask(
+      PeerAddress to, PeerRpcService service, byte[] body, Duration limit, Duration maxSilence) {
     if (to.equals(self)) {
       return own(service, body, limit).first();
     }
     long number = nextNumber();
-    var response = wait(number, to, service, limit);
-    ask(to, service, body, number, List.of(number));
+    var response = expect(number, to, service, limit, maxSilence).thenApply(Frame::array);
+    send(to, service, body, number, List.of(number));
     return response;
+  }
+
+  /**
+   * Sends a request that its caller retries. While the peer is suspected, it fails without being
+   * sent, so that a starved peer does not find a copy from every attempt when it resumes.
+   */
+  public CompletionStage<byte[]> askUnlessSuspected(
+      PeerAddress to, PeerRpcService service, byte[] body, Duration limit) {
+    return failureDetector.checkSuspected(to)
+        ? CompletableFuture.failedFuture(PeerRequestException.silent(to))
+        : ask(to, service, body, limit);
   }
 
   /**
@@ -198,8 +215,8 @@ public final class PeerNetwork implements AutoCloseable {
       ByteBuffer place, PeerAddress to, PeerRpcService service, byte[] body, Duration limit) {
     long number = nextNumber();
     places.put(number, place);
-    var response = expect(number, to, service, limit);
-    ask(to, service, body, number, List.of(number));
+    var response = expect(number, to, service, limit, FailureDetector.SILENCE);
+    send(to, service, body, number, List.of(number));
     return response.whenComplete((_, _) -> places.remove(number));
   }
 
@@ -216,11 +233,11 @@ public final class PeerNetwork implements AutoCloseable {
     long number = numbers.addAndGet(2) - 1;
     var first = wait(number, to, service, limit);
     if (!both) {
-      ask(to, service, body, number, List.of(number));
+      send(to, service, body, number, List.of(number));
       return new InterimAndFinalResponse(first, new CompletableFuture<>());
     }
     var last = wait(number + 1, to, service, limit);
-    ask(to, service, body, number, List.of(number, number + 1));
+    send(to, service, body, number, List.of(number, number + 1));
     return new InterimAndFinalResponse(first, last);
   }
 
@@ -255,7 +272,7 @@ public final class PeerNetwork implements AutoCloseable {
         });
   }
 
-  private void ask(
+  private void send(
       PeerAddress to, PeerRpcService service, byte[] body, long number, List<Long> responses) {
     link(to, service.lane())
         .send(
@@ -266,15 +283,15 @@ public final class PeerNetwork implements AutoCloseable {
 
   private CompletableFuture<byte[]> wait(
       long number, PeerAddress to, PeerRpcService service, Duration limit) {
-    return expect(number, to, service, limit).thenApply(Frame::array);
+    return expect(number, to, service, limit, FailureDetector.SILENCE).thenApply(Frame::array);
   }
 
   private CompletableFuture<ByteBuffer> expect(
-      long number, PeerAddress to, PeerRpcService service, Duration limit) {
+      long number, PeerAddress to, PeerRpcService service, Duration limit, Duration maxSilence) {
     var response = new CompletableFuture<ByteBuffer>();
     waiting.put(number, response);
     if (service.isWatched()) {
-      failureDetector.watch(to, response);
+      failureDetector.watch(to, response, maxSilence);
     }
     CoarseTimeoutScheduler.limit(response, limit);
     return response.whenComplete(

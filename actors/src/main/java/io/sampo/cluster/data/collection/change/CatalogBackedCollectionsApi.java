@@ -73,6 +73,9 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
 
   private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(10);
 
+  /** How long collection info, which has no timeout parameter, waits for a silent peer. */
+  private static final Duration SILENT_PEER_TIMEOUT = Duration.ofSeconds(5);
+
   public record Dependencies(
       Catalog catalog,
       RoutingTable routes,
@@ -122,7 +125,9 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
 
   @Override
   public CompletionStage<CollectionInfo> info(String collection) {
-    return ReadRetryPolicy.begin(SystemClockScheduler.INSTANCE)
+    var scheduler = SystemClockScheduler.INSTANCE;
+    return ReadRetryPolicy.begin(scheduler)
+        .awaitSilentPeersUntil(scheduler.nanoTime() + SILENT_PEER_TIMEOUT.toNanos())
         .of(() -> about(collection, this::info));
   }
 

@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.collection.api.CollectionOptimizerReport;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
+import io.sampo.cluster.data.collection.routing.SilentPeerException;
 import io.sampo.cluster.data.strict.PointCountAndBytes;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaState;
@@ -16,12 +17,15 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import io.sampo.storage.shard.OptimizerReport;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -91,13 +95,20 @@ public record CollectionInfoCollector(
     if (local.filter(found -> found.damage().isEmpty() || holders.isEmpty()).isPresent()) {
       holders.addFirst(self);
     }
-    if (holders.isEmpty()) {
+    var candidates = new LinkedHashSet<>(servingFirst(holders, entry, shard));
+    // Peers that seem to be down come last. They may only be short of CPU.
+    entry.shards().getOrDefault(shard.value(), Map.of()).keySet().stream()
+        .sorted()
+        .map(PeerId::new)
+        .filter(peer -> !peer.equals(self))
+        .forEach(candidates::add);
+    if (candidates.isEmpty()) {
       return CompletableFuture.failedFuture(
           new RejectedException(
               new Rejection.Internal("no peer that holds shard " + shard + " can be asked")));
     }
     return first(
-        servingFirst(holders, entry, shard).iterator(),
+        candidates.iterator(),
         peer ->
             peer.equals(self)
                 ? CompletableFuture.supplyAsync(
@@ -121,8 +132,17 @@ public record CollectionInfoCollector(
       Iterator<PeerId> holders, Function<PeerId, CompletionStage<ReplicaStatusAndCounts>> ask) {
     return ask.apply(holders.next())
         .exceptionallyCompose(
-            failure ->
-                holders.hasNext() ? first(holders, ask) : CompletableFuture.failedFuture(failure));
+            failure -> {
+              if (!holders.hasNext()) {
+                return CompletableFuture.failedFuture(failure);
+              }
+              // If all fail, report a silent peer, for which the caller can wait.
+              boolean silent =
+                  FutureExceptionUnwrapper.cause(failure) instanceof SilentPeerException;
+              return first(holders, ask)
+                  .exceptionallyCompose(
+                      later -> CompletableFuture.failedFuture(silent ? failure : later));
+            });
   }
 
   static CollectionInfo sum(CollectionEntry entry, List<ReplicaStatusAndCounts> shards) {

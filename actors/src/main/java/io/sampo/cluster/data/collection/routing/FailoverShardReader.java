@@ -13,15 +13,19 @@ import java.util.function.Supplier;
  *
  * @param first supplies the view for the first attempt
  * @param next supplies a fresh view for each retry; both suppliers throw if no replica is available
+ * @param awaitsSilentPeers whether a read that needs a silent peer is retried until its deadline
  */
 record FailoverShardReader(
-    Supplier<ShardReader> first, Supplier<ShardReader> next, Scheduler scheduler)
+    Supplier<ShardReader> first,
+    Supplier<ShardReader> next,
+    boolean awaitsSilentPeers,
+    Scheduler scheduler)
     implements ShardReader {
 
   @Override
   public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
-    return ReadRetryPolicy.begin(scheduler)
-        .until(deadline.atNanos())
+    var policy = ReadRetryPolicy.begin(scheduler).until(deadline.atNanos());
+    return (awaitsSilentPeers ? policy.awaitSilentPeersUntil(deadline.atNanos()) : policy)
         .of(() -> first.get().read(request, deadline), () -> next.get().read(request, deadline));
   }
 

@@ -27,6 +27,7 @@ public final class HedgedRead<T> {
   private int started;
 
   private int notServing;
+  private int silent;
 
   private HedgedRead(
       List<Supplier<CompletionStage<T>>> candidates, int needed, ReadFanOutSettings spread) {
@@ -120,6 +121,7 @@ public final class HedgedRead<T> {
     synchronized (this) {
       failures.add(text);
       notServing += ReplicaNotServingException.matches(cause) ? 1 : 0;
+      silent += cause instanceof SilentPeerException ? 1 : 0;
       hopeless = candidates.size() - failures.size() < needed;
     }
     if (hopeless) {
@@ -140,9 +142,10 @@ public final class HedgedRead<T> {
         new Rejection.Internal(
             "%d of %d read operations failed:\n  %s"
                 .formatted(failures.size(), candidates.size(), String.join("\n  ", failures)));
-    return candidates.size() - failures.size() + notServing >= needed
-        ? new ReplicaNotServingException(all)
-        : new RejectedException(all);
+    if (candidates.size() - failures.size() + notServing + silent < needed) {
+      return new RejectedException(all);
+    }
+    return silent > 0 ? new SilentPeerException(all) : new ReplicaNotServingException(all);
   }
 
   /** Returns true if another replica might succeed after this error. */

@@ -10,11 +10,13 @@ import java.util.function.Supplier;
 
 /**
  * Retries a read with backoff while replicas report that they are not serving. This happens briefly
- * while a failover propagates, or while a restarted replica verifies that it is in sync.
+ * while a failover propagates, or while a restarted replica verifies that it is in sync. It can
+ * also wait for silent peers.
  *
  * @param endNanos the latest start of an attempt, on the scheduler's clock
+ * @param silentEndNanos the same, after a {@link SilentPeerException}
  */
-public record ReadRetryPolicy(Scheduler scheduler, long endNanos) {
+public record ReadRetryPolicy(Scheduler scheduler, long endNanos, long silentEndNanos) {
   /**
    * How long a read is retried. This is much longer than a failover, and still an acceptable delay
    * for a client.
@@ -31,12 +33,18 @@ public record ReadRetryPolicy(Scheduler scheduler, long endNanos) {
 
   /** Starts the retry window for a read. */
   public static ReadRetryPolicy begin(Scheduler scheduler) {
-    return new ReadRetryPolicy(scheduler, scheduler.nanoTime() + RETRY_WINDOW.toNanos());
+    long now = scheduler.nanoTime();
+    return new ReadRetryPolicy(scheduler, now + RETRY_WINDOW.toNanos(), now);
+  }
+
+  /** Returns a copy that also retries until {@code nanos} while the read needs a silent peer. */
+  public ReadRetryPolicy awaitSilentPeersUntil(long nanos) {
+    return new ReadRetryPolicy(scheduler, endNanos, nanos);
   }
 
   /** Returns a copy whose retry window ends no later than {@code nanos}. */
   ReadRetryPolicy until(long nanos) {
-    return nanos - endNanos < 0 ? new ReadRetryPolicy(scheduler, nanos) : this;
+    return nanos - endNanos < 0 ? new ReadRetryPolicy(scheduler, nanos, silentEndNanos) : this;
   }
 
   /**
@@ -61,13 +69,23 @@ public record ReadRetryPolicy(Scheduler scheduler, long endNanos) {
       response = CompletableFuture.failedStage(e);
     }
     return response.exceptionallyCompose(
-        failure ->
-            ReplicaNotServingException.matches(FutureExceptionUnwrapper.cause(failure))
-                    && scheduler.nanoTime() + pauseNanos - endNanos < 0
-                ? scheduler
-                    .pause(Duration.ofNanos(pauseNanos))
-                    .thenCompose(
-                        _ -> attempt(next, next, Math.min(2 * pauseNanos, MAX_BACKOFF_NANOS)))
-                : CompletableFuture.failedStage(failure));
+        failure -> {
+          var cause = FutureExceptionUnwrapper.cause(failure);
+          boolean silent = cause instanceof SilentPeerException;
+          long retryNanos = scheduler.nanoTime() + pauseNanos;
+          if (!(silent || ReplicaNotServingException.matches(cause))
+              || retryNanos - (silent ? silentEndNanos : endNanos) >= 0) {
+            return CompletableFuture.failedStage(failure);
+          }
+          // A peer that resumes first verifies that it is in sync, so the window starts again.
+          var policy =
+              silent
+                  ? begin(scheduler).until(silentEndNanos).awaitSilentPeersUntil(silentEndNanos)
+                  : this;
+          return scheduler
+              .pause(Duration.ofNanos(pauseNanos))
+              .thenCompose(
+                  _ -> policy.attempt(next, next, Math.min(2 * pauseNanos, MAX_BACKOFF_NANOS)));
+        });
   }
 }

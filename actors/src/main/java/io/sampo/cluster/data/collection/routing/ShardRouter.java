@@ -193,7 +193,8 @@ public final class ShardRouter {
   }
 
   private ShardReader retrying(Supplier<ShardReader> first, ReadOptions options) {
-    return new FailoverShardReader(first, () -> view(options), dependencies.scheduler());
+    return new FailoverShardReader(
+        first, () -> view(options), options.missing() == null, dependencies.scheduler());
   }
 
   /**

@@ -5,6 +5,7 @@ import io.sampo.cluster.data.collection.routing.ForwardedWriteDeadline;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
 import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
+import io.sampo.cluster.data.collection.routing.SilentPeerException;
 import io.sampo.cluster.data.remote.codec.FilterCodec;
 import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
@@ -18,6 +19,7 @@ import io.sampo.cluster.operations.telemetry.RemoteCallMetricsRecorder;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.cluster.wire.PeerRequestException;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.Filter;
@@ -49,6 +51,9 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
    * timeout error can arrive first.
    */
   private static final Duration NETWORK_MARGIN = Duration.ofMillis(500);
+
+  /** How long the last candidate leader of a write may be silent before the write fails. */
+  private static final Duration LAST_LEADER_MAX_SILENCE = Duration.ofSeconds(5);
 
   private final PeerNetwork network;
   private final ClusterStateHolder metadata;
@@ -138,7 +143,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
             limit.toMillis(),
             request,
             limits.contentLimit());
-    return send(peer, ShardCodec.write(envelope, RequestEnvelope.class), limit, limits);
+    return send(peer, request, ShardCodec.write(envelope, RequestEnvelope.class), limit, limits);
   }
 
   /** Returns a peer's protocol version, or this node's own version if the peer is unknown. */
@@ -152,11 +157,11 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
   }
 
   private CompletionStage<ShardResponse> send(
-      PeerId peer, byte[] body, Duration limit, RemoteReadLimits limits) {
+      PeerId peer, ShardRequest<?> request, byte[] body, Duration limit, RemoteReadLimits limits) {
     var memory = limits.memory();
     memory.grow(body.length);
     // Reserve memory asynchronously, because this code may run on a network event loop.
-    return exchange(peer, body, limit)
+    return exchange(peer, request, body, limit)
         .thenCompose(
             response ->
                 memory
@@ -173,7 +178,8 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
   }
 
   /** Sends an encoded request; fails with a {@code RejectedException} that names the peer. */
-  private CompletionStage<byte[]> exchange(PeerId peer, byte[] body, Duration limit) {
+  private CompletionStage<byte[]> exchange(
+      PeerId peer, ShardRequest<?> request, byte[] body, Duration limit) {
     if (body.length > PeerNetwork.MAX_MESSAGE_BYTES) {
       return CompletableFuture.failedFuture(
           new RejectedException(
@@ -181,8 +187,30 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
                   "the request for one shard exceeds %d bytes"
                       .formatted(PeerNetwork.MAX_MESSAGE_BYTES))));
     }
-    return reach(
-        peer, at -> network.ask(at, PeerRpcService.SHARD, body, limit.plus(NETWORK_MARGIN)));
+    return reach(peer, at -> transmit(at, request, body, limit.plus(NETWORK_MARGIN)));
+  }
+
+  /**
+   * Chooses how a request treats a silent peer. Reads are retried. A weakly ordered write with no
+   * other leader left stays pending instead, because a second copy could overwrite a later write.
+   */
+  private CompletionStage<byte[]> transmit(
+      PeerAddress to, ShardRequest<?> request, byte[] body, Duration limit) {
+    if (request instanceof ReadRequest<?>) {
+      return network.askUnlessSuspected(to, PeerRpcService.SHARD, body, limit);
+    }
+    if (request
+            instanceof
+            ReplicationRequest.Write(_, _, var ordering, var timeoutMillis, _, var handover)
+        && ordering == WriteOptions.Ordering.WEAK
+        && handover == null) {
+      var maxSilence =
+          timeoutMillis != null && timeoutMillis < LAST_LEADER_MAX_SILENCE.toMillis()
+              ? Duration.ofMillis(timeoutMillis)
+              : LAST_LEADER_MAX_SILENCE;
+      return network.ask(to, PeerRpcService.SHARD, body, limit, maxSilence);
+    }
+    return network.ask(to, PeerRpcService.SHARD, body, limit);
   }
 
   /** Requests a file chunk from a peer and receives it directly into the buffer {@code place}. */
@@ -205,11 +233,14 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
             (response, failure) -> {
               if (failure != null) {
                 var why = FutureExceptionUnwrapper.cause(failure);
-                throw new RejectedException(
+                var error =
                     new Rejection.Internal(
                         why instanceof TimeoutException
                             ? "peer " + peer + " did not answer in time"
-                            : "peer " + peer + " cannot answer: " + why.getMessage()));
+                            : "peer " + peer + " cannot answer: " + why.getMessage());
+                throw why instanceof PeerRequestException lost && lost.isSilent()
+                    ? new SilentPeerException(error)
+                    : new RejectedException(error);
               }
               return response;
             });

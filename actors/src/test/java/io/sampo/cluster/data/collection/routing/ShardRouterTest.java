@@ -64,6 +64,11 @@ class ShardRouterTest {
 
   private static final ShardReader UNREACHABLE =
       rejecting(new Rejection.Internal("the peer cannot answer"));
+  private static final ShardReader SILENT =
+      new StubShardView(
+          _ ->
+              CompletableFuture.failedFuture(
+                  new SilentPeerException(new Rejection.Internal("no heartbeats"))));
   private static final ShardReader GONE =
       rejecting(new Rejection.Precondition("no local replica of shard 0"));
   private static final ShardReader NOT_READY =
@@ -285,6 +290,38 @@ class ShardRouterTest {
     there = inTurn(FIVE, NOT_READY, FIVE);
 
     assertThat(patientCount(OF_ALL)).succeedsWithin(PATIENCE).isEqualTo(5L);
+  }
+
+  @Test
+  void retriesSilentPeersWhenNoOtherReplicaIsLeft() {
+    catalog.publish(state(2, Map.of(0, Map.of(2L, ACTIVE, 3L, ACTIVE))));
+
+    there = inTurn(SILENT, SILENT, SILENT, UNREACHABLE, UNREACHABLE, SILENT, FIVE);
+    assertThat(patientCount()).succeedsWithin(PATIENCE).isEqualTo(5L);
+    there = inTurn(FIVE, SILENT, FIVE);
+    assertThat(patientCount(OF_ALL)).succeedsWithin(PATIENCE).isEqualTo(5L);
+  }
+
+  @Test
+  void stopsRetryingASilentPeerThatRefusesConnections() {
+    catalog.publish(state(2, DEAD, ACTIVE, DEAD));
+    there = inTurn(SILENT, UNREACHABLE, FIVE);
+
+    assertThat(patientCount())
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .withMessageContaining("cannot answer");
+  }
+
+  @Test
+  void partialReadSkipsASilentPeer() {
+    catalog.publish(state(2, DEAD, ACTIVE, DEAD));
+    alive.add(OTHER);
+    there = inTurn(SILENT, FIVE);
+
+    assertThat(patientCount(ReadOptions.DEFAULT.partial(MissingShards.create())))
+        .succeedsWithin(PATIENCE)
+        .isEqualTo(0L);
   }
 
   @Test

@@ -1,0 +1,61 @@
+package io.sampo.cluster.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class FailureDetectorTest {
+  private final AtomicLong nanos = new AtomicLong();
+  private final FailureDetector detector = new FailureDetector(nanos::get, Runnable::run, _ -> {});
+  @AutoClose private ServerSocket port;
+  private PeerAddress peer;
+
+  @BeforeEach
+  void suspectAPeer() throws IOException {
+    port = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+    peer = new PeerAddress("127.0.0.1", port.getLocalPort());
+    detector.recordActivity(peer);
+    nanos.addAndGet(FailureDetector.SILENCE.toNanos());
+    var request = new CompletableFuture<Void>();
+    detector.watch(peer, request, FailureDetector.SILENCE);
+
+    assertThat(request)
+        .failsWithin(Duration.ofMinutes(1))
+        .withThrowableThat()
+        .withMessageContaining("no heartbeats");
+    assertThat(isSuspectedAfter(900)).isTrue();
+    assertThat(isSuspectedAfter(900)).isTrue();
+  }
+
+  @Test
+  void endsTheSuspicionWhenAFrameArrives() {
+    detector.recordActivity(peer);
+
+    assertThat(isSuspectedAfter(0)).isFalse();
+  }
+
+  @Test
+  void endsTheSuspicionWhenThePortCloses() throws IOException {
+    port.close();
+
+    assertThat(isSuspectedAfter(900)).isFalse();
+  }
+
+  @Test
+  void forgetsASuspicionThatNothingChecks() {
+    assertThat(isSuspectedAfter(1100)).isFalse();
+  }
+
+  private boolean isSuspectedAfter(long millis) {
+    nanos.addAndGet(Duration.ofMillis(millis).toNanos());
+    return detector.checkSuspected(peer);
+  }
+}
