@@ -34,6 +34,7 @@ record StartedNode(Node node, int restPort, int grpcPort) implements AutoCloseab
     int rest = FreePortAllocator.next();
     int grpc = FreePortAllocator.next();
     var environment = new HashMap<>(variables);
+    environment.putIfAbsent("QDRANT__STORAGE__WARM_UP", "false");
     environment.put("QDRANT__SERVICE__HOST", "127.0.0.1");
     environment.put("QDRANT__SERVICE__HTTP_PORT", Integer.toString(rest));
     environment.put("QDRANT__SERVICE__GRPC_PORT", Integer.toString(grpc));

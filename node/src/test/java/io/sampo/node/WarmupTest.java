@@ -20,9 +20,14 @@ class WarmupTest {
   private static final String COLLECTION = "/collections/caf%C3%A9%20+1";
   private static final Map<String, String> OBSERVED =
       Map.of(
-          "QDRANT__SERVICE__API_KEY", "secret",
-          "QDRANT__SERVICE__HARDWARE_REPORTING", "true",
-          "QDRANT__AUDIT__ENABLED", "true");
+          "QDRANT__STORAGE__WARM_UP",
+          "true",
+          "QDRANT__SERVICE__API_KEY",
+          "secret",
+          "QDRANT__SERVICE__HARDWARE_REPORTING",
+          "true",
+          "QDRANT__AUDIT__ENABLED",
+          "true");
 
   @TempDir Path folder;
 

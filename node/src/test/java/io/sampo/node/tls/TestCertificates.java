@@ -100,7 +100,7 @@ public final class TestCertificates {
       if (algorithm.equals("EC")) {
         generator.initialize(new ECGenParameterSpec("secp256r1"));
       } else {
-        generator.initialize(2048);
+        generator.initialize(1024); // the least that TLS accepts; 2048 bits take ten times as long
       }
       return generator.generateKeyPair();
     } catch (GeneralSecurityException e) {
