@@ -16,11 +16,6 @@
     <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><version>4.53.0</version><scope>test</scope></dependency>
   </dependencies>
 
-  <properties>
-    <!-- The vector kernels need the optimizing compiler. -->
-    <test.jvm.flags>@../target/jit-options</test.jvm.flags>
-  </properties>
-
   <build>
     <plugins>
       <plugin>
@@ -32,6 +27,8 @@
             <QDRANT__STORAGE__WARM_UP>false</QDRANT__STORAGE__WARM_UP>
             <SAMPO_BUILD>never</SAMPO_BUILD>
           </environmentVariables>
+          <!-- Keeps the packages that use SharedCluster together and late, so that it is seldom idle. -->
+          <runOrder>reversealphabetical</runOrder>
         </configuration>
       </plugin>
       <plugin>
@@ -44,4 +41,18 @@
       </plugin>
     </plugins>
   </build>
+
+  <!-- Long tests run the vector kernels in the test JVM, which then needs the optimizing compiler. -->
+  <profiles>
+    <profile>
+      <id>tests-by-tag</id>
+      <activation><property><name>groups</name></property></activation>
+      <properties><test.jvm.flags>@../target/jit-options</test.jvm.flags></properties>
+    </profile>
+    <profile>
+      <id>tests-by-name</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><test.jvm.flags>@../target/jit-options</test.jvm.flags></properties>
+    </profile>
+  </profiles>
 </project>

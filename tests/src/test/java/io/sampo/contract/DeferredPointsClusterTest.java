@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -20,7 +21,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(180)
 class DeferredPointsClusterTest {
   @RegisterExtension final Clusters clusters = new Clusters();
-  private final LocalCluster cluster = clusters.direct(2);
+  private LocalCluster cluster;
+
+  @BeforeEach
+  void takeCluster() {
+    cluster = clusters.shared();
+  }
 
   private String send(int peer, String method, String path, String body) {
     try (var http = new RawHttpClient(cluster.peer(peer).process().url())) {
@@ -40,7 +46,7 @@ class DeferredPointsClusterTest {
   }
 
   private void assertEveryPeerSees(int points) {
-    for (int peer = 0; peer < 2; peer++) {
+    for (int peer = 0; peer < 3; peer++) {
       assertThat(send(peer, "POST", "/points/count", "{}")).contains("\"count\":" + points + "}");
       assertThat(send(peer, "GET", "", "")).contains("\"points_count\":" + points + ",");
     }
@@ -48,10 +54,10 @@ class DeferredPointsClusterTest {
 
   @Test
   void aWriteWaitsForItsPointsWithoutBlockingOthers() throws IOException {
-    cluster.start();
+
     // 64 vectors of 16 bytes reach the indexing threshold of 1 KB.
     var config =
-        "{'vectors':{'size':4,'distance':'Dot'},'shard_number':1,'replication_factor':2,"
+        "{'vectors':{'size':4,'distance':'Dot'},'shard_number':1,'replication_factor':3,"
             + "'hnsw_config':{'m':4,'ef_construct':8},"
             + "'optimizers_config':{'prevent_unoptimized':true,'indexing_threshold':1,"
             + "'max_optimization_threads':0}}";
@@ -64,7 +70,7 @@ class DeferredPointsClusterTest {
         "applied write",
         Duration.ofMinutes(1),
         () ->
-            IntStream.range(0, 2)
+            IntStream.range(0, 3)
                 .noneMatch(
                     peer -> send(peer, "POST", "/points/count", "{}").contains("\"count\":10}")));
     assertEveryPeerSees(64);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -11,9 +12,19 @@ import org.junit.jupiter.api.io.TempDir;
 class MalformedContractTest {
   @Test
   void badRequestsAreRejectedAndChangeNothing(@TempDir Path folder) throws IOException {
+    assertRejected(folder, 8);
+  }
+
+  @Test
+  @Tag("long")
+  void rejectsMoreBadRequests(@TempDir Path folder) throws IOException {
+    assertRejected(folder, 50);
+  }
+
+  private static void assertRejected(Path folder, int bodies) throws IOException {
     try (var server = SampoProcess.start(folder, MalformedMain.SMALL);
         var requests = new MalformedRequests(server.url(), server.grpcPort(), 1)) {
-      assertThat(requests.run(50, "")).hasSizeGreaterThan(40);
+      assertThat(requests.run(bodies, "")).hasSizeGreaterThan(40);
       assertThat(requests.faults()).isEmpty();
     }
   }

@@ -16,13 +16,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Tests optional query features and collection settings over REST and gRPC, with shards on two
+ * Tests optional query features and collection settings over REST and gRPC, with shards on three
  * peers. JSON is written with single quotes.
  */
 @Timeout(300)
@@ -33,19 +34,22 @@ class QueryOptionsClusterTest {
   private static final Duration WAIT = Duration.ofSeconds(60);
 
   @RegisterExtension final Clusters clusters = new Clusters();
-  private final LocalCluster cluster = clusters.direct(2);
+  private LocalCluster cluster;
+
+  @BeforeEach
+  void takeCluster() {
+    cluster = clusters.shared();
+  }
 
   @TestFactory
   Stream<DynamicTest> options() {
-    // Metered hits travel between peers in another codec than plain ones.
-    cluster.peer(0).set("service.hardware_reporting", "true");
-    cluster.start();
+
     ok(
         "PUT",
         COLLECTION,
         """
         {'vectors':{'size':1,'distance':'Euclid'},'sparse_vectors':{'s':{'modifier':'idf'},'t':{}},
-         'shard_number':2}""");
+         'shard_number':3}""");
     var point =
         """
         {'id':#,'payload':{'user':'u#'},'vector':{'':[#],
@@ -211,7 +215,7 @@ class QueryOptionsClusterTest {
     ok(
         "PUT",
         "/collections/r",
-        "{'shard_number':1,'replication_factor':2,'write_consistency_factor':2}");
+        "{'shard_number':1,'replication_factor':3,'write_consistency_factor':3}");
     var generations = new HashSet<JsonNode>();
     for (int writes = 1; writes <= 2; writes++) {
       ok("PUT", "/collections/r/points?wait=true", "{'points':[{'id':1,'vector':{}}]}");
@@ -224,7 +228,7 @@ class QueryOptionsClusterTest {
               ok("GET", "/cluster/telemetry?details_level=3", "")
                   .at("/collections/r")
                   .findValues("history"))
-          .containsExactly(history, history);
+          .containsExactly(history, history, history);
       generations.add(history.at("/generations/0/id"));
     }
     assertThat(generations).hasSize(2);

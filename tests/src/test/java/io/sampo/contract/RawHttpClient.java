@@ -9,6 +9,8 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -35,7 +37,7 @@ public final class RawHttpClient implements Closeable {
 
   private final String host;
   private final int port;
-  private final Duration responseLimit;
+  private Duration responseLimit;
   private @Nullable Socket socket;
   private @Nullable InputStream in;
 
@@ -83,18 +85,45 @@ public final class RawHttpClient implements Closeable {
     }
   }
 
+  /** Sends a request exactly once, on a new connection if the server has closed the last one. */
+  public Response sendOnce(
+      String method,
+      String target,
+      Map<String, String> headers,
+      Optional<String> body,
+      Duration limit)
+      throws IOException {
+    responseLimit = limit;
+    if (socket != null && !isOpen(socket.getChannel())) {
+      close();
+    }
+    return exchange(
+        method, target, headers, body.map(text -> text.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private static boolean isOpen(SocketChannel channel) {
+    try {
+      channel.configureBlocking(false);
+      int read = channel.read(ByteBuffer.allocate(1));
+      channel.configureBlocking(true);
+      return read == 0;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
   private Response exchange(
       String method, String target, Map<String, String> headers, Optional<byte[]> body)
       throws IOException {
     var connection = socket;
     if (connection == null) {
-      connection = new Socket();
+      connection = SocketChannel.open().socket();
       connection.connect(new InetSocketAddress(host, port), CONNECT_MILLIS);
-      connection.setSoTimeout((int) responseLimit.toMillis());
       connection.setTcpNoDelay(true);
       socket = connection;
       in = new BufferedInputStream(connection.getInputStream());
     }
+    connection.setSoTimeout((int) responseLimit.toMillis());
     var head = new StringBuilder();
     head.append(method).append(' ').append(target).append(" HTTP/1.1\r\n");
     head.append("Host: ").append(host).append(':').append(port).append("\r\n");

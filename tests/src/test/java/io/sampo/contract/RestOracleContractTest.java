@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,7 @@ class RestOracleContractTest {
    * the better ones.
    */
   @Test
+  @Tag("long")
   void answersDoNotDependOnTheNumberOfShards(@TempDir Path folder) throws IOException {
     var threeShards = Map.of("QDRANT__STORAGE__COLLECTION__SHARD_NUMBER", "3");
     try (var server = SampoProcess.start(folder, threeShards);

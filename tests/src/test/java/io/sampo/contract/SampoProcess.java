@@ -27,9 +27,9 @@ public final class SampoProcess implements AutoCloseable {
   public static final Map<String, String> PRODUCTION =
       Map.of("SAMPO_BUILD", "never", "JAVA_OPTS", "", "QDRANT__STORAGE__WARM_UP", "true");
 
-  private static final Duration START_LIMIT = Duration.ofSeconds(60);
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
-  private static final int POLL_MILLIS = 20;
+  private static final Duration START_LIMIT = Duration.ofMinutes(2);
+  private static final Duration STOP_LIMIT = Duration.ofMinutes(1);
+  private static final int POLL_MILLIS = 50;
 
   private final Path folder;
   private final int httpPort;

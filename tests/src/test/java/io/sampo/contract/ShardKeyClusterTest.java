@@ -78,11 +78,11 @@ class ShardKeyClusterTest {
   @RegisterExtension final Clusters clusters = new Clusters();
   private final List<QdrantClient> clients = new ArrayList<>();
   private final List<Long> peers = new ArrayList<>();
-  private final LocalCluster cluster = clusters.direct(3);
+  private LocalCluster cluster;
 
   @BeforeEach
   void startWithACollectionWithoutShards() {
-    cluster.start();
+    cluster = clusters.shared();
     for (var peer : cluster.peers()) {
       clients.add(client(peer));
       peers.add(peer.view().orElseThrow().peerId());
@@ -108,15 +108,16 @@ class ShardKeyClusterTest {
     clients.forEach(QdrantClient::close);
   }
 
-  /** Rejected requests change nothing, so both tests can share a cluster. */
+  /** Rejected requests change nothing, so these steps can share a collection. */
   @TestFactory
   Stream<DynamicTest> shardKeys() {
     return Stream.of(
         dynamicTest("rejections", this::rejectionsHaveTheCodesAndTextsOfQdrant),
-        dynamicTest("loss of a peer", this::keysHaveShardsOfTheirOwnThatOutliveAPeersDeath));
+        dynamicTest("routing", this::keysHaveShardsOfTheirOwn),
+        dynamicTest("deletion", this::deletesAKey));
   }
 
-  private void keysHaveShardsOfTheirOwnThatOutliveAPeersDeath() {
+  private void keysHaveShardsOfTheirOwn() {
     var first = clients.getFirst();
     assertThat(done(first.listShardKeysAsync(NAME))).isEmpty();
     assertThat(rejection(() -> upsert(first, 0, 1, ShardKeySelector.getDefaultInstance())))
@@ -160,14 +161,24 @@ class ShardKeyClusterTest {
       assertThat(retrieve(client, shardKeySelector(SEVEN), 5, 35)).containsExactly(id(35));
       assertThat(retrieve(client, shardKeySelector(RED), 5, 35)).containsExactly(id(5), id(35));
     }
+  }
+
+  private void deletesAKey() {
+    delete(clients.get(1), SEVEN);
+    assertThat(rejection(() -> count(clients.get(1), shardKeySelector(SEVEN))))
+        .isEqualTo("Bad request: Shard key 7 not found");
+  }
+
+  @Test
+  @Tag("long")
+  void keysOutliveAPeersDeath() {
+    keysHaveShardsOfTheirOwn();
 
     var lost = cluster.peer(2);
     lost.kill();
     assertThat(count(clients.get(0), red())).isEqualTo(40);
     upsert(clients.get(1), 40, 5, red());
-    delete(clients.get(1), SEVEN);
-    assertThat(rejection(() -> count(clients.get(1), shardKeySelector(SEVEN))))
-        .isEqualTo("Bad request: Shard key 7 not found");
+    deletesAKey();
 
     lost.start(LIMIT);
     cluster.awaitHealth();

@@ -7,6 +7,7 @@ import io.sampo.peers.LocalCluster;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -17,7 +18,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(180)
 class StrictModeClusterTest {
   @RegisterExtension final Clusters clusters = new Clusters();
-  private final LocalCluster cluster = clusters.direct(2);
+  private LocalCluster cluster;
+
+  @BeforeEach
+  void takeCluster() {
+    cluster = clusters.shared();
+  }
 
   private RawHttpClient.Response ask(int peer, String method, String path, String body)
       throws IOException {
@@ -37,7 +43,7 @@ class StrictModeClusterTest {
 
   @Test
   void limitsHoldAtEveryPeer() throws IOException {
-    cluster.start();
+
     var created =
         ask(
             0,
@@ -50,7 +56,7 @@ class StrictModeClusterTest {
     for (int id = 0; id < 6; id++) {
       assertThat(upsert(0, id).status()).as(Integer.toString(id)).isEqualTo(200);
     }
-    for (int peer = 0; peer < 2; peer++) {
+    for (int peer = 0; peer < 3; peer++) {
       assertThat(upsert(peer, 7).text()).contains("Max points count limit of 6 reached!");
       assertThat(ask(peer, "POST", "/collections/c/points/query", "{\"query\":[1,0]}").text())
           .contains("Limit exceeded 10 > 3");

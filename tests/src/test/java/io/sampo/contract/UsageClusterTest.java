@@ -8,7 +8,6 @@ import io.qdrant.client.QdrantGrpcClient;
 import io.qdrant.client.QueryFactory;
 import io.qdrant.client.grpc.Points.QueryPoints;
 import io.sampo.peers.Clusters;
-import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import io.sampo.peers.RequestOutcome;
 import java.io.IOException;
@@ -32,8 +31,6 @@ class UsageClusterTest {
 
   @RegisterExtension final Clusters clusters = new Clusters();
 
-  private final LocalCluster cluster = clusters.direct(2);
-
   private static JsonNode ask(Peer peer, String method, String path, String body)
       throws IOException {
     try (var http = new RawHttpClient(peer.process().url())) {
@@ -44,15 +41,14 @@ class UsageClusterTest {
 
   @Test
   void answersTellTheUsageOfAllPeers() throws Exception {
+    var cluster = clusters.shared();
     var reporting = cluster.peer(0);
-    reporting.set("service.hardware_reporting", "true");
-    cluster.start();
     assertThat(
             ask(
                     reporting,
                     "PUT",
                     "/collections/c",
-                    "{\"vectors\":{\"size\":2,\"distance\":\"Dot\"},\"shard_number\":2}")
+                    "{\"vectors\":{\"size\":2,\"distance\":\"Dot\"},\"shard_number\":3}")
                 .has("usage"))
         .isFalse();
     var points =
@@ -78,14 +74,14 @@ class UsageClusterTest {
     assertThat(ask(reporting, "PUT", POINTS, points).has("usage")).as("without waiting").isFalse();
     var peers =
         cluster.await(
-            "quotas of both peers",
+            "quotas of all peers",
             Duration.ofSeconds(60),
             () ->
                 Optional.of(
                         ((RequestOutcome.Responded) reporting.get("/quotas"))
                             .result()
                             .path("peers"))
-                    .filter(all -> all.size() == 2));
+                    .filter(all -> all.size() == 3));
     assertThat(peers)
         .allMatch(peer -> peer.has("disk_usage_percent") && !peer.path("exceeded").asBoolean(true));
   }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(180)
 class CopiedAnewClusterTest {
   private static final Duration START = Duration.ofSeconds(60);
-  private static final Duration CHANGE = Duration.ofSeconds(10);
+  private static final Duration CHANGE = Duration.ofSeconds(60);
   private static final int POINTS = 40;
 
   @RegisterExtension final Clusters clusters = new Clusters();

@@ -28,8 +28,7 @@ class DroppedReplicaFaultTest {
 
   @Test
   void writesOnlyItHoldsAreHandedOffWhenItsPeerRestarts() {
-    var cluster = clusters.cuttable(3);
-    cluster.start();
+    var cluster = clusters.sharedCuttable();
     var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
     var alone = cluster.followers().getLast();
     var others = cluster.running().stream().filter(peer -> peer != alone).toList();

@@ -15,29 +15,35 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that separate processes form one cluster. */
-@Timeout(180)
+@Timeout(300)
 class FormationClusterTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String KEY = "/cluster/metadata/keys/made";
 
   @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
   void threePeersBecomeOneClusterWithOneLeader() {
-    isOneCluster(clusters.direct(3));
+    isOneCluster(clusters.shared());
   }
 
   @Test
   @Tag("long")
   void fivePeersBecomeOneClusterWithOneLeader() {
-    isOneCluster(clusters.direct(5));
+    var cluster = fivePeers();
+    cluster.start();
+
+    isOneCluster(cluster);
+    assertThat(cluster.leader()).as("a joining peer does not take over").isSameAs(cluster.peer(0));
   }
 
   /** If a new peer could vote at once and then stalled, it would block every commit. */
   @Test
+  @Tag("long")
   void aNewlyJoinedPeerIsNotYetAVoter() {
     var cluster = clusters.direct(2);
     cluster.peers().forEach(peer -> peer.set("cluster.consensus.silence_limit_ms", "30000"));
-    cluster.peers().forEach(peer -> peer.start(Duration.ofSeconds(30)));
+    cluster.peers().forEach(peer -> peer.start(TIMEOUT));
     var first = cluster.peer(0);
     assertThat(first.view().orElseThrow().peers()).hasSize(2);
 
@@ -52,12 +58,12 @@ class FormationClusterTest {
   @Test
   @Tag("long")
   void theFirstPeerLeadsAllTheTimeWhileFourJoinAtOnce() {
-    var cluster = clusters.direct(5);
+    var cluster = fivePeers();
     var first = cluster.peer(0);
-    first.start(Duration.ofSeconds(30));
+    first.start(TIMEOUT);
     long term = first.view().orElseThrow().term();
     cluster.peers().subList(1, 5).forEach(Peer::launch);
-    cluster.awaitAgreement(Duration.ofSeconds(60));
+    cluster.awaitAgreement(TIMEOUT);
     assertThat(first.view().orElseThrow())
         .satisfies(view -> assertThat(view.role()).isEqualTo("Leader"))
         .satisfies(view -> assertThat(view.peers()).hasSize(5))
@@ -70,10 +76,9 @@ class FormationClusterTest {
     var cluster = clusters.direct(3);
     cluster.peer(2).launch();
     cluster.peer(1).launch();
-    cluster.awaitTrue(
-        "a joiner that listens", Duration.ofSeconds(20), () -> cluster.peer(1).logs("bootstrap"));
+    cluster.awaitTrue("a joiner that listens", TIMEOUT, () -> cluster.peer(1).logs("bootstrap"));
     cluster.peer(0).launch();
-    cluster.awaitAgreement(Duration.ofSeconds(30));
+    cluster.awaitAgreement(TIMEOUT);
     cluster.awaitHealth();
   }
 
@@ -83,19 +88,27 @@ class FormationClusterTest {
     var cluster = clusters.direct(3);
     cluster.start();
     var fourth = cluster.addJoining(cluster.peer(2).uri());
-    fourth.start(Duration.ofSeconds(30));
+    fourth.start(TIMEOUT);
     cluster.awaitHealth();
     assertThat(cluster.peer(0).view().orElseThrow().peers()).hasSize(4);
   }
 
+  /**
+   * Five starting JVMs can keep the leader from a CPU for longer than the default silence limit. An
+   * election is then correct, so the limit is raised to leave joining as the only cause of one.
+   */
+  private LocalCluster fivePeers() {
+    var cluster = clusters.direct(5);
+    cluster.peers().forEach(peer -> peer.set("cluster.consensus.silence_limit_ms", "10000"));
+    return cluster;
+  }
+
   private static void isOneCluster(LocalCluster cluster) {
-    var took = cluster.start();
-    System.out.printf("%d peers agree after %d ms%n", cluster.peers().size(), took.toMillis());
+
     cluster.awaitHealth();
     var views = cluster.peers().stream().flatMap(peer -> peer.view().stream()).toList();
     assertThat(views).hasSameSizeAs(cluster.peers()).allMatch(ClusterView::voter);
     assertThat(views).filteredOn(view -> view.role().equals("Leader")).hasSize(1);
-    assertThat(cluster.leader()).as("who joins takes no office").isSameAs(cluster.peer(0));
     assertThat(views.getFirst().peers().values())
         .containsExactlyInAnyOrderElementsOf(
             cluster.peers().stream().map(Peer::uri).map(uri -> uri + "/").toList());

@@ -40,8 +40,7 @@ class HalvesFaultTest {
 
   @Test
   void writesAcceptedByEachIsolatedPeerAreReadableEverywhereAfterHealing() {
-    var cluster = clusters.cuttable(3);
-    cluster.start();
+    var cluster = clusters.sharedCuttable();
     merges(cluster, List.of(0, 1, 2));
   }
 
@@ -57,6 +56,7 @@ class HalvesFaultTest {
    * All three peers flush and truncate their WAL every second, so one replica needs a full copy.
    */
   @Test
+  @Tag("long")
   void writesAcceptedByAnIsolatedPeerSurviveWalTruncation() {
     var cluster = clusters.cuttable(3);
     ReplicatedCollection.forgetLogs(cluster);

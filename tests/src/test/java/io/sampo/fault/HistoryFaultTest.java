@@ -25,8 +25,7 @@ class HistoryFaultTest {
 
   @Test
   void threePeersLoseNoWriteAndResurrectNoPoint() throws InterruptedException {
-    var cluster = clusters.cuttable(3);
-    cluster.start();
+    var cluster = clusters.sharedCuttable();
     assertThat(round(cluster, 3, 3, 2))
         .as("rerun with -Dseed=%d", seed)
         .matches(RoundReport::isWell);

@@ -25,8 +25,7 @@ class LeaderFaultTest {
 
   @Test
   void anotherPeerLeadsAfterTheLeaderWasKilledAndItFollowsWhenItIsBack() {
-    var cluster = clusters.direct(3);
-    cluster.start();
+    var cluster = clusters.shared();
     var leader = cluster.leader();
 
     leader.kill();
@@ -69,7 +68,7 @@ class LeaderFaultTest {
       leader.resume();
     }
 
-    cluster.awaitHealth(Duration.ofSeconds(10));
+    cluster.awaitHealth();
     assertThat(ledger.settle(cluster.awaitSameCollections())).isEmpty();
   }
 
@@ -86,7 +85,7 @@ class LeaderFaultTest {
         var before = ledger.count(Verdict.ACKNOWLEDGED);
         cluster.awaitTrue(
             "commands under way",
-            Duration.ofSeconds(20),
+            READY_LIMIT,
             () -> ledger.count(Verdict.ACKNOWLEDGED) > before + CLIENTS);
         host.kill();
         cluster.awaitHealth();

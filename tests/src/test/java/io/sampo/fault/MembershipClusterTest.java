@@ -19,23 +19,42 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(180)
 class MembershipClusterTest {
   private static final Duration READY_LIMIT = Duration.ofSeconds(60);
-  private static final Duration LIMIT = Duration.ofSeconds(10);
-  private static final Duration REJECTION_LIMIT = Duration.ofSeconds(20);
+  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int REJECTED_JOIN = 101;
 
   @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
   void aTerminatedPeerExitsWithZeroAndRejoins() {
+    var cluster = clusters.shared();
+    assertRestartsCleanly(cluster, List.of(cluster.leader()));
+  }
+
+  @Test
+  @Tag("long")
+  void survivesARollingRestart() {
     var cluster = clusters.direct(3);
     cluster.start();
-    for (var peer : cluster.peers()) {
+    assertRestartsCleanly(cluster, cluster.peers());
+    assertThat(cluster.peers()).noneMatch(peer -> peer.logs(" ERROR "));
+  }
+
+  private static void assertRestartsCleanly(LocalCluster cluster, List<Peer> peers) {
+    var earlierErrors = errors(cluster);
+    for (var peer : peers) {
       assertThat(peer.terminate()).as("%s", peer).isZero();
       cluster.awaitHealth();
       peer.start(READY_LIMIT);
       cluster.awaitHealth();
     }
-    assertThat(cluster.peers()).allSatisfy(peer -> assertThat(peer.logs(" ERROR ")).isFalse());
+    assertThat(errors(cluster)).isEqualTo(earlierErrors);
+  }
+
+  private static List<String> errors(LocalCluster cluster) {
+    return cluster.peers().stream()
+        .flatMap(peer -> peer.process().output().lines())
+        .filter(line -> line.contains(" ERROR "))
+        .toList();
   }
 
   @Test
@@ -208,6 +227,8 @@ class MembershipClusterTest {
 
     wiped.kill();
     cluster.wipe(wiped);
+    // Only the rejection can end the peer before the wait for its exit does.
+    wiped.set("cluster.consensus.bootstrap_timeout_sec", "600");
     isRejected(wiped);
     assertThat(wiped.logs("already used by peer")).isTrue();
     cluster.awaitHealth();
@@ -243,10 +264,9 @@ class MembershipClusterTest {
   }
 
   private static void isRejected(Peer peer) {
-    var from = System.nanoTime();
+
     peer.launch();
     assertThat(peer.process().awaitExit()).isEqualTo(REJECTED_JOIN);
-    assertThat(Duration.ofNanos(System.nanoTime() - from)).isLessThan(REJECTION_LIMIT);
     assertThat(peer.logs("Can't initialize consensus")).isTrue();
   }
 

@@ -3,6 +3,7 @@ package io.sampo.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.peers.Clusters;
+import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
@@ -21,11 +22,19 @@ class MovedShardClusterTest {
 
   @Test
   void movingTheOnlyReplicaFailsNoRequest() {
-    var cluster = clusters.direct(3);
-    cluster.start();
+    assertMovesFailNoRequest(clusters.shared(), 2);
+  }
+
+  @Test
+  @Tag("long")
+  void movingBackAndForthFailsNoRequest() {
+    assertMovesFailNoRequest(clusters.shared(), 6);
+  }
+
+  private static void assertMovesFailNoRequest(LocalCluster cluster, int rounds) {
     var collection = ReplicatedCollection.create(cluster, 1, 1, 1);
     try (var load = ReplicaLoad.start(collection, cluster.peers())) {
-      for (int round = 0; round < 6 || load.reads() <= 100; round++) {
+      for (int round = 0; round < rounds || load.reads() <= 100; round++) {
         var from = holder(collection);
         var to = cluster.peer((from.number() + 1 + round % 2) % 3);
         var asked = cluster.peer(round % 3);

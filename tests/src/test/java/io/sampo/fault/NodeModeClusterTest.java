@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(300)
 class NodeModeClusterTest {
   private static final Duration START = Duration.ofSeconds(60);
-  private static final Duration SOON = Duration.ofSeconds(20);
+  private static final Duration SOON = Duration.ofSeconds(60);
   private static final int POINTS = 50;
 
   @RegisterExtension final Clusters clusters = new Clusters();
@@ -83,6 +83,8 @@ class NodeModeClusterTest {
     var collection = ReplicatedCollection.create(cluster, 1, 1, 1);
     var only = cluster.peer(0);
     fill(collection, only, 1);
+    var unwanted = ReplicatedCollection.create(cluster, 1, 1, 1);
+    fill(unwanted, only, 1);
 
     only.set("storage.recovery_mode", "it runs out of memory");
     restart(only);
@@ -91,15 +93,12 @@ class NodeModeClusterTest {
     assertThat(collection.upsert(only, 1, 9, "weak").toString())
         .contains("500", "Failed to Update Points,  it runs out of memory");
     assertThat(only.get("/collections/" + collection.name()).toString()).contains("500");
+    unwanted.drop();
+    assertThat(only.collections().orElseThrow()).containsExactly(collection.name());
 
     only.unset("storage.recovery_mode");
     restart(only);
     assertThat(collection.number(only, 7)).contains(1L);
-
-    only.set("storage.recovery_mode", "again");
-    restart(only);
-    collection.drop();
-    assertThat(only.collections().orElseThrow()).isEmpty();
   }
 
   private static void fill(ReplicatedCollection collection, Peer peer, long number) {

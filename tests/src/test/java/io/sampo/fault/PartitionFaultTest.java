@@ -24,8 +24,7 @@ class PartitionFaultTest {
 
   @Test
   void theMajorityGoesOnWithoutAnIsolatedLeaderWhichChangesNothing() {
-    var cluster = clusters.cuttable(3);
-    cluster.start();
+    var cluster = clusters.sharedCuttable();
     var ledger = new CollectionLedger();
     var isolated = cluster.leader();
     var others = cluster.followers();

@@ -111,8 +111,7 @@ class QuorumFaultTest {
 
   @Test
   void aLoneSurvivorThatWasRestartedShowsWhatItKnows() {
-    var cluster = clusters.direct(3);
-    cluster.start();
+    var cluster = clusters.shared();
     assertThat(cluster.peer(0).create("kept", READY_LIMIT).isOk()).isTrue();
     cluster.awaitSameCollections();
     var survivor = cluster.peer(2);

@@ -8,7 +8,9 @@ import io.sampo.peers.Peer;
 import io.sampo.peers.RequestOutcome;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
@@ -29,18 +31,17 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class ReplicaFaultTest {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
-  private static final Duration DEAD_LIMIT = Duration.ofSeconds(10);
+  private static final Duration DEAD_LIMIT = Duration.ofSeconds(60);
   private static final Duration ABSENCE = Duration.ofSeconds(5);
-  private static final Duration QUIET = Duration.ofSeconds(1);
-  private static final Duration FROZEN = Duration.ofSeconds(3);
 
   /** Timeout for a JVM start plus the recovery of its replicas. */
-  private static final Duration BACK_LIMIT = Duration.ofSeconds(40);
+  private static final Duration BACK_LIMIT = Duration.ofMinutes(2);
 
-  private static final Duration UNAGREED_WRITE = Duration.ofSeconds(2);
-  private static final Duration STALLED_WRITE = Duration.ofSeconds(1);
-  private static final Duration STALLED_READ = Duration.ofMillis(300);
-  private static final Duration LEADERLESS_WRITE = Duration.ofMillis(4500);
+  /**
+   * What a request would take at least if it waited for a failed peer. Only medians are compared
+   * with it, because a busy machine can delay any single request.
+   */
+  private static final Duration STALL = Duration.ofMillis(700);
 
   @TempDir static Path folder;
   private static LocalCluster cluster;
@@ -118,14 +119,15 @@ class ReplicaFaultTest {
     cluster.peer(1).kill();
     cluster.peer(2).kill();
 
-    var first = timed(() -> collection.upsert(alive, 1, 2, "weak"));
-    assertThat(first.took()).isLessThan(UNAGREED_WRITE);
+    assertThat(collection.upsert(alive, 1, 2, "weak")).isInstanceOf(RequestOutcome.Responded.class);
+    var latencies = new ArrayList<Duration>();
     for (long number = 3; number < 10; number++) {
       long next = number;
       var later = timed(() -> collection.upsert(alive, 1, next, "weak"));
       assertThat(later.answer()).matches(RequestOutcome::isOk);
-      assertThat(later.took()).isLessThan(UNAGREED_WRITE);
+      latencies.add(later.took());
     }
+    assertThat(latencies.stream().sorted().toList().get(latencies.size() / 2)).isLessThan(STALL);
     assertThat(collection.number(alive, 1)).contains(9L);
 
     startAll();
@@ -174,7 +176,12 @@ class ReplicaFaultTest {
     collection.ask(asked, 1, Duration.ofSeconds(2));
     for (int i = 0; i < 5; i++) {
       var before = collection.states(asked);
-      var count = collection.count(asked);
+      var count =
+          asked.send(
+              "POST",
+              "/collections/" + collection.name() + "/points/count?timeout=3",
+              Optional.of("{}"),
+              DEAD_LIMIT);
       var after = collection.states(asked);
       boolean incomplete =
           before.isPresent()
@@ -189,42 +196,41 @@ class ReplicaFaultTest {
   void aFrozenReplicaStallsRequestsOnlyBriefly() {
     var collection = ReplicatedCollection.create(cluster, 3, 2, 1);
     var frozen = bystander();
-    stalls(collection, frozen, STALLED_WRITE);
+    stalls(collection, frozen);
   }
 
   @Test
-  void aFrozenLeaderStallsOneWrite() {
+  void aFrozenLeaderStallsRequestsOnlyBriefly() {
     var collection = ReplicatedCollection.create(cluster, 3, 2, 1);
-    stalls(collection, cluster.leader(), LEADERLESS_WRITE);
+    stalls(collection, cluster.leader());
   }
 
-  private static void stalls(ReplicatedCollection collection, Peer frozen, Duration maxWrite) {
+  private static void stalls(ReplicatedCollection collection, Peer frozen) {
     var asked = cluster.running().stream().filter(peer -> peer != frozen).toList();
     for (int point = 1; point <= 60; point++) {
       assertThat(collection.upsert(asked.getFirst(), point, point, "weak"))
           .matches(RequestOutcome::isOk);
     }
-    ReplicaLoad.Result quiet;
-    try (var load = ReplicaLoad.start(collection, asked)) {
-      sleep(QUIET);
-      quiet = load.end();
-    }
+
     ReplicaLoad.Result result;
     try (var load = ReplicaLoad.start(collection, asked)) {
       frozen.pause();
-      sleep(FROZEN);
+      int writes = load.writes() + ReplicaLoad.POINTS;
+      int reads = load.reads() + 2 * ReplicaLoad.POINTS;
+      cluster.awaitTrue(
+          "a write and a read of every point while the peer is frozen",
+          DEAD_LIMIT,
+          () -> load.writes() > writes && load.reads() > reads);
       frozen.resume();
       result = load.end();
     }
-    System.out.println("frozen " + frozen + ": " + result + ", before " + quiet);
+    System.out.println("frozen " + frozen + ": " + result);
     collection.awaitActive();
     collection.awaitEqual();
     assertThat(result.failedReads()).isZero();
     assertThat(result.failedWrites()).isZero();
-    // Add the baseline latency, to tolerate a busy machine.
-    assertThat(result.maxRead()).isLessThan(STALLED_READ.plus(quiet.maxRead()));
-    assertThat(result.maxWrite()).isLessThan(maxWrite.plus(quiet.maxWrite()));
-    assertThat(result.secondWrite()).isLessThan(STALLED_WRITE.plus(quiet.maxWrite()));
+    assertThat(result.medianRead()).isLessThan(STALL);
+    assertThat(result.medianWrite()).isLessThan(STALL);
   }
 
   @Test

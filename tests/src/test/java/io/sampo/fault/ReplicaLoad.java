@@ -29,18 +29,15 @@ final class ReplicaLoad implements AutoCloseable {
   private final Queue<String> failedReads = new ConcurrentLinkedQueue<>();
   private volatile boolean stopped;
 
-  /**
-   * Counts, failures and maximum latencies of the load.
-   *
-   * @param secondWrite the second-highest write latency
-   */
+  /** Counts, failures and latencies of the load. */
   record Result(
       int writes,
       int reads,
       List<String> writeFailures,
       List<String> readFailures,
       Duration maxWrite,
-      Duration secondWrite,
+      Duration medianWrite,
+      Duration medianRead,
       Duration maxRead) {
     /**
      * Asserts that every point holds the last value written to it. Valid only if no write failed.
@@ -128,7 +125,8 @@ final class ReplicaLoad implements AutoCloseable {
         List.copyOf(failedWrites),
         List.copyOf(failedReads),
         longest(writes, 0),
-        longest(writes, 1),
+        longest(writes, writes.size() / 2),
+        longest(reads, reads.size() / 2),
         longest(reads, 0));
   }
 

@@ -24,8 +24,7 @@ class ReplicaTelemetryClusterTest {
 
   @Test
   void aDeadReplicaIsSeenUntilItIsBack() {
-    var cluster = clusters.direct(3);
-    cluster.start();
+    var cluster = clusters.shared();
     var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
     var id = "{id=\"" + collection.name() + "\"}";
     var asked = cluster.peer(0);

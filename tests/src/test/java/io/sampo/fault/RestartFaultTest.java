@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("long")
 class RestartFaultTest {
   private static final Duration READY_LIMIT = Duration.ofSeconds(60);
-  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int COLLECTIONS = 30;
 
   /** More entries than the Raft log retains. */

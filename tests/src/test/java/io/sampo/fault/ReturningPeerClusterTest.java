@@ -21,9 +21,11 @@ class ReturningPeerClusterTest {
   @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
+  @Tag("long")
   void aDrainedPeerReturnsWithBootstrapAlone() {
-    var cluster = balancing(2);
-    var collection = ReplicatedCollection.create(cluster, 2, 1, 1);
+    var cluster = clusters.shared();
+    var collection = ReplicatedCollection.create(cluster, 3, 1, 1);
+    balance(cluster, "on");
     var peer = cluster.peer(1);
     assertThat(collection.upsert(peer, 1, 1, "weak")).matches(RequestOutcome::isOk);
 
@@ -31,12 +33,15 @@ class ReturningPeerClusterTest {
     peer.launch();
 
     assertServes(collection, peer, 1);
+    balance(cluster, "plan");
   }
 
   @Test
   @Tag("long")
   void aPeerReturnsAfterARemovalWhileItWasDownAndAgainAfterADrain() {
-    var cluster = balancing(3);
+    var cluster = clusters.direct(3);
+    cluster.start();
+    balance(cluster, "on");
     var collection = ReplicatedCollection.create(cluster, 3, 2, 1);
     var first = cluster.peer(0);
     var peer = cluster.peer(2);
@@ -59,11 +64,10 @@ class ReturningPeerClusterTest {
     assertServes(collection, peer, 3);
   }
 
-  private LocalCluster balancing(int peers) {
-    var cluster = clusters.direct(peers);
-    cluster.peers().forEach(peer -> peer.set("cluster.balance.auto", "on"));
-    cluster.start();
-    return cluster;
+  private static void balance(LocalCluster cluster, String auto) {
+    var body = Optional.of("{\"auto\": \"%s\"}".formatted(auto));
+    assertThat(cluster.peer(0).send("PUT", "/cluster/plan", body, LIMIT))
+        .matches(RequestOutcome::isOk);
   }
 
   private static void drain(Peer asked, Peer leaving) {

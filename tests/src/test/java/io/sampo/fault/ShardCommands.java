@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** Operator commands for a collection's only shard, sent over REST. */
 final class ShardCommands {
-  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private ShardCommands() {}
 

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -27,16 +28,15 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Timeout(180)
 class SnapshotClusterTest {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Pattern NAME = Pattern.compile("\"name\":\"([^\"]+)\"");
   private static final int POINTS = 40;
 
   @RegisterExtension final Clusters clusters = new Clusters();
 
   @TestFactory
-  Stream<DynamicTest> onTwoPeers() {
-    var cluster = clusters.direct(2);
-    cluster.start();
+  Stream<DynamicTest> restores() {
+    var cluster = clusters.shared();
     return Stream.of(
         dynamicTest("backups", () -> backupsAndPartialSnapshotsWorkOverRest(cluster)),
         dynamicTest("priorities", () -> allReplicasAreEqualAfterARestoration(cluster)),
@@ -54,7 +54,7 @@ class SnapshotClusterTest {
   }
 
   private static void restoreAndCompare(LocalCluster cluster, String priority) {
-    var collection = ReplicatedCollection.create(cluster, 2, 2, 1);
+    var collection = ReplicatedCollection.create(cluster, 2, 3, 1);
     var maker = cluster.peer(0);
     var restorer = cluster.peer(1);
     write(collection, maker, 1);
@@ -71,11 +71,10 @@ class SnapshotClusterTest {
     assertThat(restorer.create(cluster.newName(), LIMIT)).matches(RequestOutcome::isOk);
   }
 
-  /** The peer with the shard's only replica is permanently lost. */
+  /** The peer with the shard's only replica is lost and removed, and later joins again. */
   @Test
   void aLostShardComesBackOnAnyPeer() throws IOException {
-    var cluster = clusters.direct(3);
-    cluster.start();
+    var cluster = clusters.shared();
     var collection = ReplicatedCollection.create(cluster, 1, 1, 1);
     var lost = collection.holders().getFirst();
     write(collection, lost, 1);
@@ -83,6 +82,11 @@ class SnapshotClusterTest {
     var location = keep(snapshot(collection, lost), heir);
     long id = ShardCommands.id(lost);
     lost.kill();
+    for (var response : List.of(collection.count(heir), collection.upsert(heir, 1, 1, "weak"))) {
+      assertThat(response.toString())
+          .contains("status=500", "peer " + id + " ")
+          .doesNotContain("io.sampo", "java.");
+    }
     remove(cluster, id, heir);
     assertThat(collection.count(heir).isOk()).isFalse();
 
@@ -93,6 +97,13 @@ class SnapshotClusterTest {
       assertThat(collection.count(peer).toString()).contains("\"count\":" + POINTS);
       assertThat(collection.upsert(peer, 1, 2, "weak")).matches(RequestOutcome::isOk);
     }
+
+    lost.launchJoining(heir);
+    cluster.awaitHealth();
+    cluster.awaitTrue(
+        "reads on the peer that has returned",
+        LIMIT,
+        () -> collection.number(lost, 1).equals(Optional.of(2L)));
   }
 
   /**
@@ -154,7 +165,7 @@ class SnapshotClusterTest {
 
   /** Each peer holds one of the shards, so its snapshot contains only that shard. */
   private static void shardsThatASnapshotLacksStayAsTheyAre(LocalCluster cluster) {
-    var collection = ReplicatedCollection.create(cluster, 2, 1, 1);
+    var collection = ReplicatedCollection.create(cluster, 3, 1, 1);
     var maker = cluster.peer(0);
     write(collection, maker, 1);
     var location = snapshot(collection, maker);
@@ -171,11 +182,11 @@ class SnapshotClusterTest {
   }
 
   /**
-   * One backup call covers the shards of both peers, and a partial snapshot against a shard's own
+   * One backup call covers the shards of all peers, and a partial snapshot against a shard's own
    * state has nothing to send.
    */
   private static void backupsAndPartialSnapshotsWorkOverRest(LocalCluster cluster) {
-    var collection = ReplicatedCollection.create(cluster, 2, 1, 1);
+    var collection = ReplicatedCollection.create(cluster, 3, 1, 1);
     var maker = cluster.peer(0);
     write(collection, maker, 1);
 

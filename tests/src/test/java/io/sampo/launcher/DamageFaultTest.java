@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -121,6 +122,7 @@ class DamageFaultTest {
   }
 
   @Test
+  @Tag("long")
   void metadataThatCannotBeReadEndTheStart() throws IOException {
     var metadata = storage.resolve("raft");
     Files.writeString(metadata.resolve("native/CURRENT"), "nothing\n");
@@ -143,6 +145,7 @@ class DamageFaultTest {
   }
 
   @Test
+  @Tag("long")
   void metadataThatAreGoneEndTheStart() throws IOException {
     var metadata = storage.resolve("raft");
     delete(metadata);

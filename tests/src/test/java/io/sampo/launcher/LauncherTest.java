@@ -17,9 +17,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,12 +37,38 @@ class LauncherTest {
   private static final Pattern VERSION = Pattern.compile("(?m)^sampo \\d+\\.\\d+\\.\\d+ ");
   private static final int BATCH = 10_000;
 
+  @TempDir private static Path sharedFolder;
+  private static SampoProcess shared;
+
   @TempDir Path folder;
+
+  @BeforeAll
+  static void prepare() {
+    shared =
+        SampoProcess.prepared(
+            sharedFolder, Map.of("SAMPO_BUILD", "never", "SAMPO_JAVA_OPTS", "-Xmx200m"));
+  }
+
+  @AfterAll
+  static void stop() {
+    shared.close();
+  }
+
+  /** Returns a running server without collections, which a test may leave stopped. */
+  private static SampoProcess sharedServer() throws IOException {
+    if (!shared.isAlive()) {
+      shared.start();
+    }
+    try (var http = new RawHttpClient(shared.url())) {
+      http.send("DELETE", "/collections/kept", Optional.empty());
+    }
+    return shared;
+  }
 
   @Test
   void answersHealthIdentityAndReadinessAndMarksThatItIsReady() throws IOException {
-    try (var server = SampoProcess.start(folder, AS_BUILT);
-        var http = new RawHttpClient(server.url())) {
+    var server = sharedServer();
+    try (var http = new RawHttpClient(server.url())) {
       assertThat(get(http, "/healthz")).isEqualTo("200 healthz check passed");
       assertThat(get(http, "/livez")).isEqualTo("200 healthz check passed");
       assertThat(get(http, "/readyz")).isEqualTo("200 all shards are ready");
@@ -48,46 +77,44 @@ class LauncherTest {
               "200 \\{\"title\":\"qdrant - vector search"
                   + " engine\",\"version\":\"1.21.0\",\"commit\":\"[0-9a-f]{40}\"}");
       awaitLine(server, "All shards are ready");
-      assertThat(folder.resolve(".qdrant-initialized")).isEmptyFile();
+      assertThat(sharedFolder.resolve(".qdrant-initialized")).isEmptyFile();
     }
   }
 
   @Test
   void aTerminatedServerStopsGracefullyAndStartsAgainWithItsData() throws IOException {
-    try (var server = SampoProcess.start(folder, AS_BUILT)) {
-      store(server, 1);
-      assertThat(server.stop()).isZero();
-      assertThat(server.output()).contains("Stopping", "Stopped").doesNotContain("ERROR");
-      server.start();
-      assertThat(count(server)).contains("\"count\":1");
-    }
+    var server = sharedServer();
+    store(server, 1);
+    assertThat(server.stop()).isZero();
+    assertThat(server.output()).contains("Stopping", "Stopped").doesNotContain("ERROR");
+    server.start();
+    assertThat(count(server)).contains("\"count\":1");
   }
 
   @Test
+  @Tag("long")
   void aKilledServerHasEverythingThatWasAcknowledged() throws IOException {
-    try (var server = SampoProcess.start(folder, AS_BUILT)) {
-      store(server, 1);
-      store(server, 2);
-      server.kill();
-      server.start();
-      assertThat(count(server)).contains("\"count\":2");
-    }
+    var server = sharedServer();
+    store(server, 1);
+    store(server, 2);
+    server.kill();
+    server.start();
+    assertThat(count(server)).contains("\"count\":2");
   }
 
   @Test
   void survivesAUserSignalAndAPauseAndStopsGracefullyOnAnInterrupt() throws IOException {
-    try (var server = SampoProcess.start(folder, AS_BUILT)) {
-      server.signal("USR1");
-      store(server, 1);
-      assertThat(server.isAlive()).isTrue();
+    var server = sharedServer();
+    server.signal("USR1");
+    store(server, 1);
+    assertThat(server.isAlive()).isTrue();
 
-      server.signal("STOP");
-      server.signal("CONT");
-      store(server, 2);
+    server.signal("STOP");
+    server.signal("CONT");
+    store(server, 2);
 
-      server.signal("INT");
-      assertThat(server.awaitExit()).isZero();
-    }
+    server.signal("INT");
+    assertThat(server.awaitExit()).isZero();
   }
 
   @Test
@@ -108,18 +135,17 @@ class LauncherTest {
 
   @Test
   void twoProcessesDoNotShareAStorageFolder() throws IOException {
-    try (var server = SampoProcess.start(folder, AS_BUILT)) {
-      var second =
-          LauncherRun.of(
-              folder, Map.of("QDRANT__STORAGE__STORAGE_PATH", folder.resolve("storage") + ""));
+    var server = sharedServer();
+    var second =
+        LauncherRun.of(
+            folder, Map.of("QDRANT__STORAGE__STORAGE_PATH", sharedFolder.resolve("storage") + ""));
 
-      assertThat(second.exitCode()).isEqualTo(1);
-      assertThat(second.errors())
-          .singleElement()
-          .asString()
-          .contains("in use by another process", Long.toString(server.pid()));
-      assertThat(server.isAlive()).isTrue();
-    }
+    assertThat(second.exitCode()).isEqualTo(1);
+    assertThat(second.errors())
+        .singleElement()
+        .asString()
+        .contains("in use by another process", Long.toString(server.pid()));
+    assertThat(server.isAlive()).isTrue();
   }
 
   @Test
@@ -209,23 +235,19 @@ class LauncherTest {
 
   @Test
   void memoryGivenByTheUserWins() throws IOException, InterruptedException {
-    var environment = Map.of("SAMPO_BUILD", "never", "SAMPO_JAVA_OPTS", "-Xmx200m");
-    try (var server = SampoProcess.start(folder, environment)) {
-      assertThat(flags(server))
-          .contains("-XX:MaxHeapSize=209715200", "-XX:+UseG1GC", "-XX:MaxDirectMemorySize=")
-          .doesNotContain("TrimNativeHeapInterval=2000");
-    }
+    assertThat(flags(sharedServer()))
+        .contains("-XX:MaxHeapSize=209715200", "-XX:+UseG1GC", "-XX:MaxDirectMemorySize=")
+        .doesNotContain("TrimNativeHeapInterval=2000");
   }
 
   @Test
-  void aSmallContainerHasASmallHeapAndGetsNativeMemoryBack()
-      throws IOException, InterruptedException {
+  void aSmallContainerHasASmallHeapAndGetsNativeMemoryBack() throws IOException {
     limitMemory("0::/", "cgroup/memory.max", 512L << 20);
-    var environment = Map.of("SAMPO_BUILD", "never", "root", folder.toString());
-    try (var server = SampoProcess.start(folder, environment)) {
-      assertThat(flags(server))
-          .contains("-XX:MaxHeapSize=201326592", "-XX:TrimNativeHeapInterval=2000");
-    }
+    var environment =
+        Map.of("SAMPO_JAVA_OPTS", "-XX:+PrintCommandLineFlags", "root", folder.toString());
+
+    assertThat(LauncherRun.of(folder, environment, "--version").output())
+        .contains("-XX:MaxHeapSize=201326592", "-XX:TrimNativeHeapInterval=2000");
   }
 
   private static String flags(SampoProcess server) throws IOException, InterruptedException {
@@ -294,13 +316,16 @@ class LauncherTest {
   @Test
   void aServerSaysInOneLineThatItsAotCacheDoesNotFit() throws IOException {
     var complaint = "the AOT cache does not fit";
-    try (var server = SampoProcess.start(folder, SampoProcess.PRODUCTION)) {
-      assertThat(server.output()).doesNotContain(complaint);
-      assertThat(server.stop()).isZero();
-      server.environment(Map.of("SAMPO_JAVA_OPTS", "-XX:+UseZGC"));
-      server.start();
-      assertThat(server.output()).containsOnlyOnce(complaint);
-    }
+    assertThat(sharedServer().output()).doesNotContain(complaint);
+
+    // A peer with an invalid URI ends early in its start, which is slow without the cache.
+    var run =
+        LauncherRun.of(
+            folder,
+            Map.of("SAMPO_JAVA_OPTS", "-XX:+UseZGC", "QDRANT__CLUSTER__ENABLED", "true"),
+            "--uri",
+            "notauri");
+    assertThat(run.output()).containsOnlyOnce(complaint);
   }
 
   /**
@@ -347,13 +372,12 @@ class LauncherTest {
 
   @Test
   void distanceKernelsUseSimd() throws IOException {
-    try (var server = SampoProcess.start(folder, AS_BUILT)) {
-      store(server, 1);
-      search(server);
-      assertThat(server.output())
-          .containsPattern("Using SIMD distance kernels with \\d+ float lanes")
-          .contains("warning about incubator modules is expected");
-    }
+    var server = sharedServer();
+    store(server, 1);
+    search(server);
+    assertThat(server.output())
+        .containsPattern("Using SIMD distance kernels with \\d+ float lanes")
+        .contains("warning about incubator modules is expected");
   }
 
   /**
@@ -383,7 +407,7 @@ class LauncherTest {
     while (!server.output().contains(line)
         || !Files.exists(server.folder().resolve(".qdrant-initialized"))) {
       assertThat(System.nanoTime() - deadline).as(server.output()).isNegative();
-      Thread.onSpinWait();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
     }
   }
 

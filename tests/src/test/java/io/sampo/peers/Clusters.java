@@ -5,23 +5,52 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.DynamicTestInvocationContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
 
 /**
  * A JUnit extension that manages a test's clusters. It stops them after the test, prints their logs
- * on failure and deletes their files on success.
+ * on failure and deletes their files on success. The shared cluster runs until a test fails on it
+ * or all tests end.
  */
-public final class Clusters implements AfterEachCallback, InvocationInterceptor {
+public final class Clusters
+    implements BeforeEachCallback, AfterEachCallback, InvocationInterceptor {
   private final List<LocalCluster> opened = new ArrayList<>();
   private final List<Path> folders = new ArrayList<>();
   private boolean dynamicTestFailed;
+  private @Nullable SharedCluster borrowed;
+  private ExtensionContext.@Nullable Store store;
+
+  @Override
+  public void beforeEach(ExtensionContext context) {
+    store = context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL);
+  }
+
+  /** Returns the three running peers of the {@link SharedCluster}, without collections. */
+  public LocalCluster shared() {
+    var root = Objects.requireNonNull(store);
+    var shared = root.get(SharedCluster.class, SharedCluster.class);
+    if (shared == null) {
+      shared = SharedCluster.create(createFolder());
+      root.put(SharedCluster.class, shared);
+    }
+    borrowed = shared;
+    shared.reset();
+    return shared.cluster();
+  }
+
+  /** Returns the shared cluster for a test that partitions its network. */
+  public LocalCluster sharedCuttable() {
+    requireLoopbackNetwork();
+    return shared();
+  }
 
   /** Creates an unstarted cluster whose peers connect directly. */
   public LocalCluster direct(int size) {
@@ -48,10 +77,14 @@ public final class Clusters implements AfterEachCallback, InvocationInterceptor 
   }
 
   private Path folder() {
+    var folder = createFolder();
+    folders.add(folder);
+    return folder;
+  }
+
+  private static Path createFolder() {
     try {
-      var folder = Files.createTempDirectory("sampo-cluster");
-      folders.add(folder);
-      return folder;
+      return Files.createTempDirectory("sampo-cluster");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -72,6 +105,11 @@ public final class Clusters implements AfterEachCallback, InvocationInterceptor 
   @Override
   public void afterEach(ExtensionContext context) {
     boolean failed = dynamicTestFailed || context.getExecutionException().isPresent();
+    if (failed && borrowed != null) {
+      opened.add(borrowed.cluster());
+      folders.add(borrowed.folder());
+      Objects.requireNonNull(store).remove(SharedCluster.class);
+    }
     for (var cluster : opened) {
       try (cluster) {
         if (failed) {
@@ -82,19 +120,9 @@ public final class Clusters implements AfterEachCallback, InvocationInterceptor 
       }
     }
     if (!failed) {
-      folders.forEach(Clusters::delete);
+      folders.forEach(LocalCluster::delete);
     }
     opened.clear();
     folders.clear();
-  }
-
-  private static void delete(Path folder) {
-    try (var files = Files.walk(folder)) {
-      for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

@@ -18,11 +18,13 @@ import org.apache.pekko.pattern.AskTimeoutException;
 import org.apache.pekko.pattern.Patterns;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests that the proxy identifies peers from real Artery remoting traffic. */
 @Timeout(60)
+@Tag("long")
 class CutNetworkArteryTest {
   private static final int PEERS = 3;
   private static final Duration SHORT = Duration.ofMillis(500);

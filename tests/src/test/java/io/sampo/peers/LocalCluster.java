@@ -120,7 +120,7 @@ public final class LocalCluster implements AutoCloseable {
     delete(peer.process().folder().resolve("snapshots"));
   }
 
-  private static void delete(Path folder) {
+  static void delete(Path folder) {
     if (!Files.exists(folder)) {
       return;
     }

@@ -3,7 +3,6 @@ package io.sampo.peers;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sampo.contract.RawHttpClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -48,14 +47,14 @@ public sealed interface RequestOutcome {
     UNKNOWN
   }
 
-  /** Sends one request on a new connection, without retries. */
+  /** Sends one request, without retries. */
   static RequestOutcome to(
       URI server, String method, String path, Optional<String> body, Duration limit) {
-    try (var http = new RawHttpClient(server, limit)) {
+    try {
       var headers = new HashMap<>(Map.of("Content-Type", "application/json"));
       Optional.ofNullable(System.getProperty(API_KEY_PROPERTY))
           .ifPresent(key -> headers.put("api-key", key));
-      var response = http.send(method, path, headers, body);
+      var response = ConnectionPool.send(server, method, path, headers, body, limit);
       return new Responded(response.status(), response.text());
     } catch (ConnectException e) {
       return new Unsent(String.valueOf(e.getMessage()));

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Measures HNSW recall against brute force on a subset of real data, at default settings, for every
  * metric and filter type.
  */
+@Tag("long")
 class SubsetRecallTest {
   private static final Path DATA = Path.of("src/test/resources/wordnet").toAbsolutePath();
   private static final int LIMIT = 10;

@@ -6,6 +6,7 @@ import io.sampo.contract.SampoProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,18 @@ class SubsetTruthTest {
   @TempDir Path folder;
 
   @Test
+  void exactSearchFindsWhatBruteForceFinds() throws IOException {
+    var data = DataSet.read(DATA);
+    var check = new GroundTruthCheck(data, new GroundTruthQueries(data, 2).all(), BATCH);
+    try (var server = SampoProcess.start(folder, SampoProcess.PRODUCTION);
+        var grpc = new GrpcProtocolClient(server.grpcPort())) {
+      check.load(grpc);
+      expectTruth(check, grpc);
+    }
+  }
+
+  @Test
+  @Tag("long")
   void exactSearchFindsWhatBruteForceFindsAlsoAfterAKill() throws IOException {
     var data = DataSet.read(DATA);
     var check = new GroundTruthCheck(data, new GroundTruthQueries(data, 20).all(), BATCH);

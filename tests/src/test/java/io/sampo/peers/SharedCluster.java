@@ -1,0 +1,57 @@
+package io.sampo.peers;
+
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * Three peers that the tests of one JVM use in turn, because starting peers costs more than most
+ * tests. A test may leave collections, stopped peers and cut links behind, but must restore
+ * settings and membership.
+ */
+record SharedCluster(Path folder, LocalCluster cluster) implements AutoCloseable {
+  private static final int PEERS = 3;
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  /** Creates the cluster without starting it. */
+  static SharedCluster create(Path folder) {
+    var cluster =
+        PartitionProxy.isPossible()
+            ? LocalCluster.cuttable(folder, PEERS)
+            : LocalCluster.direct(folder, PEERS);
+    // Metered reads travel between peers in another codec than plain ones, so tests meet both.
+    cluster.peer(0).set("service.hardware_reporting", "true");
+    return new SharedCluster(folder, cluster);
+  }
+
+  /** Returns once all peers run, agree and have no collections. */
+  void reset() {
+    if (PartitionProxy.isPossible()) {
+      cluster.network().heal();
+    }
+    for (var peer : cluster.peers()) {
+      if (peer.isPaused()) {
+        peer.resume();
+      } else if (!peer.isRunning()) {
+        peer.launch();
+      }
+    }
+    cluster.awaitAgreement(TIMEOUT);
+    if (cluster.running().size() < PEERS) {
+      throw new AssertionError("a peer of the shared cluster has exited");
+    }
+    cluster.awaitTrue(
+        "empty cluster",
+        TIMEOUT,
+        () -> {
+          var names = cluster.awaitSameCollections();
+          names.forEach(name -> cluster.peer(0).drop(name, TIMEOUT));
+          return names.isEmpty();
+        });
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+    LocalCluster.delete(folder);
+  }
+}
