@@ -287,6 +287,17 @@
 
   <profiles>
     <profile>
+      <!-- Long tests, selected by tag or by name, need the optimizing compiler. -->
+      <id>tests-by-tag</id>
+      <activation><property><name>groups</name></property></activation>
+      <properties><test.jvm.flags>@../target/jit-options</test.jvm.flags></properties>
+    </profile>
+    <profile>
+      <id>tests-by-name</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><test.jvm.flags>@../target/jit-options</test.jvm.flags></properties>
+    </profile>
+    <profile>
       <!-- Huge pages spare short-lived JVMs most of their page faults. -->
       <id>linux</id>
       <activation><os><name>linux</name></os></activation>

@@ -4,10 +4,6 @@
   <parent><groupId>io.sampo</groupId><artifactId>sampo</artifactId><version>0.2.0</version></parent>
   <artifactId>sampo-actors</artifactId>
   <description>The cluster: catalog, coordinator and request routing.</description>
-  <properties>
-    <!-- The simulations need the optimizing compiler. -->
-    <test.jvm.flags>@../target/jit-options</test.jvm.flags>
-  </properties>
   <dependencies>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-transfer-fsm</artifactId></dependency>

@@ -41,18 +41,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <!-- Long tests run the vector kernels in the test JVM, which then needs the optimizing compiler. -->
-  <profiles>
-    <profile>
-      <id>tests-by-tag</id>
-      <activation><property><name>groups</name></property></activation>
-      <properties><test.jvm.flags>@../target/jit-options</test.jvm.flags></properties>
-    </profile>
-    <profile>
-      <id>tests-by-name</id>
-      <activation><property><name>test</name></property></activation>
-      <properties><test.jvm.flags>@../target/jit-options</test.jvm.flags></properties>
-    </profile>
-  </profiles>
 </project>
