@@ -71,8 +71,12 @@ record FilterCompiler(
     if (filter.mustNot() != null) {
       conjuncts.add(new Conjunct(filter.mustNot(), FilterCompiler::none));
     }
-    if (filter.minShould() instanceof Filter.MinShould(var conditions, var count)) {
-      conjuncts.add(new Conjunct(conditions, (compiler, some) -> compiler.atLeast(some, count)));
+    var minShould = filter.minShould();
+    if (minShould != null) {
+      conjuncts.add(
+          new Conjunct(
+              minShould.conditions(),
+              (compiler, some) -> compiler.atLeast(some, minShould.minCount())));
     }
   }
 

@@ -95,7 +95,8 @@ final class OrderedCursor {
       if (subset != null || part.matches(entries.row(), matching::matches)) {
         return true;
       }
-      if (matching.candidates() instanceof RoaringBitmap rows) {
+      var rows = matching.candidates();
+      if (rows != null) {
         if (skipsBeforeSubset == 0) {
           return advanceInSubset(value(), entry());
         }

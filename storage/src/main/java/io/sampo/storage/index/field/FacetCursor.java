@@ -36,7 +36,11 @@ public interface FacetCursor {
   }
 
   private Queue<FacetHit> fill(Queue<FacetHit> batch) {
-    while (batch.size() < BATCH && next() instanceof FacetHit hit) {
+    while (batch.size() < BATCH) {
+      var hit = next();
+      if (hit == null) {
+        break;
+      }
       batch.add(hit);
     }
     return batch;

@@ -141,7 +141,8 @@ record NumberIndex(
     if (!range) {
       return null;
     }
-    if (condition.range() instanceof Range bounds) {
+    var bounds = condition.range();
+    if (bounds != null) {
       return switch (kind) {
         case INTEGER -> KeyRanges.between(lowInteger(bounds), highInteger(bounds));
         case FLOAT -> KeyRanges.between(lowFloat(bounds), highFloat(bounds));

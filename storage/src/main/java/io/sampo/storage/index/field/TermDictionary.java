@@ -100,10 +100,8 @@ final class TermDictionary implements Terms {
   @Override
   public IntUnaryOperator sortedIds() {
     var cache = sorted;
-    int[] ids =
-        cache != null && cache.get() instanceof int[] cached && cached.length == size
-            ? cached
-            : sort();
+    int[] cached = cache == null ? null : cache.get();
+    int[] ids = cached != null && cached.length == size ? cached : sort();
     return position -> ids[position];
   }
 
