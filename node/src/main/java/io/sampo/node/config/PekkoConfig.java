@@ -198,6 +198,7 @@ public final class PekkoConfig {
     own.put(artery + "canonical.port", port);
     own.put(artery + "bind.hostname", cluster.host());
     own.put(artery + "bind.port", port);
+    own.put(artery + "bind.bind-timeout", "30s"); // the default is too short on a busy machine
     own.put(artery + "advanced.maximum-frame-size", MAX_FRAME);
     // Use one inbound lane. Frames decode quickly, and more lanes would add a thread handoff.
     own.put(artery + "advanced.inbound-lanes", 1);

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -59,6 +60,7 @@ public final class ControlPlane<T> implements AutoCloseable {
   private volatile @Nullable Incarnation<T> current;
   private volatile boolean closed;
   private volatile boolean leaving;
+  private final AtomicInteger failedJoins = new AtomicInteger();
   private long handedOverNanos;
   private String waitingFor = "";
 
@@ -240,6 +242,11 @@ public final class ControlPlane<T> implements AutoCloseable {
         dependencies.eligible().getAsBoolean()
             ? PekkoClusterJoinStateMachine.decide(seen)
             : PekkoClusterJoinStateMachine.stayOutside(seen);
+    if (stage == Stage.UP) {
+      failedJoins.set(0);
+    } else if (stage == Stage.JOINING && action instanceof Action.Recycle) {
+      failedJoins.incrementAndGet();
+    }
     act(now, action, seen.heartbeats(), nanos);
     if (stage == Stage.UP && seen.raft().leads()) {
       down(now, nanos);
@@ -263,6 +270,7 @@ public final class ControlPlane<T> implements AutoCloseable {
         now == null ? 0 : now.formation,
         Optional.ofNullable(now == null ? null : now.joinedAt),
         Duration.ofNanos(now == null ? 0 : nanos - now.stageNanos),
+        failedJoins.get(),
         heartbeats);
   }
 

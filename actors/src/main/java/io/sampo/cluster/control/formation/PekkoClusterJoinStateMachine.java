@@ -19,6 +19,9 @@ final class PekkoClusterJoinStateMachine {
   /** Timeout for joining the Pekko cluster, after which a new actor system tries again. */
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(8);
 
+  /** The timeout doubles with each failed join, so that a peer short of CPU can finish one. */
+  private static final int MAX_TIMEOUT_DOUBLINGS = 3;
+
   /** This peer's membership state in the Pekko cluster that hosts the coordinator. */
   enum Stage {
     /** Not in any Pekko cluster. */
@@ -40,6 +43,7 @@ final class PekkoClusterJoinStateMachine {
    * @param joined the generation that this actor system has joined; 0 if none
    * @param joinedAt its seed member; empty if it formed the cluster
    * @param inStage the time spent in the current stage
+   * @param failedJoins the joins that have failed since this peer was last a member
    * @param heartbeats the latest heartbeats of the live members
    */
   record Observation(
@@ -49,6 +53,7 @@ final class PekkoClusterJoinStateMachine {
       long joined,
       Optional<MemberId> joinedAt,
       Duration inStage,
+      int failedJoins,
       Map<MemberId, Heartbeat> heartbeats) {
     Observation {
       heartbeats = Map.copyOf(heartbeats);
@@ -142,7 +147,9 @@ final class PekkoClusterJoinStateMachine {
     if (seen.joinedAt().isPresent() && !seen.heartbeats().containsKey(seen.joinedAt().get())) {
       return new Action.Recycle("seed peer " + seen.joinedAt().get() + " is unreachable");
     }
-    return seen.inStage().compareTo(JOIN_TIMEOUT) > 0
+    var timeout =
+        JOIN_TIMEOUT.multipliedBy(1L << Math.min(seen.failedJoins(), MAX_TIMEOUT_DOUBLINGS));
+    return seen.inStage().compareTo(timeout) > 0
         ? new Action.Recycle("timed out joining generation " + seen.joined())
         : new Action.Wait("joining");
   }

@@ -27,6 +27,7 @@ class PekkoClusterJoinStateMachineTest {
   private static final RaftMemberStatus NOBODY_LEADS = following(A, Optional.empty(), B, C);
 
   private final Map<MemberId, Heartbeat> heartbeats = new TreeMap<>();
+  private int failedJoins;
 
   private void isIn(MemberId member, long formation, boolean up) {
     heartbeats.put(
@@ -54,7 +55,14 @@ class PekkoClusterJoinStateMachineTest {
       int seconds) {
     return PekkoClusterJoinStateMachine.decide(
         new Observation(
-            raft, formation, stage, joined, joinedAt, Duration.ofSeconds(seconds), heartbeats));
+            raft,
+            formation,
+            stage,
+            joined,
+            joinedAt,
+            Duration.ofSeconds(seconds),
+            failedJoins,
+            heartbeats));
   }
 
   private Action outside(RaftMemberStatus raft, long formation) {
@@ -182,6 +190,14 @@ class PekkoClusterJoinStateMachineTest {
   }
 
   @Test
+  void doublesJoinTimeoutUpToLimit() {
+    failedJoins = 1;
+    assertThat(decide(B_LEADS, 7, Stage.JOINING, 7, 16)).isInstanceOf(Action.Wait.class);
+    failedJoins = 100;
+    assertThat(decide(B_LEADS, 7, Stage.JOINING, 7, 65)).isInstanceOf(Action.Recycle.class);
+  }
+
+  @Test
   void joiningTakesItsTimeAndNotForEver() {
     assertThat(decide(B_LEADS, 7, Stage.JOINING, 7, 8)).isInstanceOf(Action.Wait.class);
     assertThat(decide(B_LEADS, 7, Stage.JOINING, 7, 9)).isInstanceOf(Action.Recycle.class);
@@ -195,7 +211,7 @@ class PekkoClusterJoinStateMachineTest {
   }
 
   private Observation seen(RaftMemberStatus raft, Stage stage, long joined) {
-    return new Observation(raft, 7, stage, joined, Optional.empty(), Duration.ZERO, heartbeats);
+    return new Observation(raft, 7, stage, joined, Optional.empty(), Duration.ZERO, 0, heartbeats);
   }
 
   private Optional<MemberId> entrance(RaftMemberStatus raft) {
