@@ -45,6 +45,9 @@ public final class SearchPlan {
   /** Minimum ratio of ef to the limit if some rows are deleted or filtered out. */
   private static final double FILTERED_EF_PER_HIT = 1.5;
 
+  /** A filter is selective if it accepts less than this fraction of the rows. */
+  private static final double SELECTIVE = 0.25;
+
   /** Default of ACORN's {@code max_selectivity}. */
   private static final double DEFAULT_ACORN_SELECTIVITY = 0.4;
 
@@ -405,7 +408,7 @@ public final class SearchPlan {
             ? (int) Math.max(wanted, FILTERED_EF_PER_HIT * query.search().limit())
             : wanted;
     var searchEf =
-        HnswSearchBeamWidth.of(given == null ? graph.settings().ef() : given, least, share)
+        HnswSearchBeamWidth.of(given == null ? defaultEf(graph, accepted) : given, least, share)
             .atMost(graph.linked());
     if (HnswSearchBeamWidth.among(searchEf.unscaledEf(), skips ? 1 : accepted, graph.linked())
         > HnswSearchBeamWidth.MAX_EF) {
@@ -413,6 +416,14 @@ public final class SearchPlan {
     }
     var way = new GraphSearch.WalkParams(searchEf, accepted, wanted, scoringMode, skips, group);
     return new GraphSearch(query, view, segment, filter, graph, way, scan);
+  }
+
+  /**
+   * Returns the ef of a request that sets none. A selective filter with an index mostly leads to a
+   * scan, which misses almost nothing. Without one, the graph needs a wider beam to come close.
+   */
+  private long defaultEf(GraphIndex graph, double accepted) {
+    return (!filter.exact() && accepted < SELECTIVE ? 2L : 1L) * graph.settings().ef();
   }
 
   /** Returns true if the request enables ACORN and the filter's selectivity suits it. */
