@@ -52,7 +52,7 @@
     <!-- Flags that every Sampo JVM needs: the server, the tests and the tools. -->
     <jvm.flags>--add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
     <!-- Most tests end before the optimizing compiler pays off. Modules with hot loops override this. -->
-    <test.jvm.flags>-XX:TieredStopAtLevel=1</test.jvm.flags>
+    <test.jvm.flags>-XX:TieredStopAtLevel=1 -Dsampo.simd=false</test.jvm.flags>
     <test.os.flags/>
     <forkCount>2</forkCount>
     <!-- Slow tests, and those that need Python or namespaces; ./dev long runs them. -->

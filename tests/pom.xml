@@ -23,7 +23,7 @@
         <configuration>
           <!-- The servers that tests start are short-lived. SampoProcess.PRODUCTION undoes the first two. -->
           <environmentVariables>
-            <JAVA_OPTS>-XX:TieredStopAtLevel=1</JAVA_OPTS>
+            <JAVA_OPTS>-XX:TieredStopAtLevel=1 -Dsampo.simd=false</JAVA_OPTS>
             <QDRANT__STORAGE__WARM_UP>false</QDRANT__STORAGE__WARM_UP>
             <SAMPO_BUILD>never</SAMPO_BUILD>
           </environmentVariables>

@@ -8,6 +8,7 @@ import io.sampo.peers.RequestOutcome;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -27,6 +28,7 @@ class DroppedReplicaFaultTest {
   @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
+  @Tag("long")
   void writesOnlyItHoldsAreHandedOffWhenItsPeerRestarts() {
     var cluster = clusters.sharedCuttable();
     var collection = ReplicatedCollection.create(cluster, 1, 3, 1);

@@ -24,6 +24,7 @@ class LeaderFaultTest {
   @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
+  @Tag("long")
   void anotherPeerLeadsAfterTheLeaderWasKilledAndItFollowsWhenItIsBack() {
     var cluster = clusters.shared();
     var leader = cluster.leader();

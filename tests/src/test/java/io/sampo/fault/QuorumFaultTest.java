@@ -110,6 +110,7 @@ class QuorumFaultTest {
   }
 
   @Test
+  @Tag("long")
   void aLoneSurvivorThatWasRestartedShowsWhatItKnows() {
     var cluster = clusters.shared();
     assertThat(cluster.peer(0).create("kept", READY_LIMIT).isOk()).isTrue();

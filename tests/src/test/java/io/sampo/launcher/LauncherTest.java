@@ -46,7 +46,14 @@ class LauncherTest {
   static void prepare() {
     shared =
         SampoProcess.prepared(
-            sharedFolder, Map.of("SAMPO_BUILD", "never", "SAMPO_JAVA_OPTS", "-Xmx200m"));
+            sharedFolder,
+            Map.of(
+                "SAMPO_BUILD",
+                "never",
+                "JAVA_OPTS",
+                "-XX:TieredStopAtLevel=1",
+                "SAMPO_JAVA_OPTS",
+                "-Xmx200m"));
   }
 
   @AfterAll

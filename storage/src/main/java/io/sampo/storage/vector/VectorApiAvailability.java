@@ -25,6 +25,9 @@ public final class VectorApiAvailability {
   }
 
   private static boolean check() {
+    if ("false".equals(System.getProperty("sampo.simd"))) {
+      return false; // scalar kernels are faster in a JVM without the optimizing compiler
+    }
     if (!CpuFeatures.HAS_SIMD) {
       LOG.warn("The processor lacks SSE4, so vector search is many times slower");
       return false;
