@@ -34,10 +34,10 @@ import java.util.stream.Stream;
 public final class AotTrainingRun {
   private static final int ROUNDS = 5;
   private static final int POINTS_MISSED = 20; // enough to reach every shard
-  private static final int INDEXED_POINTS = 2_000;
+  private static final int INDEXED_POINTS = 600; // few, as kernels are slow without C2
   private static final int DIMENSIONS = 64;
   private static final Duration LIMIT = Duration.ofSeconds(90);
-  private static final Duration POLL = Duration.ofMillis(50);
+  private static final Duration POLL = Duration.ofMillis(200);
 
   private static final String COLLECTION = "/collections/rehearsal";
   private static final String INDEXED = "/collections/indexed";
