@@ -662,9 +662,8 @@ class LocalReplicaManagerTest {
     assertThat(handle().damage().orElseThrow()).contains("torn");
 
     wantIn(ReplicaState.RECOVERY);
-    eventually(() -> handle().isOpen());
+    eventually(() -> handle().isOpen() && handle().state() == ReplicaState.RECOVERY);
     assertThat(removed).containsExactly(Path.of("shard"));
-    assertThat(handle().state()).isEqualTo(ReplicaState.RECOVERY);
     var copied = new ReplicaWriteRequest.Copied(new Stamp(new PeerId(2), 5, 1, 9), nothing());
     assertThat(await(submit(copied).here().applied().toCompletableFuture())).isGreaterThan(before);
     assertThat(engines.getLast().numbers()).isEmpty();
