@@ -18,6 +18,7 @@ import io.sampo.cluster.operations.balance.Balancer;
 import io.sampo.cluster.operations.balance.core.RaftVoterLiveness;
 import io.sampo.cluster.operations.schedule.StoredBackupSchedule;
 import io.sampo.cluster.operations.upkeep.CatalogQuotaStore;
+import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
@@ -44,6 +45,9 @@ import org.jspecify.annotations.Nullable;
 public final class DistributedClusterApi implements ClusterApi {
   private static final Duration TELEMETRY_TIMEOUT = Duration.ofSeconds(10);
   private static final int LEVEL_OF_REPLICAS = 3;
+
+  private static final Duration VOTER_POLL_INTERVAL = Duration.ofMillis(50);
+  private static final int MAX_VOTER_POLLS = 200;
 
   private final Dependencies dependencies;
 
@@ -127,14 +131,32 @@ public final class DistributedClusterApi implements ClusterApi {
         .orElseGet(() -> CompletableFuture.completedStage(true))
         .thenCompose(
             _ ->
-                dependencies
-                    .gateway()
-                    .execute(new CatalogCommand.RemovePeer(peer, force), timeout));
+                dependencies.gateway().execute(new CatalogCommand.RemovePeer(peer, force), timeout))
+        .thenCompose(removed -> awaitVoterRemoval(peer, removed, MAX_VOTER_POLLS));
   }
 
   @Override
   public CompletionStage<Boolean> drainPeer(PeerId peer, @Nullable Duration timeout) {
-    return dependencies.balancer().drain(peer, timeout);
+    return dependencies
+        .balancer()
+        .drain(peer, timeout)
+        .thenCompose(removed -> awaitVoterRemoval(peer, removed, MAX_VOTER_POLLS));
+  }
+
+  /**
+   * Delays the response to a removal until Raft has dropped the peer's vote too. If the peer were
+   * stopped earlier, it would count as a failed voter. A peer may never learn of its own removal,
+   * so it does not wait for that.
+   */
+  private CompletionStage<Boolean> awaitVoterRemoval(PeerId peer, boolean removed, int pollsLeft) {
+    boolean isVoter =
+        dependencies.group().view().voters().stream().anyMatch(voter -> voter.peer().equals(peer));
+    if (!removed || !isVoter || pollsLeft == 0 || peer.equals(dependencies.self())) {
+      return CompletableFuture.completedStage(removed);
+    }
+    return SystemClockScheduler.INSTANCE
+        .pause(VOTER_POLL_INTERVAL)
+        .thenCompose(_ -> awaitVoterRemoval(peer, true, pollsLeft - 1));
   }
 
   @Override
