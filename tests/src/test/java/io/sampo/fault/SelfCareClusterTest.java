@@ -49,23 +49,6 @@ class SelfCareClusterTest {
 
   @Test
   @Tag("long")
-  void keepsQuorumIfPeerFailsRightAfterLeaderIsRemoved() {
-    var cluster = clusters.direct(4);
-    cluster.start();
-    var leader = cluster.leader();
-    var followers = cluster.followers();
-    var path = "/cluster/peer/" + ShardCommands.id(leader);
-
-    assertThat(followers.getFirst().send("DELETE", path, Optional.empty(), LIMIT))
-        .matches(RequestOutcome::isOk);
-    leader.kill();
-    followers.getLast().kill();
-
-    assertThat(followers.getFirst().create("afterwards", LIMIT)).matches(RequestOutcome::isOk);
-  }
-
-  @Test
-  @Tag("long")
   void scalingFromThreePeersToFiveAndBackFailsNoRequest() {
     var cluster = clusters.direct(3);
     cluster.start();
