@@ -18,6 +18,8 @@ import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -144,8 +146,8 @@ public final class MembershipService implements AutoCloseable {
   /** Handles a join request on the leader, or forwards it there. */
   private CompletionStage<byte[]> onJoin(byte[] body) {
     var view = dependencies.group().view();
+    var request = MembershipMessages.read(body, JoinRequest.class);
     if (view.leads()) {
-      var request = MembershipMessages.read(body, JoinRequest.class);
       var reply =
           pendingJoins.computeIfAbsent(
               request, _ -> CompletableFuture.supplyAsync(() -> join(request), joins));
@@ -155,7 +157,7 @@ public final class MembershipService implements AutoCloseable {
     }
     return view.leader()
         .filter(leader -> !leader.equals(view.self()))
-        .flatMap(leader -> dependencies.metadata().state().peers().uriOf(leader))
+        .flatMap(leader -> findLeaderUri(leader, request))
         .map(
             uri ->
                 dependencies
@@ -163,6 +165,13 @@ public final class MembershipService implements AutoCloseable {
                     .ask(PeerAddress.of(uri), PeerRpcService.JOIN, body, JOIN_TIMEOUT))
         .orElseGet(
             () -> CompletableFuture.failedFuture(new IllegalStateException("no leader is known")));
+  }
+
+  /** A peer that has moved can win an election before its new address is committed. */
+  private Optional<String> findLeaderUri(MemberId leader, JoinRequest request) {
+    return Objects.equals(request.member(), leader.value())
+        ? Optional.of(request.uri())
+        : dependencies.metadata().state().peers().uriOf(leader);
   }
 
   private JoinReply join(JoinRequest request) {

@@ -352,6 +352,25 @@ class MembershipServiceTest {
   }
 
   @Test
+  void forwardsAddressChangeOfLeaderToItsNewAddress() throws Exception {
+    begin();
+    log(
+        new RaftLogOperation.Announce(
+            new PeerRegistry.Peer(member(1).value(), there.uri(), "1", new UUID(0, 0))));
+    try (var between = TestPeer.start()) {
+      var follower = new FakeGroup(following(member(2), Optional.of(member(1)), member(1)));
+      var log =
+          new RaftProposalClient(
+              follower, (_, _, _) -> failure(Kind.UNKNOWN), System::nanoTime, RaftListener.NONE);
+      started.add(MembershipService.start(dependencies(follower, log, between), joins));
+
+      join(member(1).peer(), here.uri(), member(1), 1, List.of(between.address()), PATIENCE);
+
+      assertThat(metadata.state().peers().uriOf(member(1))).contains(here.uri());
+    }
+  }
+
+  @Test
   void withoutALeaderNoJoinIsAccepted() {
     group.see(() -> following(member(1), Optional.empty()));
     letIn();
