@@ -60,14 +60,14 @@ final class ClusterProtocolVersionCheck implements ProtocolVersionCheck {
         .findFirst();
   }
 
-  /** Returns true if the member is registered and is known to use the current protocol. */
+  /** Returns true if the member is registered and is known to run 0.2.0 or later. */
   boolean isUpgraded(MemberId member) {
     return metadata
         .state()
         .peers()
         .of(member.peer())
         .filter(peer -> peer.memberId().equals(member))
-        .filter(peer -> protocolOf(peer) >= PeerProtocolVersions.CURRENT)
+        .filter(peer -> protocolOf(peer) >= PeerProtocolVersions.RELEASE_0_2)
         .isPresent();
   }
 

@@ -104,7 +104,7 @@ record NetworkPeerBroadcastClient(
         .peers()
         .of(peer)
         .map(known -> network.at(known.uri()))
-        .filter(address -> network.protocolOf(address) >= PeerProtocolVersions.CURRENT);
+        .filter(address -> network.protocolOf(address) >= PeerProtocolVersions.RELEASE_0_2);
   }
 
   private static byte[] encode(Object message) {

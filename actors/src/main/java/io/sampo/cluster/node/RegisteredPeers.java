@@ -30,7 +30,7 @@ record RegisteredPeers(PeerId self, ClusterStateHolder metadata, PeerNetwork net
   @Override
   public boolean isUpgraded(MemberId member) {
     return address(member)
-        .filter(at -> network.protocolOf(at) >= PeerProtocolVersions.CURRENT)
+        .filter(at -> network.protocolOf(at) >= PeerProtocolVersions.RELEASE_0_2)
         .isPresent();
   }
 

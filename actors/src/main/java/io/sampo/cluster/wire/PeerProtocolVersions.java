@@ -1,8 +1,8 @@
 package io.sampo.cluster.wire;
 
 /**
- * The versions of the peer protocol. Message types that were added after {@link #MIN_SUPPORTED} may
- * be sent only to peers whose {@linkplain PeerNetwork#protocolOf version} is {@link #CURRENT}.
+ * The versions of the peer protocol. A message type may be sent only to peers whose {@linkplain
+ * PeerNetwork#protocolOf version} has it.
  */
 public final class PeerProtocolVersions {
   /** The oldest release that can run in one cluster with this build. */
@@ -12,11 +12,16 @@ public final class PeerProtocolVersions {
   public static final int MIN_SUPPORTED = 9;
 
   /**
-   * The peer protocol version of this build. It adds three features to the previous version: a
-   * request for a replica's last searchable operation; the Resharding replica states; and Raft
-   * entries with unsigned 64-bit integers and JSON keys of any length.
+   * The version of 0.2.0. It adds a request for a replica's last searchable operation, the
+   * Resharding replica states, and Raft entries with unsigned 64-bit integers and long JSON keys.
    */
-  public static final int CURRENT = 10;
+  public static final int RELEASE_0_2 = 10;
+
+  /** Adds shard leaders and incarnations, write receipts, and Sampo's collection settings. */
+  public static final int RELEASE_0_3 = 11;
+
+  /** The peer protocol version of this build. */
+  public static final int CURRENT = RELEASE_0_3;
 
   private PeerProtocolVersions() {}
 }

@@ -9,17 +9,25 @@ import org.jspecify.annotations.Nullable;
  * @param await false to respond once the write is in the WAL, true to wait until it is visible
  * @param timeout how long to wait before responding with {@code wait_timeout}
  * @param usage the account to charge for I/O, or {@code null}
+ * @param idempotencyKey identifies the repetitions of one update by a client, or {@code null}
+ * @param requireChange whether a conditional update that changes no point is an error
  */
 public record WriteOptions(
     boolean await,
     Ordering ordering,
     @Nullable Duration timeout,
-    @Nullable HardwareUsageCounter usage) {
+    @Nullable HardwareUsageCounter usage,
+    @Nullable String idempotencyKey,
+    boolean requireChange) {
   /** Options that wait for visibility, with weak ordering and the default timeout. */
   public static final WriteOptions WAIT = new WriteOptions(true, Ordering.WEAK, null);
 
   public WriteOptions(boolean await, Ordering ordering, @Nullable Duration timeout) {
-    this(await, ordering, timeout, null);
+    this(await, ordering, timeout, null, null, false);
+  }
+
+  public WriteOptions withIdempotencyKey(@Nullable String key) {
+    return new WriteOptions(await, ordering, timeout, usage, key, requireChange);
   }
 
   /**
@@ -29,7 +37,7 @@ public record WriteOptions(
   public WriteOptions chargedTo(@Nullable HardwareUsageCounter account) {
     return account == null || !await
         ? this
-        : new WriteOptions(true, ordering, timeout, account.open());
+        : new WriteOptions(true, ordering, timeout, account.open(), idempotencyKey, requireChange);
   }
 
   /** Qdrant's write ordering level, which determines the peer that timestamps a write. */

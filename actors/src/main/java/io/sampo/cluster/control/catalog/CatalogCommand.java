@@ -88,6 +88,14 @@ public sealed interface CatalogCommand {
       implements CatalogCommand {}
 
   /**
+   * Makes the in-sync replica on {@code peer} its shard's leader, in a new epoch.
+   *
+   * @param epoch the expected current epoch; the command changes nothing if it differs
+   */
+  record ClaimLeadership(UUID collection, ShardId shard, PeerId peer, long epoch)
+      implements CatalogCommand {}
+
+  /**
    * Starts a transfer that creates or updates a replica from another one.
    *
    * @param collection the collection's id

@@ -46,6 +46,10 @@ public sealed interface CatalogEvent {
   record ReplicaStateSet(long index, String collection, int shard, long peer, ReplicaState state)
       implements CatalogEvent {}
 
+  /** A replica became its shard's leader. The event's index is the new epoch. */
+  record LeaderElected(long index, String collection, int shard, long peer)
+      implements CatalogEvent {}
+
   /** A transfer started. Its target replica entered the state that the transfer method requires. */
   record TransferStarted(long index, String collection, TransferEntry transfer)
       implements CatalogEvent {}

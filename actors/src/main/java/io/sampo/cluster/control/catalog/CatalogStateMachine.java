@@ -120,6 +120,7 @@ public final class CatalogStateMachine {
       case DropShardKey drop -> ShardKeyRules.drop(state, drop);
       case SetReplicaStates set -> ReplicaCommandRules.setStates(state, set);
       case DeclareDead dead -> ReplicaCommandRules.declareDead(state, dead);
+      case CatalogCommand.ClaimLeadership claim -> ReplicaCommandRules.elect(state, claim);
       case StartTransfer start -> TransferRules.start(state, start);
       case RecoverReplica recover -> TransferRules.recover(state, recover);
       case CatalogCommand.CopyPoints copy -> TransferRules.copyPoints(state, copy);
@@ -330,6 +331,9 @@ public final class CatalogStateMachine {
       }
       case ReplicaStateSet(_, var name, var shard, var peer, var replicaState) ->
           state.with(entry(state, name).withReplica(shard, peer, replicaState));
+      case CatalogEvent.LeaderElected(var index, var name, var shard, var peer) ->
+          state.with(
+              entry(state, name).withEpochs(shard, epochs -> epochs.withLeader(peer, index)));
       case TransferStarted(_, var name, var transfer) ->
           state.with(TransferRules.started(entry(state, name), transfer));
       case TransferFinished(_, var name, var number) ->

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param resharding the running resharding, or {@code null}
  * @param ring the id of the resharding that produced the hash ring used for writes; 0 if none
  * @param lastResharding the id of the last resharding started, even if aborted; 0 if none
+ * @param epochs the fencing tokens by shard; shards without any are omitted
  */
 public record CollectionEntry(
     String name,
@@ -48,7 +50,8 @@ public record CollectionEntry(
     int lastKeyed,
     @Nullable ReshardingEntry resharding,
     long ring,
-    long lastResharding) {
+    long lastResharding,
+    SortedMap<Integer, ShardEpochs> epochs) {
   public CollectionEntry(
       String name,
       UUID uuid,
@@ -58,7 +61,19 @@ public record CollectionEntry(
       List<TransferEntry> transfers,
       List<ShardKeyEntry> keys,
       int lastKeyed) {
-    this(name, uuid, config, indexes, shards, transfers, keys, lastKeyed, null, 0, 0);
+    this(
+        name,
+        uuid,
+        config,
+        indexes,
+        shards,
+        transfers,
+        keys,
+        lastKeyed,
+        null,
+        0,
+        0,
+        new TreeMap<>());
   }
 
   public CollectionEntry {
@@ -73,6 +88,10 @@ public record CollectionEntry(
         (shard, replicas) ->
             copy.put(shard, Collections.unmodifiableSortedMap(new TreeMap<>(replicas))));
     shards = Collections.unmodifiableSortedMap(copy);
+    // Metadata from older releases lacks epochs.
+    var ofShards = epochs == null ? new TreeMap<Integer, ShardEpochs>() : new TreeMap<>(epochs);
+    ofShards.keySet().retainAll(copy.keySet());
+    epochs = Collections.unmodifiableSortedMap(ofShards);
   }
 
   public List<ShardId> shardIds() {
@@ -86,6 +105,28 @@ public record CollectionEntry(
   /** Returns the state of a peer's replica of a shard, if it has one. */
   public Optional<ReplicaState> stateAt(PeerId peer, ShardId shard) {
     return Optional.ofNullable(shards.getOrDefault(shard.value(), Map.of()).get(peer.value()));
+  }
+
+  public ShardEpochs epochsOf(ShardId shard) {
+    return epochs.getOrDefault(shard.value(), ShardEpochs.NONE);
+  }
+
+  CollectionEntry withEpochs(int shard, UnaryOperator<ShardEpochs> change) {
+    var changed = new TreeMap<>(epochs);
+    changed.put(shard, change.apply(epochsOf(new ShardId(shard))));
+    return new CollectionEntry(
+        name,
+        uuid,
+        config,
+        indexes,
+        shards,
+        transfers,
+        keys,
+        lastKeyed,
+        resharding,
+        ring,
+        lastResharding,
+        changed);
   }
 
   /** Returns true if the collection uses custom sharding. */
@@ -112,7 +153,18 @@ public record CollectionEntry(
     more.add(new ShardKeyEntry(key, List.copyOf(added.keySet())));
     int last = added.keySet().stream().reduce(lastKeyed, Math::max);
     return new CollectionEntry(
-        name, uuid, config, indexes, all, transfers, more, last, resharding, ring, lastResharding);
+        name,
+        uuid,
+        config,
+        indexes,
+        all,
+        transfers,
+        more,
+        last,
+        resharding,
+        ring,
+        lastResharding,
+        epochs);
   }
 
   /** Removes a shard key with its shards, transfers and resharding. */
@@ -134,7 +186,8 @@ public record CollectionEntry(
         lastKeyed,
         resharding != null && key.equals(resharding.key()) ? null : resharding,
         ring,
-        lastResharding);
+        lastResharding,
+        epochs);
   }
 
   /** Returns a copy with more shards, which belong to the shard key unless that is null. */
@@ -188,7 +241,8 @@ public record CollectionEntry(
         isKeyed() ? Math.max(lastKeyed, changed.lastKey()) : lastKeyed,
         resharding,
         ring,
-        lastResharding);
+        lastResharding,
+        epochs);
   }
 
   CollectionEntry withResharding(@Nullable ReshardingEntry changed, long changedRing) {
@@ -203,7 +257,8 @@ public record CollectionEntry(
         lastKeyed,
         changed,
         changedRing,
-        changed == null ? lastResharding : changed.number());
+        changed == null ? lastResharding : changed.number(),
+        epochs);
   }
 
   /** Returns true while resharding or {@code replicate_points} copies points between shards. */
@@ -234,7 +289,8 @@ public record CollectionEntry(
         lastKeyed,
         resharding,
         ring,
-        lastResharding);
+        lastResharding,
+        epochs);
   }
 
   CollectionEntry withConfig(CollectionConfig changed) {

@@ -6,6 +6,7 @@ import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.RescoringStrategy;
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,10 @@ interface OmitUnsetCatalogFieldsMixin {
   /** The id of the last resharding that a collection started. */
   @JsonInclude(Include.NON_DEFAULT)
   long lastResharding();
+
+  /** The fencing tokens of a collection's shards. */
+  @JsonInclude(Include.NON_EMPTY)
+  SortedMap<Integer, ShardEpochs> epochs();
 
   /** The {@code nested} option of a payload index. */
   @JsonInclude(Include.NON_NULL)

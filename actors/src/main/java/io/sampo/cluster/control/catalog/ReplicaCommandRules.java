@@ -101,6 +101,28 @@ final class ReplicaCommandRules {
             dead.collection(), List.of(dead.shard()), dead.peer(), dead.from(), ReplicaState.DEAD));
   }
 
+  /** Elects the claimant if its replica is in sync and no other claim has come first. */
+  static CatalogCommandDecision elect(CatalogState state, CatalogCommand.ClaimLeadership claim) {
+    return TransferRules.entry(state, claim.collection())
+        .filter(entry -> entry.epochsOf(claim.shard()).epoch() == claim.epoch())
+        .filter(
+            entry ->
+                entry
+                    .stateAt(claim.peer(), claim.shard())
+                    .filter(ReplicaState::mayLeadWrites)
+                    .isPresent())
+        .map(
+            entry ->
+                CatalogCommandDecision.accept(
+                    true,
+                    new CatalogEvent.LeaderElected(
+                        state.index() + 1,
+                        entry.name(),
+                        claim.shard().value(),
+                        claim.peer().value())))
+        .orElseGet(() -> CatalogCommandDecision.accept(false));
+  }
+
   /**
    * Drops a replica and aborts its transfers. The drop is logged as two events: a shard move to
    * this replica starts, and that move is aborted. Older peers understand this encoding, because

@@ -75,6 +75,7 @@ final class ReplicaStateTransitionValidator {
           CatalogEvent.ShardKeyDropped _,
           CatalogEvent.AliasSet _,
           CatalogEvent.AliasRemoved _,
+          CatalogEvent.LeaderElected _,
           CatalogEvent.PeerRemoved _,
           CatalogEvent.KeySet _,
           CatalogEvent.KeyRemoved _ ->

@@ -224,7 +224,7 @@ public final class Coordinator
 
   private CatalogChange decide(CatalogState state, CoordinatorRequest request) {
     var decision = CatalogStateMachine.decide(state, request.command(), maxCollections);
-    boolean allUpgraded = readers.unsupportedBy(PeerProtocolVersions.CURRENT).isEmpty();
+    boolean allUpgraded = readers.unsupportedBy(PeerProtocolVersions.RELEASE_0_2).isEmpty();
     var change =
         ReshardingReplicaStateRules.align(state, decision, allUpgraded).change(request.id());
     return MetadataChangeLimits.rejection(state, request.command(), change, readers)

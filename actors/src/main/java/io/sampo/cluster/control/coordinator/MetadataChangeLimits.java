@@ -81,7 +81,7 @@ final class MetadataChangeLimits {
         .or(
             () ->
                 readers
-                    .unsupportedBy(PeerProtocolVersions.CURRENT)
+                    .unsupportedBy(PeerProtocolVersions.RELEASE_0_2)
                     .flatMap(peer -> unreadableBy(peer, command, json)));
   }
 
@@ -166,6 +166,7 @@ final class MetadataChangeLimits {
           CatalogCommand.DropShardKey _,
           CatalogCommand.SetReplicaStates _,
           CatalogCommand.DeclareDead _,
+          CatalogCommand.ClaimLeadership _,
           CatalogCommand.StartTransfer _,
           CatalogCommand.RecoverReplica _,
           CatalogCommand.CopyPoints _,

@@ -102,9 +102,25 @@ public final class MetadataCommandClient {
         limit);
   }
 
-  /** Describes a peer that runs an earlier release or has not been reached yet, if there is one. */
+  /**
+   * Commits the replica on {@code peer} as its shard's leader, in a new epoch. Completes with false
+   * if the shard's epoch is no longer {@code epoch}.
+   */
+  public CompletionStage<Boolean> claimLeadership(
+      ReplicaId replica, PeerId peer, long epoch, Duration limit) {
+    return execute(
+        new CatalogCommand.ClaimLeadership(replica.collection(), replica.shard(), peer, epoch),
+        limit);
+  }
+
+  /** Returns true if all peers are known to have this protocol version or a later one. */
+  public boolean allPeersSupport(int protocol) {
+    return readers.unsupportedBy(protocol).isEmpty();
+  }
+
+  /** Describes a peer that runs 0.1.0 or has not been reached yet, if there is one. */
   public Optional<String> olderPeer() {
-    return readers.unsupportedBy(PeerProtocolVersions.CURRENT);
+    return readers.unsupportedBy(PeerProtocolVersions.RELEASE_0_2);
   }
 
   /** One command in flight, with its retries. */

@@ -117,8 +117,9 @@ public final class MetadataStore {
   }
 
   /**
-   * Stores the changes from {@code before} to {@code after}. The write is not fsynced, so it
-   * survives a process crash but not necessarily a power failure.
+   * Stores the changes from {@code before} to {@code after}. Most writes are not fsynced, because
+   * the log restores them. Changes to collections with fencing tokens are: a replica that has
+   * enforced a token must still know it after a power failure.
    */
   public void save(ClusterState before, ClusterState after, long applied) {
     var changes = new KeyValueBatch();
@@ -141,7 +142,16 @@ public final class MetadataStore {
             after.formation(),
             after.journal());
     changes.put(HEAD, RaftLogEntryCodec.bytes(head, WrittenHead.class));
-    store.write(changes, false);
+    store.write(changes, changesFencedCollection(old, now));
+  }
+
+  private static boolean changesFencedCollection(CatalogState old, CatalogState now) {
+    return old.index() != now.index()
+        && now.collections().values().stream()
+            .anyMatch(
+                entry ->
+                    !entry.epochs().isEmpty()
+                        && !entry.equals(old.collections().get(entry.name())));
   }
 
   private WrittenOutcomes written(RecentCommandOutcomes outcomes) {

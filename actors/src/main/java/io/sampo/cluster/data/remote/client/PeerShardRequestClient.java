@@ -73,7 +73,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
 
   @Override
   public CompletionStage<WriteVisibilityWatermark> visibility(PeerId peer, ReplicaId replica) {
-    return protocolOf(peer) < PeerProtocolVersions.CURRENT
+    return protocolOf(peer) < PeerProtocolVersions.RELEASE_0_2
         ? RemoteShardClient.super.visibility(peer, replica)
         : ask(peer, replica, new ReadRequest.GetVisibility(), "Update", STATS_TIMEOUT);
   }
