@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param memory the request's reservation, for scratch space and the response
  * @param local restricts a retrieve, scroll, count or query to one local replica, or {@code null}
  * @param missing collects the unavailable shards; if {@code null}, such a shard fails the read
+ * @param byId true for a client's read of points by id, which a collection can make linearizable
  */
 public record ReadOptions(
     @Nullable Consistency consistency,
@@ -24,7 +25,8 @@ public record ReadOptions(
     @Nullable HardwareUsageCounter usage,
     Reservation memory,
     @Nullable LocalShard local,
-    @Nullable MissingShards missing) {
+    @Nullable MissingShards missing,
+    boolean byId) {
   /** The REST and gRPC header that carries the affinity value. */
   public static final String AFFINITY_HEADER = "x-qdrant-route-affinity";
 
@@ -39,7 +41,7 @@ public record ReadOptions(
       @Nullable Duration timeout,
       @Nullable String affinity,
       @Nullable Set<String> readable) {
-    this(consistency, timeout, affinity, readable, null, Reservation.UNLIMITED, null, null);
+    this(consistency, timeout, affinity, readable, null, Reservation.UNLIMITED, null, null, false);
   }
 
   /** Returns a copy that charges I/O to {@code account}, or this if it is {@code null}. */
@@ -47,18 +49,19 @@ public record ReadOptions(
     return account == null
         ? this
         : new ReadOptions(
-            consistency, timeout, affinity, readable, account.open(), memory, local, missing);
+            consistency, timeout, affinity, readable, account.open(), memory, local, missing, byId);
   }
 
   /** Returns these options with the reservation to which the read charges its memory use. */
   public ReadOptions reserving(Reservation reservation) {
     return new ReadOptions(
-        consistency, timeout, affinity, readable, usage, reservation, local, missing);
+        consistency, timeout, affinity, readable, usage, reservation, local, missing, byId);
   }
 
   /** Returns a copy that reads only this peer's replica of a shard. */
   public ReadOptions restrictedTo(LocalShard shard) {
-    return new ReadOptions(consistency, timeout, affinity, readable, usage, memory, shard, missing);
+    return new ReadOptions(
+        consistency, timeout, affinity, readable, usage, memory, shard, missing, byId);
   }
 
   /**
@@ -69,7 +72,13 @@ public record ReadOptions(
     return Objects.equals(collector, missing)
         ? this
         : new ReadOptions(
-            consistency, timeout, affinity, readable, usage, memory, local, collector);
+            consistency, timeout, affinity, readable, usage, memory, local, collector, byId);
+  }
+
+  /** Returns a copy for a client's read of points by id. */
+  public ReadOptions forReadById() {
+    return new ReadOptions(
+        consistency, timeout, affinity, readable, usage, memory, local, missing, true);
   }
 
   /** The read consistency: how many replicas are queried and compared. */

@@ -36,7 +36,7 @@ public record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetri
     return divided.pages(
         collection,
         () ->
-            find(routes.of(collection), request, options, read.deadline())
+            find(routes.of(collection), request, options.forReadById(), read.deadline())
                 .thenCompose(found -> pages(found, read::deadline)));
   }
 
