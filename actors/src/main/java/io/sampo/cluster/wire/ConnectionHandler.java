@@ -118,6 +118,11 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     return outbox.send(frames);
   }
 
+  /** Returns true if the handshake has ever progressed far enough for messages to be sent. */
+  boolean wasOpened() {
+    return outbox.wasOpened();
+  }
+
   void close() {
     channel.close();
   }

@@ -80,6 +80,7 @@ final class ConnectionSendQueue {
   private @Nullable ByteBuf rest;
 
   private volatile boolean open;
+  private volatile boolean wasOpened;
 
   /**
    * Creates a queue that buffers frames until it is opened.
@@ -107,16 +108,21 @@ final class ConnectionSendQueue {
     queue.addAll(frames);
     try {
       pump();
-      return true;
     } catch (RejectedExecutionException _) {
-      return false; // the event loop has shut down
+      // The event loop has shut down and closed the connection, which fails the pending requests.
     }
+    return true;
   }
 
   /** Starts sending the queued frames. */
   void open() {
+    wasOpened = true;
     open = true;
     pump();
+  }
+
+  boolean wasOpened() {
+    return wasOpened;
   }
 
   /** Stops sending. */

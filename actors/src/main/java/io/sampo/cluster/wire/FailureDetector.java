@@ -159,7 +159,7 @@ final class FailureDetector {
     if (!grace && silent && silence >= watch.maxSilence().toNanos()) {
       known.suspectedNanos = now;
       known.suspected = true;
-      request.completeExceptionally(PeerRequestException.silent(peer));
+      request.completeExceptionally(PeerRequestException.silent(peer, true));
       return;
     }
     if (known.rejected && known.rejectedNanos - silentSinceNanos > 0) {

@@ -43,7 +43,7 @@ final class OutboundPeerConnection {
 
   private final PeerAddress to;
   private final Dependencies dependencies;
-  private final BiConsumer<Long, String> lost;
+  private final BiConsumer<Long, PeerRequestException> lost;
   private @Nullable Connection current;
   private long usedNanos;
   private long rejectedNanos;
@@ -53,10 +53,11 @@ final class OutboundPeerConnection {
   /**
    * Creates the object; the connection is opened on first use.
    *
-   * @param lost called with the correlation id and the reason for each request that fails because
-   *     of the connection
+   * @param lost called with the correlation id and the error for each request that fails because of
+   *     the connection
    */
-  OutboundPeerConnection(PeerAddress to, Dependencies dependencies, BiConsumer<Long, String> lost) {
+  OutboundPeerConnection(
+      PeerAddress to, Dependencies dependencies, BiConsumer<Long, PeerRequestException> lost) {
     this.to = to;
     this.dependencies = dependencies;
     this.lost = lost;
@@ -84,7 +85,8 @@ final class OutboundPeerConnection {
   /** Sends frames in order; {@code responses} are the correlation ids of expected responses. */
   void send(List<Frame> frames, List<Long> responses) {
     if (!accept(frames, responses)) {
-      responses.forEach(number -> lost.accept(number, to + " cannot be reached"));
+      responses.forEach(
+          number -> lost.accept(number, PeerRequestException.notSent(to + " cannot be reached")));
     }
   }
 
@@ -160,14 +162,21 @@ final class OutboundPeerConnection {
   }
 
   private void ended(Connection connection, String why) {
+    boolean opened;
     synchronized (this) {
+      opened = connection.handler != null && connection.handler.wasOpened();
       if (current == connection) {
         current = null;
       }
       rejectedNanos = dependencies.nanoTime().getAsLong();
       rejected = rejectedNanos - connection.startNanos < MIN_CONNECTION_LIFETIME.toNanos();
     }
-    connection.awaited.forEach(number -> lost.accept(number, to + ": " + why));
+    var message = to + ": " + why;
+    for (long number : connection.awaited) {
+      lost.accept(
+          number,
+          opened ? new PeerRequestException(message) : PeerRequestException.notSent(message));
+    }
   }
 
   synchronized void close() {

@@ -203,7 +203,7 @@ public final class PeerNetwork implements AutoCloseable {
   public CompletionStage<byte[]> askUnlessSuspected(
       PeerAddress to, PeerRpcService service, byte[] body, Duration limit) {
     return failureDetector.checkSuspected(to)
-        ? CompletableFuture.failedFuture(PeerRequestException.silent(to))
+        ? CompletableFuture.failedFuture(PeerRequestException.silent(to, false))
         : ask(to, service, body, limit);
   }
 
@@ -301,10 +301,10 @@ public final class PeerNetwork implements AutoCloseable {
         });
   }
 
-  private void lost(long number, String why) {
+  private void lost(long number, PeerRequestException error) {
     var waiter = waiting.get(number);
     if (waiter != null) {
-      waiter.completeExceptionally(new PeerRequestException(why));
+      waiter.completeExceptionally(error);
     }
   }
 
@@ -368,7 +368,8 @@ public final class PeerNetwork implements AutoCloseable {
                           .ifPresent(last -> replyTo(from, frame, frame.number() + 1, last));
                     });
         case ANSWER -> responded(frame, body);
-        case FAILURE -> lost(frame.number(), new String(Frame.array(body), UTF_8));
+        case FAILURE ->
+            lost(frame.number(), new PeerRequestException(new String(Frame.array(body), UTF_8)));
         case GREETING, PROBE, ECHO, PROOF -> {}
       }
     }

@@ -5,22 +5,37 @@ public final class PeerRequestException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final boolean silent;
+  private final boolean mayHaveArrived;
 
   public PeerRequestException(String why) {
-    this(why, false);
+    this(why, false, true);
   }
 
-  private PeerRequestException(String why, boolean silent) {
+  private PeerRequestException(String why, boolean silent, boolean mayHaveArrived) {
     super(why);
     this.silent = silent;
+    this.mayHaveArrived = mayHaveArrived;
   }
 
-  static PeerRequestException silent(PeerAddress peer) {
-    return new PeerRequestException(peer + " sends no heartbeats", true);
+  /** Returns the error of a request that never left this process. */
+  public static PeerRequestException notSent(String why) {
+    return new PeerRequestException(why, false, false);
+  }
+
+  static PeerRequestException silent(PeerAddress peer, boolean mayHaveArrived) {
+    return new PeerRequestException(peer + " sends no heartbeats", true, mayHaveArrived);
   }
 
   /** Returns true if the peer is only suspected: it may be paused or short of CPU, not down. */
   public boolean isSilent() {
     return silent;
+  }
+
+  /**
+   * Returns false only if the request never left this process and never will: no connection could
+   * be opened, or it was rejected before it was queued.
+   */
+  public boolean mayHaveArrived() {
+    return mayHaveArrived;
   }
 }

@@ -232,6 +232,40 @@ class PeerNetworkTest {
     }
   }
 
+  @Test
+  void aRequestToAClosedPortCannotHaveArrived() {
+    other.close();
+
+    var refused = ask(PeerRpcService.SHARD, new byte[1], PATIENCE);
+    assertThat(errorOf(refused).mayHaveArrived()).isFalse();
+    var duringBackoff = ask(PeerRpcService.SHARD, new byte[1], PATIENCE);
+    assertThat(errorOf(duringBackoff).mayHaveArrived()).isFalse();
+  }
+
+  @Test
+  void aRequestOnAConnectionThatClosesMayHaveArrived() throws Exception {
+    var arrived = new CompletableFuture<byte[]>();
+    other
+        .network()
+        .onRequest(
+            PeerRpcService.SHARD,
+            body -> {
+              arrived.complete(body);
+              return new CompletableFuture<>();
+            });
+    var request = ask(PeerRpcService.SHARD, new byte[1], PATIENCE);
+    get(arrived);
+
+    other.close();
+
+    assertThat(errorOf(request).mayHaveArrived()).isTrue();
+  }
+
+  private static PeerRequestException errorOf(CompletionStage<byte[]> stage) {
+    assertFails(stage, "");
+    return (PeerRequestException) stage.toCompletableFuture().exceptionNow();
+  }
+
   /** A peer sends itself no heartbeats, so the silence timeout must not apply. */
   @Test
   void aPeerThatAsksItselfWaitsAsLongAsItTakes() throws Exception {

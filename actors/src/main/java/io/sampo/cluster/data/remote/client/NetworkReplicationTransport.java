@@ -49,7 +49,7 @@ record NetworkReplicationTransport(
             () -> {
               CompletionStage<byte[]> lost =
                   CompletableFuture.failedFuture(
-                      new PeerRequestException("no address found for peer " + peer));
+                      PeerRequestException.notSent("no address found for peer " + peer));
               return new InterimAndFinalResponse(lost, lost);
             });
   }
