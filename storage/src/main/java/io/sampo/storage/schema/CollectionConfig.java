@@ -1,12 +1,14 @@
 package io.sampo.storage.schema;
 
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A collection's configuration, including defaults and the user's JSON {@code metadata}.
  *
  * @param rescoring {@code null} for {@code auto}, which is neither stored nor reported
+ * @param settings the {@code sampo_} keys of {@code metadata} that are in effect
  */
 public record CollectionConfig(
     CollectionParams params,
@@ -16,7 +18,35 @@ public record CollectionConfig(
     @Nullable QuantizationConfig quantization,
     @Nullable StrictModeConfig strictMode,
     @Nullable Map<String, @Nullable Object> metadata,
-    @Nullable RescoringStrategy rescoring) {
+    @Nullable RescoringStrategy rescoring,
+    CollectionSettings settings) {
+
+  public CollectionConfig {
+    // Stored configurations omit the field if no setting is in effect.
+    settings = Objects.requireNonNullElse(settings, CollectionSettings.DEFAULTS);
+  }
+
+  /** Creates a configuration with no setting in effect, whatever keys {@code metadata} has. */
+  public CollectionConfig(
+      CollectionParams params,
+      HnswConfig hnsw,
+      OptimizersConfig optimizers,
+      WalConfig wal,
+      @Nullable QuantizationConfig quantization,
+      @Nullable StrictModeConfig strictMode,
+      @Nullable Map<String, @Nullable Object> metadata,
+      @Nullable RescoringStrategy rescoring) {
+    this(
+        params,
+        hnsw,
+        optimizers,
+        wal,
+        quantization,
+        strictMode,
+        metadata,
+        rescoring,
+        CollectionSettings.DEFAULTS);
+  }
 
   public CollectionConfig(
       CollectionParams params,
@@ -38,12 +68,46 @@ public record CollectionConfig(
         quantization,
         strictMode,
         metadata,
-        rescoring);
+        rescoring,
+        settings);
   }
 
   /** Returns a copy with the non-null optimizer settings of {@code over} applied. */
   public CollectionConfig withOptimizers(OptimizersConfig over) {
     return new CollectionConfig(
-        params, hnsw, over.over(optimizers), wal, quantization, strictMode, metadata, rescoring);
+        params,
+        hnsw,
+        over.over(optimizers),
+        wal,
+        quantization,
+        strictMode,
+        metadata,
+        rescoring,
+        settings);
+  }
+
+  /**
+   * Returns a copy with the settings that a client's request has set or removed, and checks all
+   * settings against the rest of this configuration.
+   *
+   * @param requested the {@code metadata} of the request, never the stored one
+   * @throws InvalidSettingException if a setting does not accept its value
+   */
+  public CollectionConfig withSettingsFrom(@Nullable Map<String, @Nullable Object> requested) {
+    var updated = requested == null ? settings : settings.updatedBy(requested);
+    var config =
+        new CollectionConfig(
+            params, hnsw, optimizers, wal, quantization, strictMode, metadata, rescoring, updated);
+    config.checkSettings();
+    return config;
+  }
+
+  /** Throws {@link InvalidSettingException} if a setting conflicts with this configuration. */
+  public void checkSettings() {
+    for (var setting : CollectionSetting.all()) {
+      if (settings.values().containsKey(setting.key())) {
+        setting.checkConstraints(this);
+      }
+    }
   }
 }

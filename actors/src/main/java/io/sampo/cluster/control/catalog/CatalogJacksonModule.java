@@ -1,5 +1,8 @@
 package io.sampo.cluster.control.catalog;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -17,11 +20,13 @@ import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.CollectionSettings;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.StrictModeConfig;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.util.Map;
 
 /**
  * A Jackson module for the catalog's value types. It writes ids as numbers, paths as strings, and
@@ -38,6 +43,23 @@ final class CatalogJacksonModule extends SimpleModule {
     void write(T value, JsonGenerator json) throws IOException;
   }
 
+  /** Omits empty settings, so that the JSON stays identical to that of older releases. */
+  @SuppressWarnings("unused") // Jackson reads the annotations
+  private interface CollectionConfigMixin extends OmitUnsetCatalogFieldsMixin {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    CollectionSettings settings();
+  }
+
+  /** Stores settings as an object with their keys. */
+  @SuppressWarnings("unused") // Jackson reads the annotations
+  private abstract static class CollectionSettingsMixin {
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    CollectionSettingsMixin(Map<String, Object> values) {}
+
+    @JsonValue
+    abstract Map<String, Object> values();
+  }
+
   CatalogJacksonModule() {
     super("sampo-values");
     setMixInAnnotation(FieldSchema.TextParams.class, OmitUnsetCatalogFieldsMixin.class);
@@ -49,7 +71,8 @@ final class CatalogJacksonModule extends SimpleModule {
     setMixInAnnotation(CollectionEntry.class, OmitUnsetCatalogFieldsMixin.class);
     setMixInAnnotation(CollectionParams.class, OmitUnsetCatalogFieldsMixin.class);
     setMixInAnnotation(CollectionDiff.ParamsDiff.class, OmitUnsetCatalogFieldsMixin.class);
-    setMixInAnnotation(CollectionConfig.class, OmitUnsetCatalogFieldsMixin.class);
+    setMixInAnnotation(CollectionConfig.class, CollectionConfigMixin.class);
+    setMixInAnnotation(CollectionSettings.class, CollectionSettingsMixin.class);
     setMixInAnnotation(CollectionDiff.class, OmitUnsetCatalogFieldsMixin.class);
     setMixInAnnotation(HnswConfig.class, OmitUnsetCatalogFieldsMixin.class);
     setMixInAnnotation(StrictModeConfig.class, OmitUnsetCatalogFieldsMixin.class);

@@ -8,6 +8,7 @@ import io.sampo.storage.schema.CollectionDiff.QuantizationDiff;
 import io.sampo.storage.schema.CollectionDiff.VectorDiff;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.InvalidSettingException;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.QuantizationConfig;
 import io.sampo.storage.schema.RescoringStrategy;
@@ -48,7 +49,7 @@ sealed interface ConfigChangeResult {
         sparse.put(change.getKey(), merge(old, change.getValue()));
       }
     }
-    return new Changed(
+    var merged =
         new CollectionConfig(
             merge(
                 config.params(),
@@ -65,7 +66,13 @@ sealed interface ConfigChangeResult {
             metadata(config.metadata(), diff.metadata()),
             diff.rescoring() == null
                 ? config.rescoring()
-                : RescoringStrategy.stored(diff.rescoring())));
+                : RescoringStrategy.stored(diff.rescoring()),
+            config.settings());
+    try {
+      return new Changed(merged.withSettingsFrom(diff.metadata()));
+    } catch (InvalidSettingException e) {
+      return new Rejected(new Rejection.BadInput(e.getMessage()));
+    }
   }
 
   private static Rejected unknown(String vector) {
@@ -229,6 +236,7 @@ sealed interface ConfigChangeResult {
         config.quantization(),
         config.strictMode(),
         config.metadata(),
-        config.rescoring());
+        config.rescoring(),
+        config.settings());
   }
 }

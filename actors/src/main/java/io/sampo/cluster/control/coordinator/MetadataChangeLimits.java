@@ -82,7 +82,20 @@ final class MetadataChangeLimits {
             () ->
                 readers
                     .unsupportedBy(PeerProtocolVersions.RELEASE_0_2)
-                    .flatMap(peer -> unreadableBy(peer, command, json)));
+                    .flatMap(peer -> unreadableBy(peer, command, json)))
+        .or(() -> unsupportedSetting(command, readers));
+  }
+
+  private static Optional<Rejection> unsupportedSetting(
+      CatalogCommand command, ProtocolVersionCheck readers) {
+    return VersionGatedSettingsDetector.declaredIn(command).stream()
+        .flatMap(
+            setting ->
+                readers
+                    .unsupportedBy(setting.firstProtocolVersion())
+                    .map(peer -> unreadable(command, peer, "the setting `" + setting.key() + "`"))
+                    .stream())
+        .findFirst();
   }
 
   private static Optional<Rejection> unreadableBy(
@@ -91,12 +104,14 @@ final class MetadataChangeLimits {
         MetadataJsonValidator.isReadableByOlderReleases(json)
             ? newFeature(command)
             : Optional.of("an integer above 2^63 - 1 or a very long key");
-    return content.map(
-        found ->
-            new Rejection.Precondition(
-                ("%s not readable by peer %s, which runs an earlier version or has not been"
-                        + " reached yet: it contains %s. Upgrade or start that peer, and try again")
-                    .formatted(errorSubject(command), olderPeer, found)));
+    return content.map(found -> unreadable(command, olderPeer, found));
+  }
+
+  private static Rejection unreadable(CatalogCommand command, String olderPeer, String content) {
+    return new Rejection.Precondition(
+        ("%s not readable by peer %s, which runs an earlier version or has not been"
+                + " reached yet: it contains %s. Upgrade or start that peer, and try again")
+            .formatted(errorSubject(command), olderPeer, content));
   }
 
   private static Optional<String> newFeature(CatalogCommand command) {

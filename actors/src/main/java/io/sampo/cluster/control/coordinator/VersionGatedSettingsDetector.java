@@ -1,19 +1,37 @@
 package io.sampo.cluster.control.coordinator;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.storage.schema.CollectionSetting;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.RescoringStrategy;
 import io.sampo.storage.schema.StrictModeConfig;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds collection settings that the oldest supported release does not know. Peers running that
- * release would permanently drop these settings from their catalogs and never enforce them.
+ * Finds collection settings that older releases do not know. Peers running such a release would
+ * permanently drop these settings from their catalogs and never enforce them.
  */
 final class VersionGatedSettingsDetector {
   private VersionGatedSettingsDetector() {}
+
+  /** Returns the {@code sampo_} settings that the command puts into effect. */
+  static List<CollectionSetting<?>> declaredIn(CatalogCommand command) {
+    return CollectionSetting.all().stream()
+        .filter(setting -> sets(command, setting.key()))
+        .toList();
+  }
+
+  private static boolean sets(CatalogCommand command, String key) {
+    if (command instanceof CatalogCommand.CreateCollection create) {
+      return create.config().settings().values().containsKey(key);
+    }
+    return command instanceof CatalogCommand.UpdateCollection(_, var diff)
+        && diff.metadata() != null
+        && diff.metadata().get(key) != null;
+  }
 
   /**
    * Returns the name of a setting in the command that the oldest supported release does not know,

@@ -1,8 +1,11 @@
 package io.sampo.cluster.data.collection.change;
 
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.InvalidSettingException;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.NewCollection;
 import io.sampo.storage.schema.OptimizersConfig;
@@ -70,27 +73,33 @@ public record CollectionDefaults(
         Objects.requireNonNullElse(
             shardNumber,
             given.shardingMethod() == ShardingMethod.CUSTOM ? 1 : shardsPerPeer * peers);
-    return new CollectionConfig(
-        new CollectionParams(
-            vectors(given.vectors()),
-            given.sparseVectors(),
-            Objects.requireNonNullElse(given.shardNumber(), shards),
-            given.shardingMethod(),
-            Objects.requireNonNullElse(given.replicationFactor(), replicationFactor),
-            Objects.requireNonNullElse(given.writeConsistencyFactor(), writeConsistencyFactor),
-            null,
-            null,
-            Objects.requireNonNullElse(given.onDiskPayload(), onDiskPayload),
-            memory(given.payloadMemory(), given.onDiskPayload(), payloadMemory),
-            given.idTracker(),
-            ChronoUnit.MICROS.between(Instant.EPOCH, created)),
-        hnsw(given.hnsw()),
-        given.optimizers().over(optimizers),
-        given.wal().over(wal),
-        given.quantization() == null ? quantization : given.quantization(),
-        strictMode(given.strictMode()),
-        given.metadata(),
-        RescoringStrategy.stored(given.rescoring()));
+    var config =
+        new CollectionConfig(
+            new CollectionParams(
+                vectors(given.vectors()),
+                given.sparseVectors(),
+                Objects.requireNonNullElse(given.shardNumber(), shards),
+                given.shardingMethod(),
+                Objects.requireNonNullElse(given.replicationFactor(), replicationFactor),
+                Objects.requireNonNullElse(given.writeConsistencyFactor(), writeConsistencyFactor),
+                null,
+                null,
+                Objects.requireNonNullElse(given.onDiskPayload(), onDiskPayload),
+                memory(given.payloadMemory(), given.onDiskPayload(), payloadMemory),
+                given.idTracker(),
+                ChronoUnit.MICROS.between(Instant.EPOCH, created)),
+            hnsw(given.hnsw()),
+            given.optimizers().over(optimizers),
+            given.wal().over(wal),
+            given.quantization() == null ? quantization : given.quantization(),
+            strictMode(given.strictMode()),
+            given.metadata(),
+            RescoringStrategy.stored(given.rescoring()));
+    try {
+      return config.withSettingsFrom(given.metadata());
+    } catch (InvalidSettingException e) {
+      throw new RejectedException(new Rejection.BadInput(e.getMessage()));
+    }
   }
 
   /** Returns the number of shards created with the collection, which is 0 with custom sharding. */

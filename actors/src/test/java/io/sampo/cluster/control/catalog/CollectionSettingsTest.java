@@ -1,0 +1,162 @@
+package io.sampo.cluster.control.catalog;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sampo.cluster.control.metadata.MetadataFixtures;
+import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.CollectionDiff;
+import io.sampo.storage.schema.CollectionSetting;
+import io.sampo.storage.schema.CollectionSettings;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.OptimizersConfig;
+import java.io.UncheckedIOException;
+import java.math.BigInteger;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Tests how the {@code sampo_} keys of a collection's metadata are changed and stored. */
+class CollectionSettingsTest {
+  private static final String MIN_IN_SYNC = "sampo_min_in_sync";
+  private static final String CONSISTENCY = "sampo_consistency";
+  private static final Map<String, @Nullable Object> BOTH =
+      Map.of(MIN_IN_SYNC, 2L, CONSISTENCY, "linearizable");
+
+  /** Returns a collection with three replicas, as an older release stored it. */
+  private static CollectionConfig stored(@Nullable Map<String, @Nullable Object> metadata) {
+    return accepted(patch(MetadataFixtures.collection("c", metadata).config(), 3, null));
+  }
+
+  private static ConfigChangeResult patch(
+      CollectionConfig config,
+      @Nullable Integer replicas,
+      @Nullable Map<String, @Nullable Object> metadata) {
+    var params = new CollectionDiff.ParamsDiff(replicas, null, null, null, null, null, null);
+    return ConfigChangeResult.merge(
+        config, new CollectionDiff(null, null, null, null, params, null, null, metadata));
+  }
+
+  private static CollectionConfig accepted(ConfigChangeResult result) {
+    assertThat(result).isInstanceOf(ConfigChangeResult.Changed.class);
+    return ((ConfigChangeResult.Changed) result).config();
+  }
+
+  private static String rejected(ConfigChangeResult result) {
+    assertThat(result).isInstanceOf(ConfigChangeResult.Rejected.class);
+    return ((ConfigChangeResult.Rejected) result).why().text();
+  }
+
+  private static String json(CollectionConfig config) {
+    return new String(CatalogCodec.write(config, CollectionConfig.class), UTF_8);
+  }
+
+  private static CollectionConfig read(String json) {
+    return CatalogCodec.read(json.getBytes(UTF_8), CollectionConfig.class);
+  }
+
+  @Test
+  void settingTakesEffectUntilItsKeyIsRemoved() {
+    var set = accepted(patch(stored(null), null, BOTH));
+    assertThat(set.settings().minInSync()).isEqualTo(2);
+    assertThat(set.settings().isLinearizable()).isTrue();
+    assertThat(set.metadata()).isEqualTo(BOTH);
+
+    var removed = accepted(patch(set, null, Collections.singletonMap(MIN_IN_SYNC, null)));
+    assertThat(removed.settings().minInSync()).isEqualTo(1);
+    assertThat(removed.settings().isLinearizable()).isTrue();
+    assertThat(removed.metadata()).containsOnlyKeys(CONSISTENCY);
+  }
+
+  @Test
+  void valuesOfOlderReleasesTakeEffectOnlyWhenSetAgain() {
+    var old = read(json(stored(BOTH)));
+    var updated = accepted(patch(old, 1, Map.of("owner", "me")));
+    assertThat(updated.settings()).isEqualTo(CollectionSettings.DEFAULTS);
+
+    var set = accepted(patch(old, null, Map.of(MIN_IN_SYNC, 2L)));
+    assertThat(set).isNotEqualTo(old);
+    assertThat(set.settings().minInSync()).isEqualTo(2);
+    assertThat(set.settings().isLinearizable()).isFalse();
+  }
+
+  @Test
+  void invalidValueOfOlderReleaseDoesNotBlockOtherUpdates() {
+    var old = stored(Map.of(MIN_IN_SYNC, "many"));
+    assertThat(accepted(patch(old, null, Map.of("sampo_owner", "me"))).metadata())
+        .isEqualTo(Map.of(MIN_IN_SYNC, "many", "sampo_owner", "me"));
+  }
+
+  @Test
+  void settingsSurviveStorageAndEveryOtherChange() {
+    var config = accepted(patch(stored(null), null, BOTH));
+    var vector = new NewVector.Dense(2, Distance.DOT, false, null);
+    assertThat(
+            List.of(
+                read(json(config)),
+                config.withShardNumber(4),
+                config.withOptimizers(OptimizersConfig.DEFAULTS),
+                accepted(patch(config, 2, Map.of("owner", "me"))),
+                accepted(ConfigChangeResult.addVector(config, "more", vector)),
+                accepted(ConfigChangeResult.dropVector(config, "more"))))
+        .extracting(CollectionConfig::settings)
+        .containsOnly(new CollectionSettings(Map.of(MIN_IN_SYNC, 2, CONSISTENCY, "linearizable")));
+  }
+
+  @Test
+  void storesSettingsOnlyIfSomeAreInEffect() {
+    assertThat(json(stored(BOTH))).doesNotContain("settings");
+    assertThat(json(accepted(patch(stored(null), null, BOTH))))
+        .contains("\"settings\":{\"sampo_consistency\":\"linearizable\",\"sampo_min_in_sync\":2}");
+  }
+
+  @Test
+  void dropsUnknownAndRejectsInvalidStoredSettings() {
+    var json = json(accepted(patch(stored(null), null, Map.of(MIN_IN_SYNC, 2L))));
+    assertThat(read(json.replace(MIN_IN_SYNC, "sampo_later")).settings())
+        .isEqualTo(CollectionSettings.DEFAULTS);
+    assertThatThrownBy(() -> read(json.replace("sync\":2", "sync\":0")))
+        .isInstanceOf(UncheckedIOException.class)
+        .hasMessageContaining(MIN_IN_SYNC);
+  }
+
+  @Test
+  void rejectsInvalidValues() {
+    var tooLarge = BigInteger.ONE.shiftLeft(63);
+    for (var value : List.of(0L, -1L, (1L << 32) + 2, tooLarge, 1.5, "2", true, List.of(2L))) {
+      assertThat(rejected(patch(stored(null), null, Map.of(MIN_IN_SYNC, value))))
+          .endsWith("`metadata.sampo_min_in_sync` must be an integer of at least 1");
+    }
+    for (var value : List.of("strong", "Linearizable", "", 1L, Map.of())) {
+      assertThat(rejected(patch(stored(null), null, Map.of(CONSISTENCY, value))))
+          .endsWith("must be `\"eventual\"` or `\"linearizable\"`");
+    }
+  }
+
+  @Test
+  void minInSyncNeverExceedsTheReplicationFactor() {
+    var three = accepted(patch(stored(null), null, Map.of(MIN_IN_SYNC, 3L)));
+    assertThat(rejected(patch(three, null, Map.of(MIN_IN_SYNC, 4L))))
+        .contains("must not exceed `replication_factor`");
+    assertThat(rejected(patch(three, 2, null))).contains("must not exceed `replication_factor`");
+    assertThat(accepted(patch(three, 2, Map.of(MIN_IN_SYNC, 2L))).settings().minInSync())
+        .isEqualTo(2);
+  }
+
+  @Test
+  void declarationsAreConsistent() {
+    assertThat(CollectionSetting.MIN_IN_SYNC.firstProtocolVersion())
+        .isEqualTo(PeerProtocolVersions.RELEASE_0_3);
+    assertThat(CollectionSetting.all()).extracting(CollectionSetting::key).doesNotHaveDuplicates();
+    for (var setting : CollectionSetting.all()) {
+      assertThat(setting.key()).startsWith("sampo_");
+      assertThat(setting.type().parser().apply(setting.defaultValue())).isPresent();
+      assertThat(setting.firstProtocolVersion()).isLessThanOrEqualTo(PeerProtocolVersions.CURRENT);
+    }
+  }
+}

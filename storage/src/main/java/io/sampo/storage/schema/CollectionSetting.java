@@ -1,0 +1,105 @@
+package io.sampo.storage.schema;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+
+/**
+ * The declaration of one of Sampo's own collection settings. Official clients reject unknown
+ * fields, so a client sets it as a key of the collection's {@code metadata}.
+ *
+ * <p>To add a setting, add a constant here. Validation, storage, the check for older peers and the
+ * reference page all follow from it.
+ *
+ * @param firstProtocolVersion the first peer protocol version that enforces the setting
+ * @param documentation Markdown for the reference page
+ */
+public record CollectionSetting<T>(
+    String key,
+    SettingType<T> type,
+    T defaultValue,
+    List<Constraint<T>> constraints,
+    int firstProtocolVersion,
+    String documentation) {
+
+  /**
+   * A rule that relates a value to the rest of the configuration. It is checked whenever either
+   * changes.
+   *
+   * @param description completes the sentence "The value must ..."
+   */
+  public record Constraint<T>(String description, BiPredicate<T, CollectionConfig> holds) {}
+
+  /** The peer protocol version of release 0.3.0. */
+  private static final int RELEASE_0_3 = 11;
+
+  private static final List<CollectionSetting<?>> DECLARED = new ArrayList<>();
+
+  public static final CollectionSetting<Integer> MIN_IN_SYNC =
+      declare(
+          new CollectionSetting<>(
+              "sampo_min_in_sync",
+              SettingType.integerFrom(1),
+              1,
+              List.of(
+                  new Constraint<>(
+                      "not exceed `replication_factor`",
+                      (replicas, config) -> replicas <= config.params().replicationFactor())),
+              RELEASE_0_3,
+              """
+              The number of in-sync replicas that a shard needs to accept writes, like Kafka's
+              `min.insync.replicas`. With fewer, a write is rejected before it has any effect.
+              """));
+
+  public static final CollectionSetting<String> CONSISTENCY =
+      declare(
+          new CollectionSetting<>(
+              "sampo_consistency",
+              SettingType.oneOf("eventual", "linearizable"),
+              "eventual",
+              List.of(),
+              RELEASE_0_3,
+              """
+              With `"linearizable"`, reads by id, writes and compare-and-set of a point are
+              linearizable, and peers that are cut off from the majority reject them. With
+              `"eventual"`, each request chooses its guarantees with `ordering` and `consistency`.
+              """));
+
+  private static <T> CollectionSetting<T> declare(CollectionSetting<T> setting) {
+    DECLARED.add(setting);
+    return setting;
+  }
+
+  /** Returns all settings in the order of their declaration. */
+  public static List<CollectionSetting<?>> all() {
+    return Collections.unmodifiableList(DECLARED);
+  }
+
+  public static Optional<CollectionSetting<?>> withKey(String key) {
+    return DECLARED.stream().filter(setting -> setting.key.equals(key)).findFirst();
+  }
+
+  /**
+   * Converts a JSON value.
+   *
+   * @throws InvalidSettingException if the setting does not accept it
+   */
+  T parse(Object value) {
+    return type.parser()
+        .apply(value)
+        .orElseThrow(() -> new InvalidSettingException(key, "be " + type.description()));
+  }
+
+  /** Throws {@link InvalidSettingException} if the value in effect breaks a constraint. */
+  void checkConstraints(CollectionConfig config) {
+    var value = config.settings().get(this);
+    for (var constraint : constraints) {
+      if (!constraint.holds().test(value, config)) {
+        throw new InvalidSettingException(
+            key, constraint.description() + ", but would be " + value);
+      }
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package io.sampo.storage.schema;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * The values that a {@link CollectionSetting} accepts.
+ *
+ * @param description completes the sentence "The value must be ..."
+ * @param parser converts a JSON value, or returns empty if it is not accepted
+ */
+public record SettingType<T>(String description, Function<Object, Optional<T>> parser) {
+
+  static SettingType<Integer> integerFrom(int min) {
+    return new SettingType<>(
+        "an integer of at least " + min,
+        value ->
+            (value instanceof Long || value instanceof Integer)
+                    && value instanceof Number number
+                    && number.longValue() >= min
+                    && number.longValue() <= Integer.MAX_VALUE
+                ? Optional.of(number.intValue())
+                : Optional.empty());
+  }
+
+  static SettingType<String> oneOf(String... words) {
+    var accepted = List.of(words);
+    return new SettingType<>(
+        accepted.stream().map(word -> "`\"" + word + "\"`").collect(Collectors.joining(" or ")),
+        value -> accepted.stream().filter(value::equals).findFirst());
+  }
+}
