@@ -267,6 +267,20 @@ class ImportCommandTest {
   }
 
   @Test
+  void leavesCollectionSettingsToTheUser() throws Exception {
+    source.fill(PLAIN, 2);
+    source.call("PATCH", "/c", "{'metadata': {'sampo_consistency': 'linearizable', 'a': 1}}");
+
+    assertThat(run().assertExit(9).out()).contains("'sampo_consistency'", "is not copied");
+    assertThat(target.call("GET", "/c", "").at("/config/metadata")).hasToString("{\"a\":1}");
+
+    target.call(
+        "PATCH", "/c", "{'metadata': {'sampo_consistency': 'eventual', 'sampo_min_in_sync': 1}}");
+    run("--yes").assertExit(0);
+    assertThat(target.call("GET", "/c", "").at("/config/metadata")).hasSize(3);
+  }
+
+  @Test
   void aFurtherRunCopiesOnlyWhatChanged() throws Exception {
     source.fill(PLAIN, 5000);
     source.call("PATCH", "/c", "{'metadata': {'old': 1}, 'quantization_config': {'binary': {}}}");

@@ -3,6 +3,7 @@ package io.sampo.node.config;
 import io.sampo.node.config.ConfigKey.Support;
 import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.KeySuggester;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.QuantizationConfig;
 import java.util.Arrays;
@@ -396,35 +397,7 @@ final class ConfigKeyRegistry {
 
   /** Returns the most similar known key, if one is close enough to suggest. */
   static Optional<String> nearest(String path) {
-    var limit = 1 + path.length() / 5; // up to one edit in five letters counts as a typo
-    @Nullable String nearest = null;
-    var least = limit + 1;
-    for (var name : KEYS.keySet()) {
-      var distance = distance(path, name);
-      if (distance < least) {
-        least = distance;
-        nearest = name;
-      }
-    }
-    return Optional.ofNullable(nearest);
-  }
-
-  private static int distance(String one, String other) {
-    var row = new int[other.length() + 1];
-    for (var j = 0; j <= other.length(); j++) {
-      row[j] = j;
-    }
-    for (var i = 1; i <= one.length(); i++) {
-      var diagonal = row[0];
-      row[0] = i;
-      for (var j = 1; j <= other.length(); j++) {
-        var above = row[j];
-        var change = diagonal + (one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
-        row[j] = Math.min(change, 1 + Math.min(above, row[j - 1]));
-        diagonal = above;
-      }
-    }
-    return row[other.length()];
+    return KeySuggester.nearest(path, KEYS.keySet());
   }
 
   /** Registers the keys of one section again under another section, without default values. */

@@ -2,6 +2,7 @@ package io.sampo.node.importer;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.storage.schema.CollectionSetting;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,6 +26,9 @@ final class CollectionConfigRequestBuilder {
   /** Returns the body of {@code PUT /collections/NAME}. */
   static ObjectNode creation(CollectionDefinition wanted) {
     var body = sections(wanted);
+    if (body.has("metadata")) {
+      body.set("metadata", plainMetadata(wanted));
+    }
     body.setAll((ObjectNode) body.remove("params"));
     return body.remove(List.of("read_fan_out_factor", "read_fan_out_delay_ms")); // PATCH only
   }
@@ -38,8 +42,8 @@ final class CollectionConfigRequestBuilder {
     var from = updatable(wanted);
     var to = updatable(target);
     var patch = changes(from, to);
-    var metadata = wanted.config().path("metadata");
-    var present = target.config().path("metadata");
+    var metadata = plainMetadata(wanted);
+    var present = plainMetadata(target);
     metadata.forEachEntry(
         (key, value) -> {
           if (!value.isNull() && !PointEquivalenceChecker.sameJson(value, present.path(key))) {
@@ -53,6 +57,32 @@ final class CollectionConfigRequestBuilder {
           }
         });
     return patch;
+  }
+
+  /**
+   * Returns the metadata without the keys of Sampo's settings. Sending one would put it into
+   * effect, and the source does not tell whether it was in effect there.
+   */
+  private static JsonNode plainMetadata(CollectionDefinition collection) {
+    var metadata = collection.config().path("metadata");
+    return metadata instanceof ObjectNode all
+        ? all.deepCopy()
+            .remove(CollectionSetting.all().stream().map(CollectionSetting::key).toList())
+        : metadata;
+  }
+
+  /** Describes the settings of the source that the user must decide on, since none is copied. */
+  static List<String> uncopiedSettings(CollectionDefinition wanted, CollectionDefinition target) {
+    var metadata = wanted.config().path("metadata");
+    return CollectionSetting.all().stream()
+        .map(CollectionSetting::key)
+        .filter(
+            key -> metadata.hasNonNull(key) && !target.config().path("metadata").hasNonNull(key))
+        .map(
+            key ->
+                "the setting '%s' (%s) is not copied; set it on the target"
+                    .formatted(key, metadata.get(key)))
+        .toList();
   }
 
   /** Returns true if {@code actual} has every value that is set in {@code wanted}. */

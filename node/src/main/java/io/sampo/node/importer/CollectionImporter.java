@@ -78,8 +78,10 @@ record CollectionImporter(
   ImportReport.CollectionResult result() throws ImportException, InterruptedException {
     var wanted = source.describe(sourceName);
     var differences = new ArrayList<String>();
-    CollectionSchemaUpdateRequest.between(wanted, target.describe(name))
+    var actual = target.describe(name);
+    CollectionSchemaUpdateRequest.between(wanted, actual)
         .forEach(change -> differences.add(change.description()));
+    differences.addAll(CollectionConfigRequestBuilder.uncopiedSettings(wanted, actual));
     var present = aliasesOnTarget();
     var aliases = wantedAliases(present);
     without(aliases, present).forEach(alias -> differences.add("alias '" + alias + "' is missing"));

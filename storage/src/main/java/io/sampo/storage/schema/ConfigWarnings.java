@@ -47,6 +47,8 @@ public final class ConfigWarnings {
           "The `rescoring_strategy` option requires a quantized vector without `inline_storage`."
               + " This option will be ignored.");
     }
+    IgnoredSetting.in(config)
+        .forEach(ignored -> warnings.add(ignored.description() + ". " + ignored.remedy() + "."));
     return warnings;
   }
 

@@ -3,6 +3,7 @@ package io.sampo.cluster.operations.upkeep;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.FieldSchema.FieldType;
+import io.sampo.storage.schema.IgnoredSetting;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,10 @@ public sealed interface Issue {
   record FailedIndex(String collection, JsonPath field, String reason, Instant seen)
       implements Issue {}
 
+  /** A key of a collection's metadata looks like a setting but has no effect. */
+  record IneffectiveSetting(String collection, IgnoredSetting setting, Instant seen)
+      implements Issue {}
+
   /** A peer's clock is too far from this peer's; {@code ahead} is negative if it is behind. */
   record ClockSkew(PeerId peer, Duration ahead, Instant seen) implements Issue {}
 
@@ -43,6 +48,7 @@ public sealed interface Issue {
       case DivergedReplicas replicas -> replicas.collection();
       case UnopenableShard shard -> shard.collection();
       case FailedIndex index -> index.collection();
+      case IneffectiveSetting setting -> setting.collection();
       case ClockSkew _, TooManyCollections _ -> null;
     };
   }

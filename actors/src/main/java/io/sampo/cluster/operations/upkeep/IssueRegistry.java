@@ -5,6 +5,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.operations.upkeep.Issue.ClockSkew;
 import io.sampo.cluster.operations.upkeep.Issue.DivergedReplicas;
 import io.sampo.cluster.operations.upkeep.Issue.FailedIndex;
+import io.sampo.cluster.operations.upkeep.Issue.IneffectiveSetting;
 import io.sampo.cluster.operations.upkeep.Issue.TooManyCollections;
 import io.sampo.cluster.operations.upkeep.Issue.UnindexedField;
 import io.sampo.cluster.operations.upkeep.Issue.UnopenableShard;
@@ -13,6 +14,7 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.FieldSchema.FieldType;
+import io.sampo.storage.schema.IgnoredSetting;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -127,7 +129,12 @@ public final class IssueRegistry {
     var all = new ArrayList<Issue>(fields.values());
     all.addAll(differing.values());
     clockSkews.get().forEach((peer, ahead) -> all.add(new ClockSkew(peer, ahead, clock.instant())));
-    state.collections().values().forEach(entry -> all.addAll(ofReplicas(entry)));
+    for (var entry : state.collections().values()) {
+      all.addAll(ofReplicas(entry));
+      for (var ignored : IgnoredSetting.in(entry.config())) {
+        all.add(new IneffectiveSetting(entry.name(), ignored, clock.instant()));
+      }
+    }
     int collections = state.collections().size();
     if (collections > Math.max(MANY_COLLECTIONS, accepted)) {
       all.add(new TooManyCollections(collections, clock.instant()));

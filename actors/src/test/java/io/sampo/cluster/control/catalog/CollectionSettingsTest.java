@@ -11,6 +11,7 @@ import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.CollectionSetting;
 import io.sampo.storage.schema.CollectionSettings;
 import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.IgnoredSetting;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.OptimizersConfig;
 import java.io.UncheckedIOException;
@@ -146,6 +147,18 @@ class CollectionSettingsTest {
     assertThat(rejected(patch(three, 2, null))).contains("must not exceed `replication_factor`");
     assertThat(accepted(patch(three, 2, Map.of(MIN_IN_SYNC, 2L))).settings().minInSync())
         .isEqualTo(2);
+  }
+
+  @Test
+  void reportsOldValuesAndTyposButNotOtherKeys() {
+    var old = stored(Map.of(MIN_IN_SYNC, 2L, "sampo_owner", "me", "x".repeat(100_000), 1L));
+    var config =
+        accepted(patch(old, null, Map.of(CONSISTENCY, "eventual", "Sampo_Consistancy", "x")));
+
+    assertThat(IgnoredSetting.in(config))
+        .satisfiesExactly(
+            first -> assertThat(first.description()).contains(MIN_IN_SYNC, "stored before"),
+            second -> assertThat(second.remedy()).contains(CONSISTENCY));
   }
 
   @Test

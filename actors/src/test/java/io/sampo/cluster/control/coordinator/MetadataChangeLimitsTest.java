@@ -14,6 +14,7 @@ import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.RescoringStrategy;
 import java.math.BigInteger;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,6 +106,38 @@ class MetadataChangeLimitsTest {
     assertThat(run(new CatalogCommand.SetKey("more", value), ProtocolVersionCheck.alone()))
         .containsInstanceOf(Rejection.BadRequest.class);
     assertThat(run(new CatalogCommand.SetKey("k0", null), ProtocolVersionCheck.alone())).isEmpty();
+  }
+
+  @Test
+  void collectionSettingsWaitForPeersThatEnforceThem() {
+    ProtocolVersionCheck mixed =
+        protocol ->
+            Optional.of("7 at http://old:6335")
+                .filter(_ -> protocol > PeerProtocolVersions.RELEASE_0_2);
+    Map<String, @Nullable Object> metadata = Map.of("sampo_consistency", "linearizable");
+    var old = MetadataFixtures.collection("c", metadata);
+    var create =
+        new CatalogCommand.CreateCollection(
+            old.name(),
+            old.uuid(),
+            old.config().withSettingsFrom(metadata),
+            old.placement(),
+            old.initial());
+
+    for (var command : List.of(create, update(metadata))) {
+      assertThat(MetadataChangeLimits.rejection(command, mixed).orElseThrow().text())
+          .contains("peer 7", "sampo_consistency");
+      assertThat(MetadataChangeLimits.rejection(command, ProtocolVersionCheck.alone())).isEmpty();
+    }
+    var removal = update(Collections.singletonMap("sampo_consistency", null));
+    for (var command : List.of(old, removal, update(Map.of("sampo_owner", "me")))) {
+      assertThat(run(command, mixed)).isEmpty();
+    }
+  }
+
+  private static CatalogCommand update(Map<String, @Nullable Object> metadata) {
+    return new CatalogCommand.UpdateCollection(
+        "c", new CollectionDiff(null, null, null, null, null, null, null, metadata));
   }
 
   @Test

@@ -173,6 +173,11 @@ public final class QuotaAndIssueJsonCodec {
                       all.field(
                           "refactor",
                           "Restart the node with a larger heap, or delete this or another index"));
+      case Issue.IneffectiveSetting(var collection, var setting, _) ->
+          members
+              .field("id", "IGNORED_SETTING/" + collection + "/" + setting.key())
+              .field("description", setting.description())
+              .object("solution", all -> all.field("refactor", setting.remedy()));
       case Issue.TooManyCollections(var collections, _) ->
           members
               .field("id", "TOO_MANY_COLLECTIONS/")
