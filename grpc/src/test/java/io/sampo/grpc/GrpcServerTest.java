@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Timestamp;
+import com.google.protobuf.UnknownFieldSet;
 import grpc.health.v1.HealthCheck.HealthCheckRequest;
 import grpc.health.v1.HealthCheck.HealthCheckResponse.ServingStatus;
 import grpc.health.v1.HealthGrpc;
@@ -55,6 +56,7 @@ import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.payload.Payloads;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
@@ -491,6 +493,29 @@ class GrpcServerTest {
         .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(metadata))
         .scroll(Points.ScrollPoints.newBuilder().setCollectionName("c").build());
     assertThat(requireNonNull((ReadOptions) POINTS.options).affinity()).isEqualTo("session 5");
+  }
+
+  @Test
+  void updatePassesOnItsMetadataAndReportsChangedPoints() throws Exception {
+    var metadata = new Metadata();
+    metadata.put(Metadata.Key.of("idempotency-key", Metadata.ASCII_STRING_MARSHALLER), "k-1");
+    metadata.put(Metadata.Key.of("sampo-require-change", Metadata.ASCII_STRING_MARSHALLER), "true");
+    var stub =
+        PointsGrpc.newBlockingStub(channel)
+            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(metadata));
+    var delete = Points.DeletePoints.newBuilder().setCollectionName("c");
+    delete.getPointsBuilder().getFilterBuilder();
+
+    POINTS.changed = 3L;
+    var counted = UnknownFieldSet.parseFrom(stub.delete(delete.build()).getResult().toByteString());
+    POINTS.changed = null;
+    var plain = UnknownFieldSet.parseFrom(stub.delete(delete.build()).getResult().toByteString());
+
+    assertThat(counted.getField(1000).getVarintList()).containsExactly(3L);
+    assertThat(plain.hasField(1000)).isFalse();
+    assertThat(requireNonNull((WriteOptions) POINTS.options))
+        .returns("k-1", WriteOptions::idempotencyKey)
+        .returns(true, WriteOptions::requireChange);
   }
 
   /** Each official client holds three connections open, even when idle. */

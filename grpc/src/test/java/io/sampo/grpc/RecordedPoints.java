@@ -31,6 +31,7 @@ final class RecordedPoints implements PointsApi {
   volatile @Nullable Object options;
   volatile List<PointRecord> records = List.of();
   volatile @Nullable Rejection rejection;
+  volatile @Nullable Long changed;
 
   private <A> CompletionStage<A> respond(Object request, Object options, A response) {
     this.request = request;
@@ -44,7 +45,7 @@ final class RecordedPoints implements PointsApi {
   @Override
   public CompletionStage<UpdateResult> update(
       String collection, UpdateRequest request, WriteOptions options) {
-    return respond(request, options, new UpdateResult(7L, UpdateResult.Status.COMPLETED));
+    return respond(request, options, new UpdateResult(7L, UpdateResult.Status.COMPLETED, changed));
   }
 
   @Override

@@ -23,6 +23,7 @@ import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.WriteHeaders;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -161,6 +162,8 @@ final class RequestHandler {
                   rights,
                   header(ReadOptions.AFFINITY_HEADER),
                   header(MissingShards.ALLOW_HEADER),
+                  new WriteHeaders(
+                      header(WriteHeaders.IDEMPOTENCY_KEY), header(WriteHeaders.REQUIRE_CHANGE)),
                   body,
                   upload,
                   usage,

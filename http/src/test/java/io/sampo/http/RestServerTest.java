@@ -23,6 +23,7 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ScrollPage;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Proxy;
@@ -68,6 +69,9 @@ class RestServerTest {
   /** The fake points API's handler for updates. */
   private static final AtomicReference<Function<UpdateRequest, CompletionStage<UpdateResult>>>
       ON_UPDATE = new AtomicReference<>();
+
+  /** The options of the last update. */
+  private static final AtomicReference<WriteOptions> OPTIONS = new AtomicReference<>();
 
   /** Whether all servers are reported as listening. */
   private static final AtomicBoolean SERVING = new AtomicBoolean();
@@ -142,6 +146,21 @@ class RestServerTest {
         .startsWith(
             "{\"result\":{\"operation_id\":7,\"status\":\"completed\"},\"status\":\"ok\",\"time\":")
         .endsWith("}");
+  }
+
+  @Test
+  void updatePassesOnItsHeadersAndReportsChangedPoints() throws Exception {
+    ON_UPDATE.set(_ -> CompletableFuture.completedFuture(new UpdateResult(7L, DONE.status(), 0L)));
+    var response =
+        send(
+            request("/collections/c/points/delete")
+                .headers("Idempotency-Key", "\"k-1\"", "Sampo-Require-Change", "true")
+                .POST(BodyPublishers.ofString("{\"filter\":{}}")));
+
+    assertThat(response.body()).contains("\"status\":\"completed\",\"changed\":0}");
+    assertThat(OPTIONS.get())
+        .returns("k-1", WriteOptions::idempotencyKey)
+        .returns(true, WriteOptions::requireChange);
   }
 
   @Test
@@ -385,15 +404,16 @@ class RestServerTest {
     var response = send(request("/collections").header("Origin", "http://a").GET());
     assertThat(response.headers().firstValue("access-control-allow-origin")).contains("*");
     assertThat(get("/collections").headers().firstValue("access-control-allow-origin")).isEmpty();
+    var headers = "api-key,idempotency-key,sampo-require-change";
     var preflight =
         send(
             request("/collections")
                 .header("Origin", "http://a")
                 .header("Access-Control-Request-Method", "PUT")
-                .header("Access-Control-Request-Headers", "api-key")
+                .header("Access-Control-Request-Headers", headers)
                 .method("OPTIONS", BodyPublishers.noBody()));
     assertThat(preflight.statusCode()).isEqualTo(200);
-    assertThat(preflight.headers().firstValue("access-control-allow-headers")).contains("api-key");
+    assertThat(preflight.headers().firstValue("access-control-allow-headers")).contains(headers);
     assertThat(preflight.headers().firstValue("access-control-allow-methods"))
         .hasValueSatisfying(methods -> assertThat(methods).contains("PUT"));
   }
@@ -551,6 +571,7 @@ class RestServerTest {
             new Class<?>[] {PointsApi.class},
             (_, method, arguments) -> {
               if (method.getName().equals("update")) {
+                OPTIONS.set((WriteOptions) arguments[2]);
                 return ON_UPDATE.get().apply((UpdateRequest) arguments[1]);
               }
               if (method.getName().equals("scrollPages")) {

@@ -5,6 +5,7 @@ import io.sampo.cluster.data.access.Rights;
 import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.model.MissingShards;
 import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.WriteHeaders;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ public record Call<Q>(
     @Nullable String userAgent,
     @Nullable String affinity,
     @Nullable MissingShards missing,
+    WriteHeaders writeHeaders,
     long startedNanos,
     LongSupplier clock,
     @Nullable HardwareUsageCounter usage,
@@ -46,6 +48,7 @@ public record Call<Q>(
         userAgent,
         affinity,
         missing,
+        writeHeaders,
         startedNanos,
         clock,
         account,
@@ -62,6 +65,7 @@ public record Call<Q>(
         userAgent,
         affinity,
         missing,
+        writeHeaders,
         startedNanos,
         clock,
         usage,

@@ -14,6 +14,7 @@ import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.WriteHeaders;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -249,6 +250,9 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
         method.access() == RequiredAccess.READ
             ? MissingShards.ifAllowed(header(request, MissingShards.ALLOW_HEADER))
             : null,
+        new WriteHeaders(
+            header(request, WriteHeaders.IDEMPOTENCY_KEY),
+            header(request, WriteHeaders.REQUIRE_CHANGE)),
         startedNanos,
         context.clock(),
         null,

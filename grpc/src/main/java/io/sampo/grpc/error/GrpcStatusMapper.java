@@ -53,7 +53,8 @@ public final class GrpcStatusMapper {
           case Rejection.NotFound _ -> Status.NOT_FOUND;
           case Rejection.AlreadyExists _ -> Status.ALREADY_EXISTS;
           case Rejection.Forbidden _ -> Status.PERMISSION_DENIED;
-          case Rejection.Locked _, Rejection.Precondition _ -> Status.FAILED_PRECONDITION;
+          case Rejection.Locked _, Rejection.Precondition _, Rejection.ConditionNotMet _ ->
+              Status.FAILED_PRECONDITION;
           case Rejection.Standalone _, Rejection.NotImplemented _ -> Status.UNIMPLEMENTED;
           case Rejection.Timeout _ -> Status.DEADLINE_EXCEEDED;
           case Rejection.RateLimited _,

@@ -65,6 +65,11 @@ public final class RequestOptionsMapper {
     };
   }
 
+  /** Returns the options of a point update, which also come from the call's metadata. */
+  public static WriteOptions update(Call<? extends Message> call) {
+    return call.writeHeaders().applyTo(write(call));
+  }
+
   public static WriteOptions write(Call<? extends Message> call) {
     var request = call.message();
     var ordering = (Points.WriteOrdering) request.getField(field(request, "ordering"));

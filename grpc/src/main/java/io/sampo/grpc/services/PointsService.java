@@ -159,7 +159,7 @@ public final class PointsService {
     var updates = UpdateMapper.batch(m);
     updates.forEach(call.audit()::add);
     return points
-        .updateBatch(m.getCollectionName(), updates, RequestOptionsMapper.write(call))
+        .updateBatch(m.getCollectionName(), updates, RequestOptionsMapper.update(call))
         .thenApply(
             results ->
                 Points.UpdateBatchResponse.newBuilder()
@@ -219,7 +219,7 @@ public final class PointsService {
   private CompletionStage<PointsOperationResponse> update(
       Call<? extends Message> call, String collection, UpdateRequest operation) {
     call.audit().add(operation);
-    return changed(call, points.update(collection, operation, RequestOptionsMapper.write(call)));
+    return changed(call, points.update(collection, operation, RequestOptionsMapper.update(call)));
   }
 
   /** Builds an update's response. Its {@code usage} is empty unless usage reporting is on. */

@@ -85,7 +85,7 @@ public record ErrorResponse(int status, String text, OptionalLong retryAfterSeco
           case Rejection.NotFound _ -> 404;
           case Rejection.Standalone _ -> 405;
           case Rejection.Timeout _ -> 408;
-          case Rejection.AlreadyExists _ -> 409;
+          case Rejection.AlreadyExists _, Rejection.ConditionNotMet _ -> 409;
           case Rejection.TooLarge _ -> 413;
           case Rejection.RateLimited _, Rejection.Overloaded _ -> 429;
           case Rejection.Internal _, Rejection.Precondition _ -> 500;

@@ -106,7 +106,7 @@ public final class PointRoutes {
         POINTS + path,
         call -> {
           var collection = RequestParamParser.collection(call);
-          var options = RequestParamParser.writeOptions(call);
+          var options = RequestParamParser.updateOptions(call);
           var request = RequestBodyParser.stream(call, form::read);
           call.audit().add(request);
           return RestResponseFactory.later(
@@ -116,7 +116,7 @@ public final class PointRoutes {
 
   private CompletionStage<RestResponse> updateBatch(RestCall call) {
     var collection = RequestParamParser.collection(call);
-    var options = RequestParamParser.writeOptions(call);
+    var options = RequestParamParser.updateOptions(call);
     var requests = RequestBodyParser.stream(call, PointUpdateRequestReader::batch);
     requests.forEach(call.audit()::add);
     return RestResponseFactory.later(

@@ -109,6 +109,11 @@ final class RequestParamParser {
         .chargedTo(call.usage());
   }
 
+  /** Returns the options of a point update, which also come from headers. */
+  static WriteOptions updateOptions(RestCall call) {
+    return call.writeHeaders().applyTo(writeOptions(call));
+  }
+
   /** Returns the read options. As in Qdrant, a timeout of zero is a format error here. */
   static ReadOptions readOptions(RestCall call) {
     var consistency = consistency(call);

@@ -5,6 +5,7 @@ import io.sampo.cluster.data.access.Rights;
 import io.sampo.http.json.JsonReader;
 import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.WriteHeaders;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ public record RestCall(
     Rights rights,
     @Nullable String affinity,
     @Nullable String allowPartial,
+    WriteHeaders writeHeaders,
     byte[] body,
     MultipartUpload upload,
     @Nullable HardwareUsageCounter usage,
@@ -47,6 +49,7 @@ public record RestCall(
         Rights.ALL,
         affinity,
         null,
+        WriteHeaders.NONE,
         body,
         MultipartUpload.NONE,
         null,

@@ -26,6 +26,7 @@ class ErrorResponseTest {
     assertThat(status(new Rejection.AlreadyExists("x"))).isEqualTo(409);
     assertThat(status(new Rejection.RateLimited("x", Duration.ofSeconds(1)))).isEqualTo(429);
     assertThat(status(new Rejection.Internal("x"))).isEqualTo(500);
+    assertThat(status(new Rejection.ConditionNotMet("x"))).isEqualTo(409);
     assertThat(status(new Rejection.Precondition("x"))).isEqualTo(500);
     assertThat(status(new Rejection.NotImplemented("x"))).isEqualTo(501);
     assertThat(status(new Rejection.ShardUnavailable("x"))).isEqualTo(503);

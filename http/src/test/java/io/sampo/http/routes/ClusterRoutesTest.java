@@ -27,6 +27,7 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.WriteHeaders;
 import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;
 import java.time.Instant;
@@ -330,6 +331,7 @@ class ClusterRoutesTest {
             rights,
             null,
             null,
+            WriteHeaders.NONE,
             body.getBytes(UTF_8),
             MultipartUpload.NONE,
             null,

@@ -25,6 +25,7 @@ public sealed interface Rejection {
           Locked _,
           Standalone _,
           Precondition _,
+          ConditionNotMet _,
           InsufficientStorage _,
           TooLarge _,
           NotImplemented _ ->
@@ -164,6 +165,14 @@ public sealed interface Rejection {
     @Override
     public String text() {
       return "Pre-condition failure: " + what;
+    }
+  }
+
+  /** A conditional update changed no point, and its client asked for an error in that case. */
+  record ConditionNotMet(String what) implements Rejection {
+    @Override
+    public String text() {
+      return "Condition not met: " + what;
     }
   }
 

@@ -10,6 +10,20 @@ import org.jspecify.annotations.Nullable;
 public sealed interface UpdateRequest {
   @Nullable ShardKeySelector shardKey();
 
+  /** Returns true if a filter or an update mode decides which points the update changes. */
+  default boolean hasCondition() {
+    return switch (this) {
+      case Upsert upsert -> upsert.filter() != null || upsert.mode() != UpdateMode.UPSERT;
+      case UpdateVectors update -> update.filter() != null;
+      case DeleteVectors delete -> delete.filter() != null;
+      case Delete delete -> delete.points() instanceof PointSelector.Matching;
+      case SetPayload set -> set.points() instanceof PointSelector.Matching;
+      case OverwritePayload overwrite -> overwrite.points() instanceof PointSelector.Matching;
+      case DeletePayload delete -> delete.points() instanceof PointSelector.Matching;
+      case ClearPayload clear -> clear.points() instanceof PointSelector.Matching;
+    };
+  }
+
   /** Writes whole points. An existing point is replaced only if it matches the filter, if any. */
   record Upsert(
       List<Point> points,

@@ -30,6 +30,10 @@ public record WriteOptions(
     return new WriteOptions(await, ordering, timeout, usage, key, requireChange);
   }
 
+  public WriteOptions withRequireChange(boolean required) {
+    return new WriteOptions(await, ordering, timeout, usage, idempotencyKey, required);
+  }
+
   /**
    * Returns a copy that records I/O usage in {@code account}. Has no effect if the account is null
    * or the client does not wait for the write.

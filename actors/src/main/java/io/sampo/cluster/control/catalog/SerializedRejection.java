@@ -32,6 +32,7 @@ record SerializedRejection(String kind, String what, String more, long millis) {
       case Rejection.TooLarge(var what) -> text("too_large", what);
       case Rejection.Internal(var what) -> text("internal", what);
       case Rejection.Precondition(var what) -> text("precondition", what);
+      case Rejection.ConditionNotMet(var what) -> text("condition_not_met", what);
       case Rejection.ShardUnavailable(var what) -> text("shard_unavailable", what);
       case Rejection.InsufficientStorage(var what) -> text("insufficient_storage", what);
       case Rejection.NotImplemented(var what) -> text("not_implemented", what);
@@ -59,6 +60,7 @@ record SerializedRejection(String kind, String what, String more, long millis) {
       case "overloaded" -> new Rejection.Overloaded(what);
       case "too_large" -> new Rejection.TooLarge(what);
       case "precondition" -> new Rejection.Precondition(what);
+      case "condition_not_met" -> new Rejection.ConditionNotMet(what);
       case "shard_unavailable" -> new Rejection.ShardUnavailable(what);
       case "insufficient_storage" -> new Rejection.InsufficientStorage(what);
       case "not_implemented" -> new Rejection.NotImplemented(what);

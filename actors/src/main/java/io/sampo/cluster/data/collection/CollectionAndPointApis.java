@@ -22,6 +22,7 @@ import io.sampo.cluster.data.strict.RateLimits;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.cluster.operations.upkeep.QuotaAndIssueServices;
 import io.sampo.cluster.operations.upkeep.ShardCreationMemoryCheck;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.shard.actor.LocalReplicaManager;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.SystemClockScheduler;
@@ -149,6 +150,7 @@ public record CollectionAndPointApis(
             routes,
             dependencies.replicas().backlog(),
             dependencies.peers(),
+            () -> dependencies.gateway().allPeersSupport(PeerProtocolVersions.RELEASE_0_3),
             () -> dependencies.uuids().get().getLeastSignificantBits(),
             dependencies.reads(),
             dependencies.searchTimeout());

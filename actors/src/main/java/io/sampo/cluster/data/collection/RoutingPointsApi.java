@@ -36,6 +36,7 @@ import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.ScrollPage;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteHeaders;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
@@ -46,6 +47,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -59,6 +61,7 @@ final class RoutingPointsApi implements PointsApi {
   private final RoutingTable routes;
   private final WriteBackpressure backlog;
   private final ShardUpdateDispatcher updates;
+  private final ChangeRequirement requirement;
   private final ReshardingReadRetrier reshardingRetrier;
   private final RetrieveAndScrollExecutor records;
   private final QueryExecutor queries;
@@ -69,6 +72,7 @@ final class RoutingPointsApi implements PointsApi {
   /**
    * Creates the API over a routing table.
    *
+   * @param peersCountChanges whether every peer reports how many points an update changed
    * @param seeds supplies seeds for random sampling
    * @param reads the executor for vector scoring outside of shards
    */
@@ -76,12 +80,14 @@ final class RoutingPointsApi implements PointsApi {
       RoutingTable routes,
       WriteBackpressure backlog,
       ClusterMembershipView peers,
+      BooleanSupplier peersCountChanges,
       LongSupplier seeds,
       Executor reads,
       Duration searchTimeout) {
     this.routes = routes;
     this.backlog = backlog;
     this.updates = new ShardUpdateDispatcher(routes, SystemClockScheduler.INSTANCE);
+    this.requirement = new ChangeRequirement(peersCountChanges);
     this.reshardingRetrier =
         new ReshardingReadRetrier(routes, peers, SystemClockScheduler.INSTANCE);
     this.records = new RetrieveAndScrollExecutor(routes, reshardingRetrier);
@@ -94,16 +100,24 @@ final class RoutingPointsApi implements PointsApi {
   @Override
   public CompletionStage<UpdateResult> update(
       String collection, UpdateRequest request, WriteOptions options) {
-    return admit(collection, options).thenCompose(_ -> write(collection, request, options));
+    var requests = List.of(request);
+    return admit(collection, requests, options)
+        .thenCompose(_ -> write(collection, request, options))
+        .thenApply(result -> requirement.check(requests, 0, options, result));
   }
 
   /**
    * Waits until write backpressure allows the request. The check runs once for a whole batch, so
    * that backpressure never rejects a partly written batch.
    */
-  private CompletionStage<Void> admit(String collection, WriteOptions options) {
+  private CompletionStage<Void> admit(
+      String collection, List<UpdateRequest> requests, WriteOptions options) {
     return catchingRejection(
-        () -> backlog.admit(routes.of(collection).entry().uuid(), options.timeout()));
+        () -> {
+          var uuid = routes.of(collection).entry().uuid();
+          requirement.checkSupported(requests, options);
+          return backlog.admit(uuid, options.timeout());
+        });
   }
 
   private CompletionStage<UpdateResult> write(
@@ -126,15 +140,16 @@ final class RoutingPointsApi implements PointsApi {
     CompletionStage<List<UpdateResult>> done =
         requests.isEmpty()
             ? CompletableFuture.completedStage(List.of())
-            : admit(collection, options).thenApply(_ -> new ArrayList<>());
-    for (var request : requests) {
+            : admit(collection, requests, options).thenApply(_ -> new ArrayList<>());
+    for (int i = 0; i < requests.size(); i++) {
+      int index = i;
       done =
           done.thenCompose(
               results ->
-                  write(collection, request, options)
+                  write(collection, requests.get(index), WriteHeaders.forOperation(options, index))
                       .thenApply(
                           result -> {
-                            results.add(result);
+                            results.add(requirement.check(requests, index, options, result));
                             return results;
                           }));
     }

@@ -32,6 +32,9 @@ public final class PointWriter {
       out.writeNumberField("operation_id", result.operationId());
     }
     out.writeStringField("status", JsonEnumNames.of(result.status()));
+    if (result.changed() != null) {
+      out.writeNumberField("changed", result.changed());
+    }
     out.writeEndObject();
   }
 

@@ -164,6 +164,7 @@ public final class HedgedRead<T> {
           Rejection.ChecksumMismatch _,
           Rejection.NotFound _,
           Rejection.AlreadyExists _,
+          Rejection.ConditionNotMet _,
           Rejection.Forbidden _,
           Rejection.Locked _,
           Rejection.Standalone _,
