@@ -7,6 +7,7 @@ import io.microraft.RaftRole;
 import io.microraft.exception.IndeterminateStateException;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.log.RaftLog;
+import io.microraft.impl.state.FollowerState;
 import io.microraft.impl.state.RaftState;
 import io.microraft.model.groupop.RaftGroupOp;
 import io.microraft.model.log.BaseLogEntry;
@@ -23,12 +24,16 @@ import io.microraft.model.message.TriggerLeaderElectionRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Filters and rewrites incoming Raft messages to work around the MicroRaft bugs listed in {@link
  * MicroRaftWorkaroundFlag}. Confined to the Raft thread.
  */
 final class InboundRaftMessageFilter {
+  private static final Logger LOG = LoggerFactory.getLogger(InboundRaftMessageFilter.class);
+
   private final RaftNodeImpl node;
   private final RaftState state;
   private final MicroRaftStore store;
@@ -137,6 +142,7 @@ final class InboundRaftMessageFilter {
         || rejected != follower.nextIndex()) {
       return rejected;
     }
+    forgetLostEntries(MicroRaftMemberId.member(response.getSender()), follower, rejected - 1);
     long distance = state.log().lastLogOrSnapshotIndex() + 1 - rejected;
     long least = Math.max(state.log().snapshotIndex(), follower.matchIndex()) + 2;
     long further = Math.max(rejected - distance, least);
@@ -144,6 +150,26 @@ final class InboundRaftMessageFilter {
       follower.nextIndex(further);
     }
     return follower.nextIndex();
+  }
+
+  /**
+   * Treats a follower that rejects an entry it has acknowledged as a new leader would: nothing is
+   * known to match. A lower match index can only delay commits, so this is also safe if the
+   * rejection is merely late.
+   */
+  private void forgetLostEntries(MemberId member, FollowerState follower, long missingIndex) {
+    long acknowledged = Math.max(follower.matchIndex(), quorumEnforcer.acknowledgedBy(member));
+    if (needed(
+        MicroRaftWorkaroundFlag.ROLLED_BACK_FOLLOWER,
+        missingIndex > 0 && missingIndex <= acknowledged)) {
+      LOG.warn(
+          "Peer {} lacks Raft log entry {}, which it has acknowledged. It may have started from an"
+              + " old copy of its storage. Sending the missing entries again",
+          member,
+          missingIndex);
+      follower.matchIndex(0);
+      quorumEnforcer.forget(member);
+    }
   }
 
   private RaftMessage withoutQuery(InstallSnapshotResponse response) {

@@ -77,6 +77,17 @@ final class MajorityQuorumEnforcer {
     return reply.forwardedLast < reply.last || reply.forwardedQuery < reply.query;
   }
 
+  /** Returns the highest index that a voter has acknowledged in this term, or 0. */
+  long acknowledgedBy(MemberId voter) {
+    var progress = responses.get(voter);
+    return progress == null || term != state.term() ? 0 : progress.last;
+  }
+
+  /** Stops counting a voter's earlier responses. */
+  void forget(MemberId voter) {
+    responses.remove(voter);
+  }
+
   /** Returns the highest value reached by a majority of the voters, counting the leader. */
   private long ofMajority(ToLongFunction<VoterProgress> what) {
     var others = state.leaderElectionQuorumSize() - 1;

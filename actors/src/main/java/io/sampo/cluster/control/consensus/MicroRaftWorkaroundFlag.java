@@ -129,7 +129,12 @@ enum MicroRaftWorkaroundFlag {
    * meanwhile, it raises the term forever, and the members that adopt it depose every leader. Fixed
    * in {@link MicroRaftElectionBugWorkarounds}.
    */
-  ENDLESS_CANDIDACY;
+  ENDLESS_CANDIDACY,
+  /**
+   * The leader never lowers a match index, so a follower that restarts from an old copy of its disk
+   * is not sent the entries that it lost. Fixed in {@link InboundRaftMessageFilter}.
+   */
+  ROLLED_BACK_FOLLOWER;
 
   static final Set<MicroRaftWorkaroundFlag> ALL =
       Set.copyOf(EnumSet.allOf(MicroRaftWorkaroundFlag.class));

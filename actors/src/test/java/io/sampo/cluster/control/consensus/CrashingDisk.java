@@ -84,6 +84,19 @@ final class CrashingDisk {
     written.putAll(forced);
   }
 
+  /** Returns a copy of all data, as a volume snapshot would. */
+  Map<byte[], byte[]> copy() {
+    return new TreeMap<>(written);
+  }
+
+  /** Replaces all data with an earlier {@link #copy}. Call it after a {@link #crash}. */
+  void restore(Map<byte[], byte[]> copy) {
+    forced.clear();
+    forced.putAll(copy);
+    written.clear();
+    written.putAll(copy);
+  }
+
   private static void apply(Map<byte[], byte[]> to, KeyValueBatch changes) {
     for (var change : changes.list()) {
       var value = change.value();

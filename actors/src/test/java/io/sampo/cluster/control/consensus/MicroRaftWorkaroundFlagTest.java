@@ -623,6 +623,46 @@ class MicroRaftWorkaroundFlagTest {
     assertThat(asked.getPreviousLogIndex()).isZero();
   }
 
+  @ParameterizedTest
+  @CsvSource({",0", "ROLLED_BACK_FOLLOWER,61"})
+  void resendsEntriesThatAFollowerHasLost(@Nullable MicroRaftWorkaroundFlag off, long previous) {
+    store(endpoints(1, 2, 3));
+    start(off);
+    var entries = LongStream.rangeClosed(1, 60).mapToObj(index -> entry(index, 1));
+    receive(append(1, 0, 0, 0, entries.toArray(LogEntry[]::new)));
+    pass(3000);
+    var term = elect();
+    receive(appended(3, term, 60, last(AppendEntriesRequest.class)));
+    receive(appended(3, term, 61, last(AppendEntriesRequest.class)));
+
+    for (int rejected = 0; rejected < 6; rejected++) {
+      receive(rejection(3, term, last(AppendEntriesRequest.class)));
+    }
+
+    assertThat(last(AppendEntriesRequest.class).getPreviousLogIndex()).isEqualTo(previous);
+    assertThat(group().view().commit()).isEqualTo(61);
+  }
+
+  @ParameterizedTest
+  @CsvSource({",0", "ROLLED_BACK_FOLLOWER,2"})
+  void lostEntriesDoNotCountTowardsAMajority(@Nullable MicroRaftWorkaroundFlag off, long commit) {
+    store(endpoints(1, 2, 3, 4, 5));
+    start(off);
+    receive(append(1, 0, 0, 0, entry(1, 1)));
+    pass(3000);
+    respondVotes(2, 3);
+    var term = group().view().term();
+    var request = last(AppendEntriesRequest.class);
+    receive(appended(3, term, 2, request));
+    group().propose(new byte[1]);
+    pass(1);
+
+    receive(rejection(3, term, request));
+    receive(appended(4, term, 2, request));
+
+    assertThat(group().view().commit()).isEqualTo(commit);
+  }
+
   @Test
   void aFollowerThatLacksOnlyEntriesBehindTheSnapshotGetsNone() {
     var voters = endpoints(1, 2, 3);
@@ -668,6 +708,7 @@ class MicroRaftWorkaroundFlagTest {
     "CLOSE_SNAPSHOTS,1",
     "LOST_CANDIDACY,81",
     "DEMOTED_CANDIDATE,1",
+    "ROLLED_BACK_FOLLOWER,1",
     "ENDLESS_CANDIDACY,5072",
     "FORCED_VOTES,1674"
   })

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A deterministic, single-threaded simulation of the real Raft group with faulty disks, network and
- * threads. Checks safety while faults are injected, and liveness after they stop.
+ * threads. Checks safety while faults are injected, and liveness after they stop. Finally, one
+ * member restarts from an old copy of its disk.
  */
 final class RaftSimulation {
   /** Default number of steps per run. */
@@ -34,6 +35,7 @@ final class RaftSimulation {
   private static final long SECOND = 1_000 * MILLI;
   private static final UUID CLUSTER = new UUID(11, 12);
   private static final int MAX_PEERS = 6;
+  private static final int STEPS_PER_DISK_COPY = 20;
   private static final Duration LIMIT = Duration.ofSeconds(3);
 
   /**
@@ -41,6 +43,9 @@ final class RaftSimulation {
    * snapshots.
    */
   private static final long HEALING_NANOS = 60 * SECOND;
+
+  /** Time allowed for a rolled-back member to catch up: an election and a snapshot. */
+  private static final long CATCH_UP_NANOS = 5 * SECOND;
 
   private final long seed;
   private final int steps;
@@ -55,6 +60,7 @@ final class RaftSimulation {
   private final TreeMap<MemberId, Integer> livesUsed = new TreeMap<>();
   private final TreeMap<Integer, Runnable> actions = new TreeMap<>();
   private final MemberId first = member(1, 0);
+  private final List<DiskCopy> copies = new ArrayList<>();
   private int operations;
   private int acknowledged;
   private int confirmed;
@@ -101,6 +107,8 @@ final class RaftSimulation {
       Map<String, Long> guarded,
       String command) {}
 
+  private record DiskCopy(SimMember member, Map<byte[], byte[]> data) {}
+
   RaftSimulation(long seed, int steps, InjectedBug faulty, @Nullable Consumer<String> lines) {
     this.seed = seed;
     this.steps = steps;
@@ -139,11 +147,17 @@ final class RaftSimulation {
     try (var _ = new SwallowedErrors(history::violated)) {
       begin();
       for (var step = 0; step < steps && history.violation() == null; step++) {
+        if (step % STEPS_PER_DISK_COPY == 0) {
+          copyDisks();
+        }
         act();
         pass(random.nextLong(200 * MILLI));
       }
       if (history.violation() == null) {
         heal();
+      }
+      if (history.violation() == null) {
+        rollBack();
       }
     } catch (RuntimeException | AssertionError e) {
       history.violated("the simulation failed: " + e);
@@ -421,7 +435,44 @@ final class RaftSimulation {
       member.crashInWrite(-1);
       member.start();
     }
-    var deadline = scheduler.nowNanos() + HEALING_NANOS;
+    converge(HEALING_NANOS);
+  }
+
+  /** Skips a member that is the only voter: restarted from that copy, it would elect itself. */
+  private void copyDisks() {
+    for (var member : members.values()) {
+      if (member.runs() && member.group().view().voters().size() > 1) {
+        copies.add(new DiskCopy(member, member.disk().copy()));
+      }
+    }
+  }
+
+  /**
+   * Restarts one member from an old copy of its disk. Raft assumes that disks forget nothing, so
+   * this is safe only while the other members have every committed entry, and no removed member is
+   * left to form an old majority with it.
+   */
+  private void rollBack() {
+    var group = newestLeader().orElseThrow().group().view();
+    var usable =
+        copies.stream().filter(copy -> group.members().contains(copy.member().id())).toList();
+    if (group.voters().size() == 1 || usable.isEmpty()) {
+      return;
+    }
+    members.values().stream()
+        .filter(member -> !group.members().contains(member.id()))
+        .forEach(SimMember::crash);
+    var copy = pick(usable).orElseThrow();
+    trace.add("roll back", copy.member().id());
+    copy.member().crash();
+    copy.member().disk().restore(copy.data());
+    copy.member().start();
+    converge(CATCH_UP_NANOS);
+  }
+
+  /** Commits one more entry and waits until all members have applied it. */
+  private void converge(long limitNanos) {
+    var deadline = scheduler.nowNanos() + limitNanos;
     var committed = new long[1];
     while (committed[0] == 0 && history.violation() == null) {
       if (scheduler.nowNanos() > deadline) {
@@ -442,7 +493,7 @@ final class RaftSimulation {
 
   private Optional<SimMember> newestLeader() {
     return members.values().stream()
-        .filter(member -> member.group().view().leads())
+        .filter(member -> member.runs() && member.group().view().leads())
         .max(Comparator.comparingInt(member -> member.group().view().term()));
   }
 
