@@ -107,7 +107,7 @@ class PeerSecurityTest {
     var loaded = ConfigLoader.load(folder, environment, Optional.empty());
     assertThat(loaded).isInstanceOf(ConfigLoadResult.Valid.class);
     var settings = ((ConfigLoadResult.Valid) loaded).settings();
-    var network = PeerNetwork.start(onAnyPort(settings), System::nanoTime);
+    var network = PeerNetwork.start(onAnyPort(settings), Duration.ofSeconds(30), System::nanoTime);
     network.onRequest(
         PeerRpcService.STATUS,
         request -> {

@@ -133,7 +133,7 @@ final class MetadataBootstrap {
   private MetadataServices clustered(DistributedModeSettings setup, Executor joins) {
     PeerAuthActivator.start(
         setup.network().auth(), self, metadata, disk, settings.storagePath(), joins);
-    var network = PeerNetwork.start(setup.network(), settings.nanoTime());
+    var network = PeerNetwork.start(setup.network(), setup.failureTimeout(), settings.nanoTime());
     try {
       return clustered(setup, network, joins);
     } catch (RuntimeException e) {

@@ -7,16 +7,18 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Fails pending requests to a dead peer long before they time out. A peer counts as dead if its
  * heartbeats stop or its port refuses connections. Where heartbeats are relayed, pings take their
- * place while a request is pending. Pauses of this process are detected and not blamed on other
- * peers. Thread-safe.
+ * place while a request is pending. Pauses of this process and delays of its event loops are not
+ * blamed on other peers. Thread-safe.
  */
 final class FailureDetector {
   /**
@@ -34,8 +36,8 @@ final class FailureDetector {
   private static final Duration PROBE_AFTER = Duration.ofMillis(250);
 
   /**
-   * If nothing arrives from a peer for this long (about three heartbeats), the peer is considered
-   * paused or partitioned.
+   * If nothing arrives from a peer for this long (about three heartbeats), the peer is suspected:
+   * requests that another peer can serve fail over.
    */
   static final Duration SILENCE = Duration.ofMillis(700);
 
@@ -61,6 +63,7 @@ final class FailureDetector {
   private final LongSupplier nanoTime;
   private final Executor probeExecutor;
   private final Consumer<PeerAddress> ping;
+  private final Supplier<CompletionStage<Void>> awaitReads;
   private final Map<PeerAddress, PeerContact> peers = new ConcurrentHashMap<>();
   private volatile long lastStallNanos;
   private volatile boolean stalled;
@@ -83,8 +86,18 @@ final class FailureDetector {
     }
   }
 
-  /** Creates a detector; {@code probeExecutor} runs the port probes, which block briefly. */
-  FailureDetector(LongSupplier nanoTime, Executor probeExecutor, Consumer<PeerAddress> ping) {
+  /**
+   * Creates a detector.
+   *
+   * @param probeExecutor runs the port probes, which block briefly
+   * @param awaitReads completes once the frames that have reached this process are recorded
+   */
+  FailureDetector(
+      LongSupplier nanoTime,
+      Executor probeExecutor,
+      Consumer<PeerAddress> ping,
+      Supplier<CompletionStage<Void>> awaitReads) {
+    this.awaitReads = awaitReads;
     this.nanoTime = nanoTime;
     this.probeExecutor = probeExecutor;
     this.ping = ping;
@@ -153,13 +166,14 @@ final class FailureDetector {
     boolean grace = stalled && now - lastStallNanos < GRACE.toNanos();
     var known = peers.computeIfAbsent(peer, _ -> new PeerContact(watch.askedNanos()));
     pingIfDue(peer, known, now);
-    long silentSinceNanos = known.pings.silentSinceNanos(known.nanos);
+    long heardNanos = known.nanos;
+    long silentSinceNanos = known.pings.silentSinceNanos(heardNanos);
     long silence = now - silentSinceNanos;
     boolean silent = silence >= SILENCE.toNanos();
     if (!grace && silent && silence >= watch.maxSilence().toNanos()) {
-      known.suspectedNanos = now;
-      known.suspected = true;
-      request.completeExceptionally(PeerRequestException.silent(peer, true));
+      awaitReads
+          .get()
+          .thenRunAsync(() -> failIfStillSilent(watch, known, heardNanos), probeExecutor);
       return;
     }
     if (known.rejected && known.rejectedNanos - silentSinceNanos > 0) {
@@ -170,6 +184,19 @@ final class FailureDetector {
       probeIfDue(peer, known, now, silent ? SUSPECT_PROBE_INTERVAL : Duration.ZERO);
     }
     later(watch, CHECK_INTERVAL);
+  }
+
+  /**
+   * The peer's heartbeats may have been waiting in a socket that a busy event loop had not read.
+   */
+  private void failIfStillSilent(Watch watch, PeerContact known, long heardNanos) {
+    if (known.nanos != heardNanos) {
+      later(watch, CHECK_INTERVAL);
+      return;
+    }
+    known.suspectedNanos = nanoTime.getAsLong();
+    known.suspected = true;
+    watch.request().completeExceptionally(PeerRequestException.silent(watch.peer(), true));
   }
 
   private void pingIfDue(PeerAddress peer, PeerContact known, long now) {

@@ -37,6 +37,7 @@ public final class PeerNetwork implements AutoCloseable {
   /** Responses up to this size are processed on the event loop. */
   private static final int MAX_INLINE_BYTES = 64 << 10;
 
+  private final Duration silenceLimit;
   private final LongSupplier nanoTime;
   private final Inbound inbound = new Inbound();
   private final PeerAuthenticationPolicy auth;
@@ -53,8 +54,10 @@ public final class PeerNetwork implements AutoCloseable {
 
   private record Destination(PeerAddress address, PeerRpcService.Lane lane) {}
 
-  private PeerNetwork(NetworkSettings settings, LongSupplier nanoTime) {
-    this.failureDetector = new FailureDetector(nanoTime, Thread::startVirtualThread, this::ping);
+  private PeerNetwork(NetworkSettings settings, Duration silenceLimit, LongSupplier nanoTime) {
+    this.silenceLimit = silenceLimit;
+    this.failureDetector =
+        new FailureDetector(nanoTime, Thread::startVirtualThread, this::ping, this::awaitReads);
     this.auth = settings.auth();
     this.sockets =
         new PeerSocketManager(
@@ -69,11 +72,13 @@ public final class PeerNetwork implements AutoCloseable {
   /**
    * Binds the peer port and starts receiving. Services are registered afterwards.
    *
+   * @param silenceLimit the silence after which the cluster considers a peer down
    * @param nanoTime a monotonic clock
    * @throws PeerBindException if the port cannot be bound
    */
-  public static PeerNetwork start(NetworkSettings settings, LongSupplier nanoTime) {
-    return new PeerNetwork(settings, nanoTime);
+  public static PeerNetwork start(
+      NetworkSettings settings, Duration silenceLimit, LongSupplier nanoTime) {
+    return new PeerNetwork(settings, silenceLimit, nanoTime);
   }
 
   /** Returns this peer's advertised address. */
@@ -157,6 +162,10 @@ public final class PeerNetwork implements AutoCloseable {
     link(to, PeerRpcService.Lane.SMALL).send(List.of(Frame.probe()), List.of());
   }
 
+  private CompletionStage<Void> awaitReads() {
+    return sockets.awaitReads();
+  }
+
   /** Sends a one-way message, which may be lost. */
   public void tell(PeerAddress to, PeerRpcService service, byte[] body) {
     if (to.equals(self)) {
@@ -177,11 +186,12 @@ public final class PeerNetwork implements AutoCloseable {
   /**
    * Sends a request. Fails with a {@code TimeoutException}, or with a {@link PeerRequestException}
    * if the peer or the connection fails. For services that the failure detector watches, it fails
-   * early if the peer is dead.
+   * early if the peer refuses connections or exceeds the cluster's silence limit. A shorter stall
+   * is no failure, because the caller may mark a replica Dead for it.
    */
   public CompletionStage<byte[]> ask(
       PeerAddress to, PeerRpcService service, byte[] body, Duration limit) {
-    return ask(to, service, body, limit, FailureDetector.SILENCE);
+    return ask(to, service, body, limit, silenceLimit);
   }
 
   /** Sends a request that stays pending until its peer has been silent for {@code maxSilence}. */
@@ -197,14 +207,15 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /**
-   * Sends a request that its caller retries. While the peer is suspected, it fails without being
-   * sent, so that a starved peer does not find a copy from every attempt when it resumes.
+   * Sends a request that its caller retries, and fails it as soon as the peer is suspected. While
+   * the peer is suspected, it fails without being sent, so that a starved peer does not find a copy
+   * from every attempt when it resumes.
    */
   public CompletionStage<byte[]> askUnlessSuspected(
       PeerAddress to, PeerRpcService service, byte[] body, Duration limit) {
     return failureDetector.checkSuspected(to)
         ? CompletableFuture.failedFuture(PeerRequestException.silent(to, false))
-        : ask(to, service, body, limit);
+        : ask(to, service, body, limit, FailureDetector.SILENCE);
   }
 
   /**
@@ -215,7 +226,7 @@ public final class PeerNetwork implements AutoCloseable {
       ByteBuffer place, PeerAddress to, PeerRpcService service, byte[] body, Duration limit) {
     long number = nextNumber();
     places.put(number, place);
-    var response = expect(number, to, service, limit, FailureDetector.SILENCE);
+    var response = expect(number, to, service, limit, silenceLimit);
     send(to, service, body, number, List.of(number));
     return response.whenComplete((_, _) -> places.remove(number));
   }
@@ -283,7 +294,7 @@ public final class PeerNetwork implements AutoCloseable {
 
   private CompletableFuture<byte[]> wait(
       long number, PeerAddress to, PeerRpcService service, Duration limit) {
-    return expect(number, to, service, limit, FailureDetector.SILENCE).thenApply(Frame::array);
+    return expect(number, to, service, limit, silenceLimit).thenApply(Frame::array);
   }
 
   private CompletableFuture<ByteBuffer> expect(

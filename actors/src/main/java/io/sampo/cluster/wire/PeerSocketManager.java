@@ -21,7 +21,11 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -139,6 +143,22 @@ final class PeerSocketManager implements AutoCloseable {
             ended.accept(String.valueOf(done.cause().getMessage()));
           }
         });
+  }
+
+  /** Completes, on an event loop, once every event loop has polled its sockets again. */
+  CompletionStage<Void> awaitReads() {
+    var polled = new ArrayList<CompletableFuture<?>>();
+    for (var loop : threads) {
+      var done = new CompletableFuture<Void>();
+      polled.add(done);
+      // A task that is scheduled from another task runs only after the loop's next round of IO.
+      try {
+        loop.execute(() -> loop.schedule(() -> done.complete(null), 0, TimeUnit.NANOSECONDS));
+      } catch (RejectedExecutionException _) {
+        done.complete(null); // the loop has shut down
+      }
+    }
+    return CompletableFuture.allOf(polled.toArray(CompletableFuture[]::new));
   }
 
   /** Returns an allocator that sizes each read buffer by the previous reads. */

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 
 class FailureDetectorTest {
   private final AtomicLong nanos = new AtomicLong();
-  private final FailureDetector detector = new FailureDetector(nanos::get, Runnable::run, _ -> {});
+  private final FailureDetector detector =
+      new FailureDetector(
+          nanos::get, Runnable::run, _ -> {}, () -> CompletableFuture.completedStage(null));
   @AutoClose private ServerSocket port;
   private PeerAddress peer;
 

@@ -53,7 +53,9 @@ class PeerAuthenticationPolicyTest {
   private Peer start(PeerAuthenticationPolicy auth) {
     var settings =
         new NetworkSettings(new PeerAddress(HOST, 0), HOST, 0, PATIENCE, Optional.empty(), auth);
-    var peer = new Peer(PeerNetwork.start(settings, System::nanoTime), auth, new AtomicInteger());
+    var peer =
+        new Peer(
+            PeerNetwork.start(settings, PATIENCE, System::nanoTime), auth, new AtomicInteger());
     peer.network()
         .onRequest(
             PeerRpcService.STATUS,

@@ -38,7 +38,7 @@ class PeerNetworkTest {
   private static final Duration SHORT = Duration.ofMillis(200);
 
   /** Longer than the silence allowed to a peer with an outstanding request. */
-  private static final Duration SILENCE = Duration.ofSeconds(1);
+  private static final Duration SILENCE = TestPeer.SILENCE_LIMIT.plusMillis(300);
 
   private static final int THREADS = 8;
   private static final int REQUESTS = 30;

@@ -10,6 +10,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** A peer network endpoint for tests, on a free loopback port. */
 public final class TestPeer implements AutoCloseable {
+  static final Duration SILENCE_LIMIT = Duration.ofMillis(1500);
+
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final String HOST = "127.0.0.1";
   private static final String ARTERY = "pekko.remote.artery.";
@@ -33,7 +35,7 @@ public final class TestPeer implements AutoCloseable {
 
   /** Starts a peer on the given port. */
   public static TestPeer start(int port) {
-    return new TestPeer(PeerNetwork.start(settings(port), System::nanoTime));
+    return new TestPeer(PeerNetwork.start(settings(port), SILENCE_LIMIT, System::nanoTime));
   }
 
   /**
@@ -41,7 +43,8 @@ public final class TestPeer implements AutoCloseable {
    * It does not reconnect after a refused connection.
    */
   public static TestPeer startWithStoppedClock() {
-    return new TestPeer(PeerNetwork.start(settings(FreePortAllocator.next()), () -> 0));
+    return new TestPeer(
+        PeerNetwork.start(settings(FreePortAllocator.next()), SILENCE_LIMIT, () -> 0));
   }
 
   /** Returns loopback network settings. Port 0 selects any free port. */

@@ -35,7 +35,9 @@ class EncryptedNetworkTest {
 
   private static PeerNetwork peer(Optional<PeerTlsEngineFactory> tls) {
     return PeerNetwork.start(
-        new NetworkSettings(new PeerAddress(HOST, 0), HOST, 0, PATIENCE, tls), System::nanoTime);
+        new NetworkSettings(new PeerAddress(HOST, 0), HOST, 0, PATIENCE, tls),
+        PATIENCE,
+        System::nanoTime);
   }
 
   @Test
