@@ -46,10 +46,8 @@ public final class DistributedClusterApi implements ClusterApi {
   private static final Duration TELEMETRY_TIMEOUT = Duration.ofSeconds(10);
   private static final int LEVEL_OF_REPLICAS = 3;
 
-  private static final Duration VOTER_POLL_INTERVAL = Duration.ofMillis(50);
-  private static final int MAX_VOTER_POLLS = 200;
-
   private final Dependencies dependencies;
+  private final VoterRemovalWaiter voterRemoval;
 
   /** The cluster API's collaborators; {@code sendFailures} has Raft failures by peer URI. */
   public record Dependencies(
@@ -67,6 +65,12 @@ public final class DistributedClusterApi implements ClusterApi {
 
   public DistributedClusterApi(Dependencies dependencies) {
     this.dependencies = dependencies;
+    this.voterRemoval =
+        new VoterRemovalWaiter(
+            dependencies.group(),
+            dependencies.metadata(),
+            dependencies.status(),
+            SystemClockScheduler.INSTANCE);
   }
 
   @Override
@@ -109,7 +113,7 @@ public final class DistributedClusterApi implements ClusterApi {
       PeerId peer, boolean force, @Nullable Duration timeout) {
     var known = dependencies.metadata().state().peers();
     if (known.of(peer).isEmpty()) {
-      return CompletableFuture.completedFuture(true);
+      return awaitVoterRemoval(peer, true);
     }
     if (known.known().size() == 1) {
       return rejected(new Rejection.BadRequest("Cannot remove the only peer of a cluster"));
@@ -132,7 +136,7 @@ public final class DistributedClusterApi implements ClusterApi {
         .thenCompose(
             _ ->
                 dependencies.gateway().execute(new CatalogCommand.RemovePeer(peer, force), timeout))
-        .thenCompose(removed -> awaitVoterRemoval(peer, removed, MAX_VOTER_POLLS));
+        .thenCompose(removed -> awaitVoterRemoval(peer, removed));
   }
 
   @Override
@@ -140,23 +144,13 @@ public final class DistributedClusterApi implements ClusterApi {
     return dependencies
         .balancer()
         .drain(peer, timeout)
-        .thenCompose(removed -> awaitVoterRemoval(peer, removed, MAX_VOTER_POLLS));
+        .thenCompose(removed -> awaitVoterRemoval(peer, removed));
   }
 
-  /**
-   * Delays the response to a removal until Raft has dropped the peer's vote too. If the peer were
-   * stopped earlier, it would count as a failed voter. A peer may never learn of its own removal,
-   * so it does not wait for that.
-   */
-  private CompletionStage<Boolean> awaitVoterRemoval(PeerId peer, boolean removed, int pollsLeft) {
-    boolean isVoter =
-        dependencies.group().view().voters().stream().anyMatch(voter -> voter.peer().equals(peer));
-    if (!removed || !isVoter || pollsLeft == 0 || peer.equals(dependencies.self())) {
-      return CompletableFuture.completedStage(removed);
-    }
-    return SystemClockScheduler.INSTANCE
-        .pause(VOTER_POLL_INTERVAL)
-        .thenCompose(_ -> awaitVoterRemoval(peer, true, pollsLeft - 1));
+  private CompletionStage<Boolean> awaitVoterRemoval(PeerId peer, boolean removed) {
+    return removed
+        ? voterRemoval.await(peer).thenApply(_ -> true)
+        : CompletableFuture.completedStage(false);
   }
 
   @Override

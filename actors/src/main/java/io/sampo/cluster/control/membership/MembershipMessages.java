@@ -56,6 +56,7 @@ final class MembershipMessages {
    *
    * @param knowsAsker true if the responder lists the requester as a member
    * @param newestLife the requester's highest incarnation (join count from 0); -1 if unknown
+   * @param askerMayVote true if the requester is removed, but Raft may still count its vote
    */
   record StatusReport(
       boolean knowsAsker,
@@ -70,7 +71,8 @@ final class MembershipMessages {
       @Nullable String error,
       boolean stopped,
       String lastUpdate,
-      Map<String, List<ReplicaReport>> replicas) {
+      Map<String, List<ReplicaReport>> replicas,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean askerMayVote) {
     /** Returns true if the responder knows that the requester has been removed. */
     boolean showsRemovalOf(MemberId asker) {
       return !knowsAsker && newestLife >= asker.incarnation();

@@ -194,7 +194,9 @@ public final class PeerStatusService {
         thread instanceof ConsensusThread.StoppedWithError(var error) ? error : null,
         thread instanceof ConsensusThread.Stopped,
         thread instanceof ConsensusThread.Working(var lastUpdate) ? lastUpdate.toString() : "",
-        request.detailsLevel() >= LEVEL_OF_REPLICAS ? replicas() : Map.of());
+        request.detailsLevel() >= LEVEL_OF_REPLICAS ? replicas() : Map.of(),
+        peers.wasRemoved(asker)
+            && VoterRemovalWaiter.mayVote(dependencies.group().view(), asker.peer()));
   }
 
   private Map<String, List<ReplicaReport>> replicas() {

@@ -18,6 +18,7 @@ import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.PeerId;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -102,11 +103,15 @@ final class StatusTestPeer implements AutoCloseable {
             .change(WRITER);
     var head = metadata.state().journal();
     apply(new RaftLogOperation.Append(head.epoch(), WRITER, head.sequence(), List.of(change)));
-    assertThat(metadata.catalog().state().collections()).isNotEmpty();
+    assertThat(metadata.state().journal().sequence()).isGreaterThan(head.sequence());
   }
 
   private void apply(RaftLogOperation operation) {
     state.apply(++index, RaftLogEntryCodec.write(operation));
+  }
+
+  VoterRemovalWaiter voterRemoval(Scheduler scheduler) {
+    return new VoterRemovalWaiter(group, metadata, status, scheduler);
   }
 
   ReadinessCheck.Dependencies readiness(boolean joined) {

@@ -1,0 +1,66 @@
+package io.sampo.cluster.control.membership;
+
+import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.control.consensus.RaftMemberStatus;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.shard.port.Scheduler;
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Waits until Raft has committed the end of a removed peer's vote. If the peer were stopped
+ * earlier, it would count as a failed voter. Thread-safe.
+ */
+record VoterRemovalWaiter(
+    RaftGroup group, ClusterStateHolder metadata, PeerStatusService status, Scheduler scheduler) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
+
+  /**
+   * Returns false if the peer is certainly no voter. The view shows the latest membership entry,
+   * which can still be lost until it is committed.
+   */
+  static boolean mayVote(RaftMemberStatus view, PeerId peer) {
+    return view.commit() < view.last()
+        || view.voters().stream().anyMatch(voter -> voter.peer().equals(peer));
+  }
+
+  /** Completes when the peer has no vote, or after ten seconds. Never fails. */
+  CompletionStage<Void> await(PeerId peer) {
+    return poll(peer, 0, scheduler.nanoTime() + TIMEOUT.toNanos());
+  }
+
+  private CompletionStage<Void> poll(PeerId peer, int attempt, long deadlineNanos) {
+    return isRemoved(peer, attempt)
+        .thenCompose(
+            removed ->
+                removed || scheduler.nanoTime() - deadlineNanos >= 0
+                    ? CompletableFuture.completedStage(null)
+                    : scheduler
+                        .pause(POLL_INTERVAL)
+                        .thenCompose(_ -> poll(peer, attempt + 1, deadlineNanos)));
+  }
+
+  /** The leader sends a removed peer no more entries, so that peer asks the voters in turn. */
+  private CompletionStage<Boolean> isRemoved(PeerId peer, int attempt) {
+    var view = group.view();
+    boolean removed = !mayVote(view, peer);
+    var others =
+        view.voters().stream()
+            .filter(voter -> !voter.equals(view.self()))
+            .sorted()
+            .flatMap(voter -> metadata.state().peers().uriOf(voter).stream())
+            .toList();
+    if (removed || !peer.equals(view.self().peer()) || others.isEmpty()) {
+      return CompletableFuture.completedStage(removed);
+    }
+    return status
+        .ask(PeerAddress.of(others.get(attempt % others.size())), 0, STATUS_TIMEOUT)
+        .thenApply(report -> report.showsRemovalOf(view.self()) && !report.askerMayVote())
+        .exceptionally(_ -> false);
+  }
+}
