@@ -33,12 +33,17 @@ class SilentPeerClusterTest {
     var patient = inBackground(() -> asked.send("POST", path + 60, Optional.of("{}"), TIMEOUT));
     var write = inBackground(() -> collection.upsert(asked, 1, 2, "weak"));
     var info = inBackground(() -> asked.get("/collections/" + collection.name()));
+    var backup = inBackground(() -> asked.send("POST", "/backups", Optional.empty(), TIMEOUT));
     var hasty = asked.send("POST", path + 2, Optional.of("{}"), TIMEOUT);
     holder.resume();
 
     assertThat(hasty.toString()).containsAnyOf("sends no heartbeats", "Timeout");
-    assertThat(List.of(patient.join(), write.join(), info.join())).allMatch(RequestOutcome::isOk);
+    assertThat(List.of(patient.join(), write.join(), info.join(), backup.join()))
+        .allMatch(RequestOutcome::isOk);
     assertThat(patient.join().toString()).contains("\"count\":1");
+    var name = ((RequestOutcome.Responded) backup.join()).result().path("name").asText();
+    assertThat(asked.send("DELETE", "/backups/" + name, Optional.empty(), TIMEOUT))
+        .matches(RequestOutcome::isOk);
   }
 
   private static CompletableFuture<RequestOutcome> inBackground(Supplier<RequestOutcome> request) {

@@ -32,6 +32,7 @@ import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.control.metadata.RaftProposalForwarder;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
+import io.sampo.cluster.data.remote.client.PatientFileClient;
 import io.sampo.cluster.data.remote.client.PeerFileClient;
 import io.sampo.cluster.data.remote.client.PeerReplicationClient;
 import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
@@ -245,7 +246,10 @@ final class ClusterMetadataServices implements MetadataServices {
 
   @Override
   public Optional<RemoteFileDownloader> files() {
-    return Optional.of(new RemoteFileDownloader(new PeerFileClient(remote), throttle));
+    var files =
+        new PatientFileClient(
+            new PeerFileClient(remote), peers::isAlive, SystemClockScheduler.INSTANCE);
+    return Optional.of(new RemoteFileDownloader(files, throttle));
   }
 
   @Override

@@ -1,0 +1,81 @@
+package io.sampo.cluster.data.remote.client;
+
+import io.sampo.cluster.data.collection.routing.SilentPeerException;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.port.Scheduler;
+import io.sampo.storage.engine.ShardSnapshotReceiver.Chunk;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
+import io.sampo.transfer.files.FileTransferProgress;
+import io.sampo.transfer.files.ReplicaFileClient;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Repeats a request for files if its silent peer returns within the timeout. Backups and snapshots
+ * use it, because unlike transfers they are not retried. A refused connection still fails at once.
+ */
+public record PatientFileClient(
+    ReplicaFileClient files, Predicate<PeerId> isAlive, Scheduler scheduler)
+    implements ReplicaFileClient {
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+  @Override
+  public CompletionStage<byte[]> freeze(
+      PeerId peer, ReplicaId replica, long transfer, Duration limit) {
+    return retry(peer, () -> files.freeze(peer, replica, transfer, limit), deadline(limit));
+  }
+
+  @Override
+  public CompletionStage<ByteBuffer> read(
+      PeerId peer, long transfer, Chunk chunk, ByteBuffer place, Duration limit) {
+    return retry(peer, () -> files.read(peer, transfer, chunk, place, limit), deadline(limit));
+  }
+
+  @Override
+  public CompletionStage<Void> release(
+      PeerId peer, ReplicaId replica, long transfer, Duration limit) {
+    return files.release(peer, replica, transfer, limit);
+  }
+
+  @Override
+  public CompletionStage<Optional<FileTransferProgress>> progress(
+      PeerId peer, ReplicaId replica, Duration limit) {
+    return files.progress(peer, replica, limit);
+  }
+
+  private long deadline(Duration limit) {
+    return scheduler.nanoTime() + limit.toNanos();
+  }
+
+  private <T> CompletionStage<T> retry(
+      PeerId peer, Supplier<CompletionStage<T>> request, long deadlineNanos) {
+    return request
+        .get()
+        .exceptionallyCompose(
+            failure ->
+                FutureExceptionUnwrapper.cause(failure) instanceof SilentPeerException
+                    ? awaitHeartbeat(peer, deadlineNanos, failure)
+                        .thenCompose(_ -> retry(peer, request, deadlineNanos))
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  /** Nothing is sent meanwhile, because a paused peer would find every attempt when it resumes. */
+  private CompletionStage<Void> awaitHeartbeat(PeerId peer, long deadlineNanos, Throwable failure) {
+    if (scheduler.nanoTime() - deadlineNanos >= 0) {
+      return CompletableFuture.failedStage(failure);
+    }
+    return scheduler
+        .pause(POLL_INTERVAL)
+        .thenCompose(
+            _ ->
+                isAlive.test(peer)
+                    ? CompletableFuture.completedStage(null)
+                    : awaitHeartbeat(peer, deadlineNanos, failure));
+  }
+}
