@@ -21,9 +21,28 @@ public record CollectionConfig(
     @Nullable RescoringStrategy rescoring,
     CollectionSettings settings) {
 
-  public CollectionConfig {
+  // Not a compact constructor: javac would omit the annotation on the values of `metadata` from the
+  // class file, and NullAway would reject the callers in other modules.
+  public CollectionConfig(
+      CollectionParams params,
+      HnswConfig hnsw,
+      OptimizersConfig optimizers,
+      WalConfig wal,
+      @Nullable QuantizationConfig quantization,
+      @Nullable StrictModeConfig strictMode,
+      @Nullable Map<String, @Nullable Object> metadata,
+      @Nullable RescoringStrategy rescoring,
+      CollectionSettings settings) {
+    this.params = params;
+    this.hnsw = hnsw;
+    this.optimizers = optimizers;
+    this.wal = wal;
+    this.quantization = quantization;
+    this.strictMode = strictMode;
+    this.metadata = metadata;
+    this.rescoring = rescoring;
     // Stored configurations omit the field if no setting is in effect.
-    settings = Objects.requireNonNullElse(settings, CollectionSettings.DEFAULTS);
+    this.settings = Objects.requireNonNullElse(settings, CollectionSettings.DEFAULTS);
   }
 
   /** Creates a configuration with no setting in effect, whatever keys {@code metadata} has. */
