@@ -100,15 +100,24 @@ final class FilterMatchingRows {
 
   /** Visits all matching rows in ascending order. */
   void forEach(Deadline deadline, IntConsumer action) {
+    forEachCandidate(
+        deadline,
+        row -> {
+          if (candidateMatches(row)) {
+            action.accept(row);
+          }
+        });
+  }
+
+  /** Visits the candidates in ascending order, whether or not they are live and match. */
+  void forEachCandidate(Deadline deadline, IntConsumer action) {
     deadline.check();
     if (candidates == null) {
       for (int row = 0; row < view.bound(); row++) {
         if ((row & (CHECK_EVERY - 1)) == 0) {
           deadline.check();
         }
-        if (candidateMatches(row)) {
-          action.accept(row);
-        }
+        action.accept(row);
       }
       return;
     }
@@ -118,7 +127,7 @@ final class FilterMatchingRows {
         deadline.check();
       }
       var row = rows.next();
-      if (row < view.bound() && candidateMatches(row)) {
+      if (row < view.bound()) {
         action.accept(row);
       }
     }

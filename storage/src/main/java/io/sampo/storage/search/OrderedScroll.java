@@ -1,5 +1,6 @@
 package io.sampo.storage.search;
 
+import io.sampo.storage.filter.FilterAccess;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.OrderBy;
@@ -43,7 +44,10 @@ final class OrderedScroll {
     values = ascending ? OrderedScroll::compare : (a, b) -> compare(b, a);
     var matches =
         views.stream()
-            .map(view -> new FilterMatchingRows(view, FilterPlan.of(filter, view, deadline), tally))
+            .map(
+                view ->
+                    new FilterMatchingRows(
+                        view, FilterPlan.of(filter, view, FilterAccess.BEST_ROWS, deadline), tally))
             .toList();
     double visitedShare =
         Math.min(

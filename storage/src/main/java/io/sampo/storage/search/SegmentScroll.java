@@ -1,5 +1,6 @@
 package io.sampo.storage.search;
 
+import io.sampo.storage.filter.FilterAccess;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
@@ -60,7 +61,7 @@ final class SegmentScroll {
   }
 
   private Cursor cursor(SegmentView view, Filter filter, @Nullable PointId from, int limit) {
-    var plan = FilterPlan.of(filter, view, deadline);
+    var plan = FilterPlan.of(filter, view, FilterAccess.BEST_ROWS, deadline);
     var matching = new FilterMatchingRows(view, plan, tally);
     var candidates = matching.candidates();
     if (candidates != null && areFew(candidates.getLongCardinality(), view.bound(), limit)) {
@@ -85,16 +86,18 @@ final class SegmentScroll {
     var rows = view.segment().rows();
     Comparator<Integer> byId = (a, b) -> rows.compareIds(a, rows, b);
     var best = new PriorityQueue<>(byId.reversed());
-    matching.forEach(
+    matching.forEachCandidate(
         deadline,
         row -> {
-          if (from != null && rows.compareId(row, from) < 0) {
-            return;
-          }
-          if (best.size() < limit) {
-            best.add(row);
-          } else if (limit > 0 && byId.compare(row, best.element()) < 0) {
-            best.remove();
+          boolean entersPage =
+              (from == null || rows.compareId(row, from) >= 0)
+                  && (best.size() < limit
+                      || (limit > 0 && rows.compareIds(row, rows, best.element()) < 0));
+          // The filter comes last, because it may read the payload.
+          if (entersPage && matching.candidateMatches(row)) {
+            if (best.size() == limit) {
+              best.remove();
+            }
             best.add(row);
           }
         });
