@@ -7,6 +7,7 @@ import io.sampo.storage.payload.PayloadPathEvaluator;
 import io.sampo.storage.payload.PayloadPathEvaluator.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Compiles a nested filter into predicates on single array elements. Paths are relative to the
@@ -20,9 +21,12 @@ final class ArrayElementPredicates {
   private static final int MAX_UNCHECKED_SIZE = 64;
 
   private final FilterCompileBudget limits;
+  private final Function<Condition.Field, CborObjectPredicate> fields;
 
-  ArrayElementPredicates(FilterCompileBudget limits) {
+  ArrayElementPredicates(
+      FilterCompileBudget limits, Function<Condition.Field, CborObjectPredicate> fields) {
     this.limits = limits;
+    this.fields = fields;
   }
 
   /** Returns a predicate that holds if any object in the array satisfies the inner filter. */
@@ -81,7 +85,7 @@ final class ArrayElementPredicates {
   private CborObjectPredicate condition(Condition condition) {
     limits.addCondition();
     return switch (condition) {
-      case Condition.Field field -> FieldPredicates.field(field);
+      case Condition.Field field -> fields.apply(field);
       case Condition.IsEmpty isEmpty -> FieldPredicates.isEmpty(isEmpty);
       case Condition.IsNull isNull -> FieldPredicates.isNull(isNull);
       case Condition.Nested nested -> nested(nested);

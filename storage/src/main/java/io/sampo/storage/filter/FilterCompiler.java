@@ -209,13 +209,20 @@ record FilterCompiler(
   }
 
   private CompiledClause nested(Condition.Nested nested) {
-    var looked = payload(nested, new ArrayElementPredicates(limits).nested(nested), NESTED_COST);
-    // Ordinary indexes only narrow the candidates, whereas nested ones decide what matches.
-    boolean hasNestedIndex = rows.indexes().elements(nested.key().each(), bound) != null;
-    if (prefersTests(nested, hasNestedIndex ? UNLOADED_COST : NESTED_COST)) {
-      return hasNestedIndex
-          ? indexEachRow(nested, rows.indexes().schemasUnder(nested.key()))
-          : looked;
+    var elements = new ArrayElementPredicates(limits, FieldPredicates::field);
+    var looked = payload(nested, elements.nested(nested), NESTED_COST);
+    if (prefersTests(nested, NESTED_COST)) {
+      // Ordinary indexes only narrow the candidates, whereas nested ones decide what matches.
+      if (rows.indexes().elements(nested.key().each(), bound) == null) {
+        return looked;
+      }
+      var test = NestedIndexPredicates.of(nested, rows.indexes(), limits);
+      if (test != null) {
+        return payload(nested, test, NESTED_COST);
+      }
+      if (prefersTests(nested, UNLOADED_COST)) {
+        return indexEachRow(nested, rows.indexes().schemasUnder(nested.key()));
+      }
     }
     var known = NestedFilterPlan.of(nested, rows, bound, limits);
     if (known == null) {

@@ -107,6 +107,11 @@ final class NestedFilterPlan {
   }
 
   private Condition.Field fromRoot(Condition.Field field) {
+    return fromRoot(field, array);
+  }
+
+  /** Returns a condition on the array's elements with a path that starts at the payload root. */
+  static Condition.Field fromRoot(Condition.Field field, JsonPath array) {
     return new Condition.Field(
         field.key().under(array),
         field.match(),
@@ -217,7 +222,7 @@ final class NestedFilterPlan {
    * Returns true if a nested index gives exact results for this condition, so that no payloads need
    * to be read.
    */
-  private static boolean isExact(Condition.Field field) {
+  static boolean isExact(Condition.Field field) {
     if (field.isEmpty() != null || field.isNull() != null) {
       return field.valuesCount() == null && isSingle(field.key());
     }

@@ -1,5 +1,9 @@
 package io.sampo.storage.filter;
 
+import static io.sampo.storage.schema.FieldSchema.FieldType.BOOL;
+import static io.sampo.storage.schema.FieldSchema.FieldType.INTEGER;
+import static io.sampo.storage.schema.FieldSchema.FieldType.KEYWORD;
+import static io.sampo.storage.schema.FieldSchema.FieldType.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.index.field.IndexSample;
@@ -7,12 +11,15 @@ import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.schema.FieldSchema;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -20,6 +27,7 @@ import org.roaringbitmap.RoaringBitmap;
 class NarrowFilterTest {
   private static final int ROWS = 6_000;
   private static final int OWNERS = 600;
+  private static final String UUID_TEXT = "550E8400E29B41D4A716446655440001";
 
   /** Values on which an index and a payload scan disagree. */
   private static final List<String> ODD_PAYLOADS =
@@ -61,7 +69,7 @@ class NarrowFilterTest {
       rows.index(field.split(" ")[0], field.split(" ")[1]);
     }
     return rows.index("t", Objects.requireNonNull(IndexSample.schemas().get(JsonPath.of("TEXT"))))
-        .index("e[].n", FieldSchema.of(FieldSchema.FieldType.INTEGER, "e[]"));
+        .index("e[].n", FieldSchema.of(INTEGER, "e[]"));
   }
 
   private static FilterPlan plan(TestRows rows, int owner, String broad, FilterAccess access) {
@@ -136,6 +144,69 @@ class NarrowFilterTest {
       assertThat(plan(rows, 7, broad, FilterAccess.BEST_ROWS).exact()).isTrue();
       assertMatchesFullLookup(rows, broad);
       assertMatchesFullLookup(rows, "{'must_not':" + broad + "}");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "{'key':'n','range':{'gte':-9}}        | true",
+        "{'key':'k','match':{'prefix':'k'}}    | false",
+        "{'key':'k','match':{'substring':'1'}} | false",
+        "{'key':'k','match':{'except':['k1']}} | false",
+        "{'key':'k','values_count':{'lte':1}}  | false"
+      })
+  void countsByLookupUnlessItUnpacksBitmaps(String broad, boolean isLookedUp) {
+    var filter = "{'must':[%s,{'key':'owner','match':{'any':[1,2,3]}}]}".formatted(broad);
+    for (var rows : SEGMENTS) {
+      var plan =
+          FilterPlan.of(FilterJson.filter(filter.replace('\'', '"')), rows, TestRows.NO_TIMEOUT);
+      assertThat(plan.exact()).isEqualTo(isLookedUp);
+    }
+  }
+
+  @Test
+  void testsNestedIndexesPerRowWithTheSameResult() {
+    var random = new Random(7);
+    var values = List.of("'a'", "['b','a']", "'" + UUID_TEXT + "'", "true", "null", "2.0", "2.5");
+    var payloads = new String[ROWS];
+    for (int row = 0; row < ROWS; row++) {
+      var elements = new ArrayList<String>();
+      for (int i = 0; i < 3; i++) {
+        var one = values.get(random.nextInt(values.size()));
+        var other = values.get(random.nextInt(values.size()));
+        elements.add("{'k':%s,'n':%s,'u':%s,'b':%s}".formatted(one, other, one, other));
+      }
+      elements.add("{'m':1}");
+      elements.add("7");
+      payloads[row] = "{'owner':%d,'e':%s}".formatted(row % (OWNERS / 10), elements);
+    }
+    var rows = TestRows.of(payloads).index("owner", "integer");
+    Map.of("k", KEYWORD, "n", INTEGER, "m", INTEGER, "u", UUID, "b", BOOL)
+        .forEach((key, type) -> rows.index("e[]." + key, FieldSchema.of(type, "e[]")));
+    var conditions =
+        List.of(
+            "{'key':'k','match':{'value':'a'}}",
+            "{'key':'k','match':{'prefix':'b'}}",
+            "{'key':'u','match':{'value':'550e8400-e29b-41d4-a716-446655440001'}}",
+            "{'key':'b','match':{'value':true}}",
+            "{'key':'n','match':{'value':2}}",
+            "{'must_not':{'key':'n','range':{'gt':2}}}");
+    for (var one : conditions) {
+      for (var other : conditions) {
+        var nested =
+            "{'nested':{'key':'e','filter':{'must':%s,'should':[%s,{'key':'m','range':{'gt':0}}]}}}"
+                .formatted(one, other);
+        var plan = plan(rows, 7, nested, FilterAccess.BEST_ROWS);
+        var lookup = plan(rows, 7, nested, FilterAccess.INDEX_ONLY);
+        assertThat(plan.exact()).as(nested).isFalse();
+        assertThat(lookup.exact()).as(nested).isTrue();
+        assertThat(IntStream.range(0, ROWS).filter(plan.newTest(rows::payload)::test).toArray())
+            .as(nested)
+            .isEqualTo(Objects.requireNonNull(lookup.candidates()).toArray());
+      }
     }
   }
 
