@@ -13,6 +13,7 @@ from qdrant_client import grpc as api
 from node import free_port
 
 from .data import Dataset
+from .narrow import narrow
 from .server import Server, wait_until
 from .workload import (
     NAME,
@@ -295,6 +296,6 @@ SCENARIOS: dict[str, Callable[[Server, Dataset], Figures]] = {
     scenario.__name__: scenario
     for scenario in (
         *(life, build, ingest, inline, wide, ondisk, small_heap),
-        *(many, fields, filters, churn, failover),
+        *(many, fields, filters, narrow, churn, failover),
     )
 }

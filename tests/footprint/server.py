@@ -83,8 +83,9 @@ class Server:
         return response.json()["result"]
 
     def cpu_seconds(self) -> float:
-        user, system = self._proc("stat").rpartition(")")[2].split()[11:13]
-        return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
+        assert self.process is not None
+        # The id that clock_getcpuclockid(3) returns. /proc counts only in steps of 10 ms.
+        return time.clock_gettime(~self.process.pid << 3 | 2)
 
     def anonymous_mb(self) -> float:
         return self._field("status", "RssAnon") * 1024 / MB
