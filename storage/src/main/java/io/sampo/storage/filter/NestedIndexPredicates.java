@@ -21,7 +21,8 @@ final class NestedIndexPredicates {
   private final Map<JsonPath, FieldSchema> schemas;
   private final JsonPath array;
   private final FilterCompileBudget limits;
-  private final IdentityHashMap<Condition.Field, CborObjectPredicate> fields = new IdentityHashMap<>();
+  private final IdentityHashMap<Condition.Field, CborObjectPredicate> fields =
+      new IdentityHashMap<>();
 
   private NestedIndexPredicates(
       SegmentPayloadIndexes indexes, JsonPath array, FilterCompileBudget limits) {
