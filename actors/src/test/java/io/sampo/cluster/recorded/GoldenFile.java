@@ -52,11 +52,11 @@ public record GoldenFile<T>(
   }
 
   /**
-   * Strips trailing null, zero and false record components, which may have been added since the
-   * release.
+   * Strips trailing null, zero, false and empty record components, which may have been added since
+   * the release.
    */
   private static String released(String shown) {
-    return shown.replaceAll("(?: null| 0| false)+\\)", ")");
+    return shown.replaceAll("(?: null| 0| false| \\(\\)| \\(\\(\\)\\))+\\)", ")");
   }
 
   /** Returns the lines of a golden file, or an empty list if it does not exist. */
