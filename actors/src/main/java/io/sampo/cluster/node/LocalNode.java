@@ -7,6 +7,7 @@ import io.sampo.cluster.data.collection.CollectionAndPointApis;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
+import io.sampo.cluster.data.hosting.IncarnationFence;
 import io.sampo.cluster.data.hosting.PayloadIndexReconciler;
 import io.sampo.cluster.data.hosting.RaftStateFileWriter;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
@@ -14,6 +15,8 @@ import io.sampo.cluster.operations.diagnostics.NodeHealthProbe;
 import io.sampo.cluster.operations.diagnostics.RuntimeLoggingConfigurator;
 import io.sampo.cluster.operations.overview.ClusterOverviewApi;
 import io.sampo.cluster.operations.overview.PeerResources;
+import io.sampo.cluster.operations.recovery.ReplicaPromotionApi;
+import io.sampo.cluster.operations.recovery.ShardIncarnations;
 import io.sampo.cluster.operations.snapshot.SnapshotService;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
@@ -96,6 +99,7 @@ public final class LocalNode {
   private final ClusterApi cluster;
   private final CollectionTelemetryCollector telemetry;
   private final SnapshotService snapshots;
+  private final ShardIncarnations incarnations;
   private final NodeHealthProbe health;
 
   private LocalNode(
@@ -111,9 +115,11 @@ public final class LocalNode {
     openings = new CollectionLoadTimes(context.settings().nanoTime());
     var counts = new SnapshotOperationCounters();
     telemetry = factory.telemetry(openings, counts);
-    snapshots = factory.snapshots(apis, counts);
+    var positions = factory.positions();
+    incarnations = factory.incarnations(positions);
+    snapshots = factory.snapshots(apis, incarnations, counts);
     context.plane().pauseBalancingWhile(snapshots::isAnyPeerRestoring);
-    health = factory.health(cluster, snapshots.backups().schedules());
+    health = factory.health(cluster, positions, snapshots.backups().schedules());
   }
 
   /**
@@ -178,6 +184,7 @@ public final class LocalNode {
     openings.know(catalog.state());
     catalog.listenToCollections(openings::know);
     data.registry().onOpened(openings::opened);
+    IncarnationFence.start(catalog, data.registry(), context.self());
     data.openShards(loaded);
     var keeper =
         new PayloadIndexReconciler(
@@ -245,6 +252,10 @@ public final class LocalNode {
 
   public SnapshotsApi snapshots() {
     return snapshots;
+  }
+
+  public ReplicaPromotionApi promotions() {
+    return incarnations;
   }
 
   public QuotaAndIssueServices upkeep() {

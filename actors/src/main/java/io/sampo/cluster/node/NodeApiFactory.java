@@ -20,6 +20,7 @@ import io.sampo.cluster.operations.overview.ClusterEventLog;
 import io.sampo.cluster.operations.overview.ClusterOverviewApi;
 import io.sampo.cluster.operations.overview.ClusterOverviewService;
 import io.sampo.cluster.operations.overview.PeerResources;
+import io.sampo.cluster.operations.recovery.ShardIncarnations;
 import io.sampo.cluster.operations.schedule.BackupSchedules;
 import io.sampo.cluster.operations.snapshot.LostShardRecreator;
 import io.sampo.cluster.operations.snapshot.SnapshotService;
@@ -128,10 +129,22 @@ final class NodeApiFactory {
             executors.management()));
   }
 
-  NodeHealthProbe health(ClusterApi cluster, BackupSchedules schedules) {
-    var lag =
-        new ReplicaLagTracker(
-            self, catalog::state, data.registry(), plane.queries(self, executors.gathers()));
+  /** Starts reporting the positions of this peer's replicas to other peers. */
+  ReplicaLagTracker positions() {
+    return new ReplicaLagTracker(
+        self,
+        catalog::state,
+        data.registry(),
+        plane.queries(self, executors.gathers()),
+        () -> plane.peers().bounded(settings.clock().instant()),
+        executors.management());
+  }
+
+  ShardIncarnations incarnations(ReplicaLagTracker positions) {
+    return new ShardIncarnations(self, catalog, plane.gateway(), plane.peers(), positions);
+  }
+
+  NodeHealthProbe health(ClusterApi cluster, ReplicaLagTracker lag, BackupSchedules schedules) {
     return new NodeHealthProbe(
         new NodeHealthProbe.Dependencies(
             self,
@@ -180,7 +193,10 @@ final class NodeApiFactory {
             executors.management()));
   }
 
-  SnapshotService snapshots(CollectionAndPointApis apis, SnapshotOperationCounters counts) {
+  SnapshotService snapshots(
+      CollectionAndPointApis apis,
+      ShardIncarnations incarnations,
+      SnapshotOperationCounters counts) {
     return SnapshotService.open(
         new SnapshotService.Dependencies(
             settings.snapshots(),
@@ -196,6 +212,7 @@ final class NodeApiFactory {
                 data.registry(),
                 plane.peers(),
                 settings.mode().recoveryMode().isEmpty()),
+            incarnations,
             data.files(),
             plane.files(),
             new SnapshotService.ClusterAccess(

@@ -9,6 +9,8 @@ import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.telemetry.TestInstruments;
+import io.sampo.cluster.operations.upkeep.Issue;
+import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
@@ -39,14 +41,11 @@ import io.sampo.storage.schema.SparseVectorParams;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.schema.WalConfig;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -183,7 +182,7 @@ class LocalNodeTest {
   }
 
   @Test
-  void segmentsWithoutTheirLogAreNotServed() throws IOException {
+  void segmentsWithoutTheirLogAreNotServed() {
     onePointThenRemove("journal");
     kit.shutdownTestKit();
     startNode();
@@ -194,26 +193,73 @@ class LocalNodeTest {
                 + " removed or replaced");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"collections journal", "collections", "collections/c/0"})
+  void aShardWhoseFilesHaveVanishedIsSetAsideUntilItsCollectionIsDeleted(String folders) {
+    onePointThenRemove(folders.split(" "));
+    startNode();
+    stop(); // the first start must not leave an empty shard behind
+    startNode();
+
+    assertThatThrownBy(() -> count(null))
+        .hasMessageContainingAll("shard 0 is set aside", "vanished");
+    assertThat(node().upkeep().issues().list())
+        .hasAtLeastOneElementOfType(Issue.UnopenableShard.class);
+
+    assertThat(await(node().collections().delete("c", null))).isTrue();
+    create("c", 1);
+    assertThat(count(null)).isZero();
+    assertThat(LocalDisk.INSTANCE.list(storage.resolve("replicas"))).hasSize(1);
+  }
+
   @Test
-  void aLogThatHoldsEverythingBringsLostSegmentsBack() throws IOException {
-    onePointThenRemove("collections");
-    kit.shutdownTestKit();
+  void aLogThatHoldsEverythingBringsLostSegmentsBack() {
+    onePointThenRemove("collections", "replicas");
     startNode();
     assertThat(count(null)).isEqualTo(1);
   }
 
-  private void onePointThenRemove(String folder) throws IOException {
+  @Test
+  void aRestoreRefillsAShardWhoseFilesHaveVanished() {
     create("c", 1);
     update(
         new UpdateRequest.Upsert(
             List.of(point(1, 1, 1)), UpdateRequest.UpdateMode.UPSERT, null, null));
-    await(node().stop());
-    kit.shutdownTestKit();
-    try (var files = Files.walk(storage.resolve(folder))) {
-      for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
+    var backup = await(node().snapshots().backups().create(List.of()));
+    stopAndRemove("collections", "journal");
+    startNode();
+
+    await(node().snapshots().backups().restore(backup.name(), List.of()));
+
+    assertThat(count(null)).isEqualTo(1);
+  }
+
+  @Test
+  void shardsOfOlderReleasesAndUnwrittenShardsOpen() {
+    create("c", 8);
+    update(
+        new UpdateRequest.Upsert(
+            List.of(point(1, 1, 1)), UpdateRequest.UpdateMode.UPSERT, null, null));
+    stopAndRemove("replicas");
+    startNode();
+    stop();
+    startNode();
+
+    assertThat(count(null)).isEqualTo(1);
+    assertThat(LocalDisk.INSTANCE.list(storage.resolve("replicas"))).hasSize(8);
+  }
+
+  private void onePointThenRemove(String... folders) {
+    create("c", 1);
+    update(
+        new UpdateRequest.Upsert(
+            List.of(point(1, 1, 1)), UpdateRequest.UpdateMode.UPSERT, null, null));
+    stopAndRemove(folders);
+  }
+
+  private void stopAndRemove(String... folders) {
+    stop();
+    List.of(folders).forEach(folder -> LocalDisk.INSTANCE.delete(storage.resolve(folder)));
   }
 
   @Test

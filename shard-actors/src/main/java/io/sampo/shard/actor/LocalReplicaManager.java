@@ -2,7 +2,9 @@ package io.sampo.shard.actor;
 
 import io.sampo.shard.actor.ReplicaLifecycleState.Stage;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.EngineFactory;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
@@ -27,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reconciles this peer's replicas with the committed metadata: opens missing replicas, sends each
  * its state, and removes those no longer assigned. A replica whose engine failed is reopened with
- * backoff; one that cannot be opened is set aside while the others serve. {@link
- * ReplicaLifecycleState} tracks the lifecycle of one replica, and {@link ReplicaActorRegistry}
- * holds the actors.
+ * backoff; one that cannot be opened is set aside while the others serve. So is one whose files
+ * have vanished, or belong to an earlier incarnation of its shard. {@link ReplicaLifecycleState}
+ * tracks the lifecycle of one replica, and {@link ReplicaActorRegistry} holds the actors.
  *
  * <pre>
  * wanted -> opening -> running -> (engine failed) -> stopping -> opening ...
@@ -185,6 +187,12 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     if (replica.stage() != Stage.RUNNING) {
       return;
     }
+    if (setup.registry().isSuperseded(desired.id())) {
+      replica.enter(Stage.STOPPING);
+      replica.failure(superseded());
+      running.abandon(desired.id());
+      return;
+    }
     if (desired.alone()) {
       running.markCaughtUp(desired.id());
     }
@@ -228,9 +236,11 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
         .pipeToSelf(
             CompletableFuture.supplyAsync(
                 () -> {
-                  setup.engines().claim(desired.folder(), desired.id().collection());
+                  claim(desired);
                   before.accept(desired.folder());
-                  return setup.engines().open(desired.folder(), desired.config());
+                  var engine = setup.engines().open(desired.folder(), desired.config());
+                  setup.engines().remember(desired.id());
+                  return engine;
                 },
                 setup.opens()),
             (engine, failure) ->
@@ -239,12 +249,34 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
                     : new OpenFailed(desired.id(), failure));
   }
 
+  /** Claims a replica's folder, and throws if its files have vanished or are outdated. Blocks. */
+  private void claim(LocalReplicaAssignment replica) {
+    var id = replica.id();
+    var engines = setup.engines();
+    engines.claim(replica.folder(), id.collection());
+    if (replica.state() != ReplicaState.INITIALIZING && engines.hasVanished(id, replica.folder())) {
+      throw new StorageException(
+          new StorageFailure.Lost(replica.folder(), "the shard's files have vanished"));
+    }
+    setup.registry().setIncarnation(id, engines.incarnation(id, replica.folder()));
+    if (setup.registry().isSuperseded(id)) {
+      throw superseded();
+    }
+  }
+
+  private static RuntimeException superseded() {
+    return new IllegalStateException(ReplicaOpenFailure.SUPERSEDED);
+  }
+
   /**
    * Takes the replica out of service: it rejects all requests with {@code why}. Its damaged files
    * are removed only when it is being recovered from another replica or a snapshot.
    */
   private void setAside(ReplicaLifecycleState replica, String why) {
     var desired = replica.desired();
+    if (setup.registry().isSuperseded(desired.id())) {
+      replica.supersede(setup.registry().incarnation(desired.id()));
+    }
     if (setup.recoveryMode().isEmpty() && replica.mayClear()) {
       replica.clear();
       getContext().getLog().info("Recreating the replica in {}", desired.folder());
@@ -262,7 +294,8 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
   private Behavior<Command> onOpened(Opened opened) {
     var id = opened.id();
     var replica = hosted.get(id);
-    if (replica != null && replica.isWanted() && stopping.isEmpty()) {
+    boolean isWanted = replica != null && replica.isWanted() && stopping.isEmpty();
+    if (replica != null && isWanted && !setup.registry().isSuperseded(id)) {
       replica.enter(Stage.RUNNING);
       replica.failure(null);
       var self = getContext().getSelf();
@@ -270,7 +303,9 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       return this;
     }
     opened.engine().close();
-    if (replica != null && !replica.isWanted()) {
+    if (replica != null && isWanted) {
+      cannotOpen(replica, superseded());
+    } else if (replica != null && !replica.isWanted()) {
       remove(replica);
     } else {
       finishStop();
@@ -364,7 +399,14 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     if (replica != null && adoption.isPresent() && replica.isWanted() && stopping.isEmpty()) {
       replica.begin();
       adoption.get().end(replica.settled());
-      open(replica, folder -> adoption.get().swapFiles(setup.engines(), folder));
+      open(
+          replica,
+          folder -> {
+            adoption.get().swapFiles(setup.engines(), folder);
+            setup
+                .registry()
+                .setIncarnation(closed.id(), setup.engines().renew(closed.id(), folder));
+          });
       return this;
     }
     adoption.ifPresent(ReplicaFileSwapRequest::cancel);
@@ -411,6 +453,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
         .pipeToSelf(
             CompletableFuture.runAsync(
                 () -> {
+                  setup.engines().forget(id);
                   setup.engines().claim(folder, id.collection());
                   setup.engines().remove(folder);
                 },

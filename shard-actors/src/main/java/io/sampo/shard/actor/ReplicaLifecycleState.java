@@ -35,6 +35,9 @@ final class ReplicaLifecycleState {
   /** True if the replica's damaged data was deleted so that it can start empty. */
   private boolean cleared;
 
+  /** The incarnation of the files that were last found outdated, or -1. */
+  private long superseded = -1;
+
   /** True if the replica was assigned to this peer again while it was being removed. */
   private boolean again;
 
@@ -114,6 +117,12 @@ final class ReplicaLifecycleState {
   /** Records that the damaged data is being deleted. */
   void clear() {
     cleared = true;
+  }
+
+  /** Allows one deletion of outdated files per incarnation that they belong to. */
+  void supersede(long incarnation) {
+    cleared &= incarnation == superseded;
+    superseded = incarnation;
   }
 
   /** Returns true if the replica's damaged data was deleted and replaced with an empty shard. */

@@ -7,6 +7,9 @@ import java.util.Objects;
 
 /** Why a replica's files cannot be opened or its WAL cannot be replayed. */
 record ReplicaOpenFailure(Throwable cause) {
+  static final String SUPERSEDED =
+      "its data predates a restore, a promotion or a re-creation of the shard, and will be replaced from another replica";
+
   /** Returns true if the disk is full, which does not mean that the files are damaged. */
   boolean isDiskFull() {
     return cause instanceof StorageException e && e.failure() instanceof StorageFailure.DiskFull;

@@ -26,6 +26,11 @@ public final class ReplicaRegistry {
   private final Map<ReplicaId, DamagedReplicaPlaceholder> leftOut = new ConcurrentHashMap<>();
   private final List<Consumer<ReplicaId>> listeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<ReplicaId>> missedWriteListeners = new CopyOnWriteArrayList<>();
+
+  /** The shard incarnation of each replica's files, once it is known. */
+  private final Map<ReplicaId, Long> incarnations = new ConcurrentHashMap<>();
+
+  private volatile Map<ReplicaId, Long> minIncarnations = Map.of();
   private final Scheduler scheduler;
   private final WriteBackpressure backlog;
   private volatile Predicate<ReplicaId> readable = _ -> true;
@@ -51,12 +56,43 @@ public final class ReplicaRegistry {
   /** Returns the local replica, even one that is damaged and rejects all requests. */
   public Optional<ReplicaHandle> find(ReplicaId id) {
     ReplicaHandle damaged = leftOut.get(id);
-    return Optional.ofNullable(damaged == null ? replicas.get(id) : damaged);
+    if (damaged != null) {
+      return Optional.of(damaged);
+    }
+    var open = replicas.get(id);
+    return open != null && isSuperseded(id)
+        ? Optional.of(new DamagedReplicaPlaceholder(open.state(), ReplicaOpenFailure.SUPERSEDED))
+        : Optional.ofNullable(open);
+  }
+
+  /**
+   * Sets the earliest shard incarnation that each replica's files may belong to; 0 if not listed. A
+   * replica with older files rejects all requests from now on.
+   */
+  public void requireIncarnations(Map<ReplicaId, Long> minimums) {
+    minIncarnations = Map.copyOf(minimums);
+  }
+
+  /** Returns true if the replica's files belong to an earlier incarnation of its shard. */
+  public boolean isSuperseded(ReplicaId id) {
+    var minimum = minIncarnations.get(id);
+    return minimum != null && incarnations.getOrDefault(id, minimum) < minimum;
+  }
+
+  long incarnation(ReplicaId id) {
+    return incarnations.getOrDefault(id, 0L);
+  }
+
+  /** Records the incarnation of a replica's files. Thread-safe. */
+  void setIncarnation(ReplicaId id, long incarnation) {
+    incarnations.put(id, incarnation);
   }
 
   /** Returns all open replicas of this peer. */
   public Map<ReplicaId, ReplicaHandle> all() {
-    return Collections.unmodifiableMap(new HashMap<>(replicas));
+    var open = new HashMap<ReplicaId, ReplicaHandle>(replicas);
+    open.keySet().removeIf(this::isSuperseded);
+    return Collections.unmodifiableMap(open);
   }
 
   /** Adds a listener that is called on a replica's thread after its WAL is replayed. */
@@ -168,5 +204,6 @@ public final class ReplicaRegistry {
     close(id, why);
     leftOut.remove(id);
     replicas.remove(id);
+    incarnations.remove(id);
   }
 }

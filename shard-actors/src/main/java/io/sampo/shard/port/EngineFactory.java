@@ -1,5 +1,6 @@
 package io.sampo.shard.port;
 
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.shard.ShardEngine;
 import java.nio.file.Path;
@@ -13,6 +14,31 @@ public interface EngineFactory {
    * collection. Called before the folder is opened or removed.
    */
   default void claim(Path folder, UUID collection) {}
+
+  /**
+   * Returns the shard incarnation in which the files of a claimed folder were created. An empty
+   * folder is marked with the current one.
+   */
+  default long incarnation(ReplicaId id, Path folder) {
+    return 0;
+  }
+
+  /** Marks the valid files of a replica as belonging to the current incarnation, and returns it. */
+  default long renew(ReplicaId id, Path folder) {
+    return 0;
+  }
+
+  /**
+   * Returns true if the replica was {@linkplain #remember opened before}, and its files are gone.
+   */
+  default boolean hasVanished(ReplicaId id, Path folder) {
+    return false;
+  }
+
+  /** Records outside the replica's folder that it has files, until {@link #forget} is called. */
+  default void remember(ReplicaId id) {}
+
+  default void forget(ReplicaId id) {}
 
   /** Opens the shard in the directory, or creates it if there is none. */
   ShardEngine open(Path folder, CollectionConfig config);

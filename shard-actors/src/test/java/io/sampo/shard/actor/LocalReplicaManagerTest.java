@@ -88,6 +88,8 @@ class LocalReplicaManagerTest {
   private volatile @Nullable StorageFailure openFails;
   private volatile boolean replayFails;
   private volatile boolean truncates;
+  private volatile long incarnation;
+  private volatile long incarnationOfFiles;
   private volatile boolean fresh = true;
   private volatile Optional<String> recoveryMode = Optional.empty();
   private ActorTestKit kit =
@@ -148,6 +150,14 @@ class LocalReplicaManagerTest {
             engine.ids.clear();
             engine.ids.add(PointId.num(1000));
             meanwhile.complete(submit(upsert(2)).here().applied().toCompletableFuture());
+          }
+
+          @Override
+          public long incarnation(ReplicaId id, Path folder) {
+            if (fresh) {
+              incarnationOfFiles = incarnation;
+            }
+            return incarnationOfFiles;
           }
 
           @Override
@@ -679,6 +689,30 @@ class LocalReplicaManagerTest {
     eventually(() -> handle().view().isPresent());
     assertThat(handle().damage()).isEmpty();
     assertThat(removed).isEmpty();
+  }
+
+  @Test
+  void outdatedDataIsWithheldAtOnceAndDeletedOnlyWhenARecoveryBegins() {
+    await(wantIn(ReplicaState.DEAD));
+    for (int round = 1; round <= 2; round++) { // the replica is never in sync in between
+      var write = new ReplicaWriteRequest.Copied(new Stamp(new PeerId(2), 5, 1, 9), update(1));
+      await(submit(write).here().applied().toCompletableFuture());
+
+      incarnation = round;
+      registry.requireIncarnations(Map.of(ID, incarnation));
+
+      assertThat(handle().missing(VersionVector.NONE, 1000).toCompletableFuture())
+          .isCompletedExceptionally();
+      assertThat(registry.all()).isEmpty();
+      wantIn(ReplicaState.DEAD);
+      eventually(() -> handle().damage().orElseThrow().contains("set aside"));
+      assertThat(removed).hasSize(round - 1);
+
+      wantIn(ReplicaState.RECOVERY);
+      eventually(() -> registry.find(ID).filter(ReplicaHandle::isOpen).isPresent());
+      assertThat(removed).hasSize(round);
+      assertThat(handle().versionVector()).isEqualTo(VersionVector.NONE);
+    }
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.sampo.cluster.control.catalog;
 import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.port.Scheduler;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,6 +20,7 @@ import java.util.function.Predicate;
 public final class Catalog {
   private final List<Consumer<CatalogState>> listeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<CatalogState>> collectionListeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<CatalogState>> guards = new ArrayList<>();
   private final ConcurrentSkipListMap<Long, CompletableFuture<Void>> waiting =
       new ConcurrentSkipListMap<>();
   private final Scheduler scheduler;
@@ -54,6 +56,15 @@ public final class Catalog {
   }
 
   /**
+   * Passes the current state to {@code guard}, and then each state with changed collections before
+   * any thread can read it. The guard must not block or throw.
+   */
+  public synchronized void guardCollections(Consumer<CatalogState> guard) {
+    guards.add(guard);
+    guard.accept(state);
+  }
+
+  /**
    * Makes {@code next} the current state, unless it is older than the current one. Listeners are
    * notified only if the catalog index advances.
    */
@@ -62,9 +73,15 @@ public final class Catalog {
     if (next.index() < before.index()) {
       return;
     }
-    state = next;
+    boolean collectionsChanged = !next.collections().equals(before.collections());
+    synchronized (this) {
+      if (collectionsChanged) {
+        guards.forEach(guard -> guard.accept(next));
+      }
+      state = next;
+    }
     if (next.index() > before.index()) {
-      if (!next.collections().equals(before.collections())) {
+      if (collectionsChanged) {
         MetadataListenerNotifier.notifyEach(collectionListeners, next);
       }
       MetadataListenerNotifier.notifyEach(listeners, next);

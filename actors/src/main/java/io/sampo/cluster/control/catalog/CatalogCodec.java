@@ -45,11 +45,13 @@ public final class CatalogCodec {
             .configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false)
             .addMixIn(CatalogEvent.class, ByKind.class)
             .addMixIn(CatalogCommand.class, ByKind.class)
+            .addMixIn(CatalogCommand.ReviveShard.Renewal.class, ByKind.class)
             .addMixIn(AliasAction.class, ByKind.class)
             .addMixIn(QuantizationConfig.class, ByKind.class)
             .addMixIn(QuantizationDiff.class, ByKind.class)
             .addMixIn(OptimizationThreads.class, ByKind.class)
             .addMixIn(NewVector.class, ByKind.class)
+            .addMixIn(CatalogCommand.ReviveShard.class, OmitUnsetCatalogFieldsMixin.class)
             .addModule(new CatalogJacksonModule())
             .addModule(new SimpleModule().addDeserializer(Object.class, new UserValue()))
             .build();
@@ -115,6 +117,7 @@ public final class CatalogCodec {
         new NamedType(CatalogEvent.AliasRemoved.class, "alias_removed"),
         new NamedType(CatalogEvent.ReplicaStateSet.class, "replica_state_set"),
         new NamedType(CatalogEvent.LeaderElected.class, "leader_elected"),
+        new NamedType(CatalogEvent.IncarnationRaised.class, "incarnation_raised"),
         new NamedType(CatalogEvent.TransferStarted.class, "transfer_started"),
         new NamedType(CatalogEvent.TransferFinished.class, "transfer_finished"),
         new NamedType(CatalogEvent.TransferAborted.class, "transfer_aborted"),
@@ -159,6 +162,9 @@ public final class CatalogCodec {
         new NamedType(CatalogCommand.AbortResharding.class, "abort_resharding"),
         new NamedType(CatalogCommand.DropReplica.class, "drop_replica"),
         new NamedType(CatalogCommand.ReviveShard.class, "revive_shard"),
+        new NamedType(CatalogCommand.ReviveShard.Renewal.Restore.class, "restore"),
+        new NamedType(CatalogCommand.ReviveShard.Renewal.Recreate.class, "recreate"),
+        new NamedType(CatalogCommand.ReviveShard.Renewal.Promote.class, "promote_replica"),
         new NamedType(CatalogCommand.RemovePeer.class, "remove_peer"),
         new NamedType(CatalogCommand.SetKey.class, "set_key"));
   }

@@ -157,6 +157,7 @@ public sealed interface CatalogCommand {
    * @param peers the peers for the first new shard or, when scaling down, the peer reported for the
    *     operation
    * @param resize {@code null} to add or remove one shard, whatever the current count
+   * @param fenced true to give the new shards an incarnation, which all peers must support
    */
   record StartResharding(
       UUID collection,
@@ -164,7 +165,8 @@ public sealed interface CatalogCommand {
       boolean up,
       @Nullable ShardKey key,
       List<PeerId> peers,
-      @Nullable Resize resize)
+      @Nullable Resize resize,
+      boolean fenced)
       implements CatalogCommand {
     /**
      * Changes the number of shards from {@code from} to {@code to}.
@@ -179,6 +181,21 @@ public sealed interface CatalogCommand {
     public StartResharding(
         UUID collection, UUID uuid, boolean up, @Nullable ShardKey key, List<PeerId> peers) {
       this(collection, uuid, up, key, peers, null);
+    }
+
+    /** Creates a command that peers of every release can apply. */
+    public StartResharding(
+        UUID collection,
+        UUID uuid,
+        boolean up,
+        @Nullable ShardKey key,
+        List<PeerId> peers,
+        @Nullable Resize resize) {
+      this(collection, uuid, up, key, peers, resize, false);
+    }
+
+    public StartResharding withFencing(boolean supported) {
+      return new StartResharding(collection, uuid, up, key, peers, resize, supported);
     }
 
     /** Returns the peers of each new shard. */
@@ -212,12 +229,44 @@ public sealed interface CatalogCommand {
   record DropReplica(UUID collection, ShardId shard, PeerId peer) implements CatalogCommand {}
 
   /**
-   * Recreates a shard that has lost all its in-sync replicas. The replica on {@code peer} becomes
-   * Partial, and all others become Dead. Rejected if another peer has an in-sync replica.
+   * Gives a shard a new start, through {@code peer}. Without a renewal, it recreates a shard that
+   * has lost all its in-sync replicas: the replica on {@code peer} becomes Partial, and all others
+   * become Dead. That is rejected if another peer has an in-sync replica.
    *
    * @param collection the collection's id
+   * @param renewal a change of the shard's incarnation, which all peers must support
    */
-  record ReviveShard(UUID collection, ShardId shard, PeerId peer) implements CatalogCommand {}
+  record ReviveShard(UUID collection, ShardId shard, PeerId peer, @Nullable Renewal renewal)
+      implements CatalogCommand {
+    public ReviveShard(UUID collection, ShardId shard, PeerId peer) {
+      this(collection, shard, peer, null);
+    }
+
+    /** A change of a shard's incarnation. */
+    public sealed interface Renewal {
+      /**
+       * Starts an incarnation for a restore. Replicas that are out of sync lose their data.
+       *
+       * @param replacedIn the incarnation in which the peer has replaced its files, or 0. Its
+       *     earlier files, for example in a copy of its volume, no longer count.
+       */
+      record Restore(long replacedIn) implements Renewal {}
+
+      /**
+       * Recreates a lost shard in a new incarnation, in which no replica's data counts.
+       *
+       * @param lost the in-sync replicas of other peers to give up
+       */
+      record Recreate(List<PeerId> lost) implements Renewal {}
+
+      /**
+       * Starts an incarnation with the peer's stale replica as the only Active one.
+       *
+       * @param lost the in-sync replicas to give up; the command is rejected if there are others
+       */
+      record Promote(List<PeerId> lost) implements Renewal {}
+    }
+  }
 
   /**
    * Removes a peer from the cluster. If the peer hosts replicas, {@code force} must be true, and

@@ -50,6 +50,15 @@ public sealed interface CatalogEvent {
   record LeaderElected(long index, String collection, int shard, long peer)
       implements CatalogEvent {}
 
+  /**
+   * A shard entered a new incarnation, whose number is the event's index.
+   *
+   * @param inherited as in {@link ShardEpochs}
+   */
+  record IncarnationRaised(
+      long index, String collection, int shard, SortedMap<Long, Long> inherited)
+      implements CatalogEvent {}
+
   /** A transfer started. Its target replica entered the state that the transfer method requires. */
   record TransferStarted(long index, String collection, TransferEntry transfer)
       implements CatalogEvent {}

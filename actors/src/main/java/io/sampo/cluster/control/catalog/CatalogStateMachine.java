@@ -334,6 +334,10 @@ public final class CatalogStateMachine {
       case CatalogEvent.LeaderElected(var index, var name, var shard, var peer) ->
           state.with(
               entry(state, name).withEpochs(shard, epochs -> epochs.withLeader(peer, index)));
+      case CatalogEvent.IncarnationRaised(var index, var name, var shard, var inherited) ->
+          state.with(
+              entry(state, name)
+                  .withEpochs(shard, epochs -> epochs.withIncarnation(index, inherited)));
       case TransferStarted(_, var name, var transfer) ->
           state.with(TransferRules.started(entry(state, name), transfer));
       case TransferFinished(_, var name, var number) ->

@@ -358,10 +358,16 @@ public record CollectionEntry(
    * shard.
    */
   public boolean hasInSyncReplicaElsewhere(PeerId peer, ShardId shard) {
+    return hasInSyncReplicaElsewhere(peer, shard, List.of());
+  }
+
+  /** As {@link #hasInSyncReplicaElsewhere(PeerId, ShardId)}, ignoring the {@code lost} replicas. */
+  public boolean hasInSyncReplicaElsewhere(PeerId peer, ShardId shard, List<PeerId> lost) {
     return shards.getOrDefault(shard.value(), Map.of()).entrySet().stream()
         .filter(replica -> replica.getKey() != peer.value())
+        .filter(replica -> !lost.contains(new PeerId(replica.getKey())))
         .map(Map.Entry::getValue)
-        .anyMatch(state -> state.mayLeadWrites() || state == ReplicaState.INITIALIZING);
+        .anyMatch(IncarnationRules::isInSync);
   }
 
   /** Returns true if both entries have the same resharding state. */

@@ -46,6 +46,14 @@ interface OmitUnsetCatalogFieldsMixin {
   @JsonInclude(Include.NON_NULL)
   CatalogCommand.StartResharding.@Nullable Resize resize();
 
+  /** Whether a resharding gives its new shards an incarnation. */
+  @JsonInclude(Include.NON_DEFAULT)
+  boolean fenced();
+
+  /** How a command changes a shard's incarnation. */
+  @JsonInclude(Include.NON_NULL)
+  CatalogCommand.ReviveShard.@Nullable Renewal renewal();
+
   /** The id of the resharding that produced the hash ring used for a collection's writes. */
   @JsonInclude(Include.NON_DEFAULT)
   long ring();

@@ -2,6 +2,7 @@ package io.sampo.cluster.control.catalog;
 
 import io.sampo.cluster.control.catalog.CatalogCommand.DeclareDead;
 import io.sampo.cluster.control.catalog.CatalogCommand.DropReplica;
+import io.sampo.cluster.control.catalog.CatalogCommand.ReviveShard.Renewal;
 import io.sampo.cluster.control.catalog.CatalogCommand.SetReplicaStates;
 import io.sampo.cluster.control.catalog.CatalogCommand.StartTransfer;
 import io.sampo.cluster.control.catalog.CatalogEvent.ReplicaStateSet;
@@ -155,8 +156,8 @@ final class ReplicaCommandRules {
   }
 
   /**
-   * Recreates a shard that has no in-sync replica left. If two peers do so concurrently, the later
-   * one wins and the other's replica becomes Dead.
+   * Recreates a shard that has no in-sync replica left, or changes its incarnation. If two peers
+   * recreate it concurrently, the later one wins and the other's replica becomes Dead.
    */
   static CatalogCommandDecision revive(CatalogState state, CatalogCommand.ReviveShard revive) {
     var shard = revive.shard();
@@ -164,13 +165,39 @@ final class ReplicaCommandRules {
     if (entry == null || !entry.shardIds().contains(shard)) {
       return TransferRules.gone();
     }
-    if (entry.hasInSyncReplicaElsewhere(revive.peer(), shard)) {
+    return switch (revive.renewal()) {
+      case null -> recreate(state, entry, revive, List.of());
+      case Renewal.Recreate(var lost) -> recreate(state, entry, revive, lost);
+      case Renewal.Restore(var replacedIn) ->
+          IncarnationRules.restore(state, entry, shard, revive.peer(), replacedIn);
+      case Renewal.Promote(var lost) ->
+          IncarnationRules.promote(state, entry, shard, revive.peer(), lost);
+    };
+  }
+
+  private static CatalogCommandDecision recreate(
+      CatalogState state,
+      CollectionEntry entry,
+      CatalogCommand.ReviveShard revive,
+      List<PeerId> lost) {
+    var shard = revive.shard();
+    if (entry.hasInSyncReplicaElsewhere(revive.peer(), shard, lost)) {
       return TransferRules.reject("Shard %s is not lost: another peer has it".formatted(shard));
     }
+    var events = leaveOnly(state, entry, shard, revive.peer());
+    if (revive.renewal() != null) {
+      events.add(IncarnationRules.raise(TransferRules.next(state, events), entry, shard, Map.of()));
+    }
+    return new CatalogCommandDecision(events, true, Optional.empty());
+  }
+
+  /** Returns the events that make the replica on {@code only} Partial and all others Dead. */
+  static List<CatalogEvent> leaveOnly(
+      CatalogState state, CollectionEntry entry, ShardId shard, PeerId only) {
     var events = new ArrayList<CatalogEvent>();
     var now = entry;
     for (var transfer : entry.transfers()) {
-      if (transfer.target() == shard.value()) {
+      if (transfer.target() == shard.value() || transfer.shard() == shard.value()) {
         events.add(
             new TransferAborted(
                 TransferRules.next(state, events), entry.name(), transfer.number()));
@@ -179,12 +206,12 @@ final class ReplicaCommandRules {
     }
     var next = new TreeMap<>(now.shards().getOrDefault(shard.value(), Map.of()));
     next.replaceAll((_, _) -> ReplicaState.DEAD);
-    next.put(revive.peer().value(), ReplicaState.PARTIAL);
+    next.put(only.value(), ReplicaState.PARTIAL);
     next.forEach(
         (peer, to) ->
             events.add(
                 new ReplicaStateSet(
                     TransferRules.next(state, events), entry.name(), shard.value(), peer, to)));
-    return new CatalogCommandDecision(events, true, Optional.empty());
+    return events;
   }
 }

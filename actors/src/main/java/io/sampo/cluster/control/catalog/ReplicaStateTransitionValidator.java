@@ -76,6 +76,7 @@ final class ReplicaStateTransitionValidator {
           CatalogEvent.AliasSet _,
           CatalogEvent.AliasRemoved _,
           CatalogEvent.LeaderElected _,
+          CatalogEvent.IncarnationRaised _,
           CatalogEvent.PeerRemoved _,
           CatalogEvent.KeySet _,
           CatalogEvent.KeyRemoved _ ->

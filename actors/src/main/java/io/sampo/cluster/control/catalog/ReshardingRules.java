@@ -12,6 +12,7 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,7 +110,20 @@ public final class ReshardingRules {
         || (start.up() && placement.size() != start.changedShards())) {
       return TransferRules.reject("a resharding needs a peer");
     }
-    return CatalogCommandDecision.accept(true, startEvent(state.index() + 1, entry, start));
+    var events = new ArrayList<CatalogEvent>();
+    events.add(startEvent(state.index() + 1, entry, start));
+    if (start.up() && start.fenced()) {
+      // A peer that was away may still store an earlier shard with the same id.
+      for (int added = 0; added < placement.size(); added++) {
+        events.add(
+            IncarnationRules.raise(
+                TransferRules.next(state, events),
+                entry,
+                new ShardId(next(entry) + added),
+                Map.of()));
+      }
+    }
+    return new CatalogCommandDecision(events, true, Optional.empty());
   }
 
   private static CatalogEvent startEvent(long index, CollectionEntry entry, StartResharding start) {

@@ -86,9 +86,16 @@ public final class MetadataCommandClient {
       return CompletableFuture.failedStage(new RejectedException(tooLarge.get()));
     }
     var allowed = Objects.requireNonNullElse(timeout, DEFAULT_TIMEOUT);
-    var call = new Call(ids.get(), command, allowed);
+    var call = new Call(ids.get(), withFencing(command), allowed);
     call.attempt();
     return call.result;
+  }
+
+  /** Lets a resharding give its new shards an incarnation, if all peers can apply that. */
+  private CatalogCommand withFencing(CatalogCommand command) {
+    return command instanceof CatalogCommand.StartResharding start
+        ? start.withFencing(allPeersSupport(PeerProtocolVersions.RELEASE_0_3))
+        : command;
   }
 
   /**

@@ -89,6 +89,10 @@ public final class CollectionInfoFileWriter {
     }
   }
 
+  ReplicaMarkers markers() {
+    return new ReplicaMarkers(disk, folders, self, latest);
+  }
+
   /**
    * Marks a shard folder as owned by the collection. Holds the lock, so that removing another shard
    * cannot delete the parent folder meanwhile.

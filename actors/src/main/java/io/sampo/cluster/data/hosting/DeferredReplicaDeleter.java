@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Delays the deletion of a moved or dropped local replica until another replica has all its
  * operations, because it may hold the only copy of a write. Meanwhile the replica stays open in the
  * Dead state and accepts no writes. This also covers replicas that were removed while the process
- * was down. Thread-safe.
+ * was down. A replica of an earlier incarnation of its shard is deleted at once. Thread-safe.
  */
 public final class DeferredReplicaDeleter {
   private static final Logger LOG = LoggerFactory.getLogger(DeferredReplicaDeleter.class);
@@ -73,9 +73,8 @@ public final class DeferredReplicaDeleter {
    * A removed replica that stays open until another replica has all its operations.
    *
    * @param since the catalog index at which it was removed
-   * @param mayBeStale true if the removal may have happened long before this peer learned of it
    */
-  private record Leaving(LocalReplicaAssignment replica, long since, boolean mayBeStale) {}
+  private record Leaving(LocalReplicaAssignment replica, long since) {}
 
   /** Creates the tracker; {@code executor} sends removed replicas' writes to other peers. */
   public DeferredReplicaDeleter(
@@ -106,7 +105,6 @@ public final class DeferredReplicaDeleter {
       Runnable over) {
     var next = new HashMap<ReplicaId, LocalReplicaAssignment>();
     assigned.forEach(replica -> next.put(replica.id(), replica));
-    var previous = state;
     state = now;
     leaving.keySet().removeIf(id -> next.containsKey(id) || complete(id).isEmpty());
     var before = wanted;
@@ -115,27 +113,12 @@ public final class DeferredReplicaDeleter {
       if (!next.containsKey(id) && !complete(id).isEmpty() && !peers.isRemoved()) {
         var dead =
             new LocalReplicaAssignment(id, gone.folder(), gone.config(), ReplicaState.DEAD, false);
-        leaving.put(
-            id,
-            new Leaving(dead, now.index(), before == null || mayBeRecreated(id, previous, now)));
+        leaving.put(id, new Leaving(dead, now.index()));
         later(id, 1, over);
       }
     }
     wanted = next;
     return leaving.values().stream().map(Leaving::replica).toList();
-  }
-
-  /**
-   * Returns true if this peer has missed the end of a resharding that was adding or removing the
-   * shard, and the start of another one. The shard's id may then belong to a new shard.
-   */
-  private static boolean mayBeRecreated(ReplicaId id, CatalogState previous, CatalogState now) {
-    long latest = now.collection(id.collection()).map(CollectionEntry::lastResharding).orElse(0L);
-    return previous
-        .collection(id.collection())
-        .map(CollectionEntry::resharding)
-        .filter(missed -> missed.changes(id.shard().value()) && missed.number() != latest)
-        .isPresent();
   }
 
   /** Returns the other peers with an Active replica; empty if the shard was deleted. */
@@ -161,6 +144,10 @@ public final class DeferredReplicaDeleter {
     if (leaves == null) {
       return;
     }
+    if (replicas.isSuperseded(id)) {
+      end(id, over);
+      return;
+    }
     var here = replicas.find(id).filter(ReplicaHandle::isOpen);
     if (attempt == MAX_ATTEMPTS) {
       LOG.warn(
@@ -181,7 +168,7 @@ public final class DeferredReplicaDeleter {
             (now, failure) -> {
               if (failure != null) {
                 later(id, attempt + 1, over);
-              } else if (leaves.mayBeStale() && isTooOldToSync(now)) {
+              } else if (isTooOldToSync(now)) {
                 end(id, over);
               } else {
                 handOver(leaves, attempt, over);

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.hosting;
 
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.EngineFactory;
 import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.engine.SegmentedShard;
@@ -15,18 +16,45 @@ import java.util.function.BinaryOperator;
 public final class LocalShardEngineFactory implements EngineFactory {
   private final EngineSettings settings;
   private final CollectionInfoFileWriter copies;
+  private final ReplicaMarkers markers;
   private final Scrubber scrubber;
 
   public LocalShardEngineFactory(
       EngineSettings settings, CollectionInfoFileWriter copies, Scrubber scrubber) {
     this.settings = settings;
     this.copies = copies;
+    this.markers = copies.markers();
     this.scrubber = scrubber;
   }
 
   @Override
   public void claim(Path folder, UUID collection) {
     copies.claim(folder, collection);
+  }
+
+  @Override
+  public long incarnation(ReplicaId id, Path folder) {
+    return markers.incarnation(id, folder);
+  }
+
+  @Override
+  public long renew(ReplicaId id, Path folder) {
+    return markers.renew(id, folder);
+  }
+
+  @Override
+  public boolean hasVanished(ReplicaId id, Path folder) {
+    return markers.hasVanished(id, folder);
+  }
+
+  @Override
+  public void remember(ReplicaId id) {
+    markers.remember(id);
+  }
+
+  @Override
+  public void forget(ReplicaId id) {
+    markers.forget(id);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.hosting;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.io.PortableFileNames;
 import io.sampo.storage.model.ShardId;
 import java.nio.file.Path;
@@ -12,6 +13,11 @@ import java.nio.file.Path;
 public record ShardFolders(Path storage) {
   Path collections() {
     return storage.resolve("collections");
+  }
+
+  /** Returns the file that shows that this peer has stored a replica. */
+  Path marker(ReplicaId id) {
+    return storage.resolve("replicas").resolve(id.collection() + "-" + id.shard());
   }
 
   Path of(CollectionEntry entry) {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.diagnostics;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.wire.PeerRpcService;
@@ -8,6 +9,7 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,22 +38,29 @@ public final class ReplicaLagTracker {
       new PeerBroadcastClient.Type<>(
           PeerRpcService.REPLICA_POSITIONS, Request.class, Positions.class);
 
+  private static final Duration INSPECTION_TIMEOUT = Duration.ofSeconds(5);
+
   private final PeerId self;
   private final Supplier<CatalogState> catalog;
   private final ReplicaRegistry replicas;
   private final PeerBroadcastClient peers;
+  private final Supplier<Instant> now;
+  private final Executor executor;
   private Map<RemoteReplica, Long> lastKnown = Map.of();
 
   /** The number of operations by which a peer's replica is behind the local one. */
   public record Lag(String collection, ShardId shard, PeerId peer, long operations) {}
 
-  record Request() {}
+  /** Asks for the positions of all replicas, or only for the content of {@code inspect}. */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record Request(@Nullable ReplicaId inspect) {}
 
   /**
    * The number of operations that each open replica of a peer has received, keyed by the replica's
    * persistence id.
    */
-  record Positions(Map<String, Long> byReplica) {
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record Positions(Map<String, Long> byReplica, @Nullable ReplicaContent content) {
     @Nullable Long of(ReplicaId replica) {
       return byReplica.get(replica.persistenceId());
     }
@@ -62,12 +72,52 @@ public final class ReplicaLagTracker {
       PeerId self,
       Supplier<CatalogState> catalog,
       ReplicaRegistry replicas,
-      PeerBroadcastClient peers) {
+      PeerBroadcastClient peers,
+      Supplier<Instant> now,
+      Executor executor) {
     this.self = self;
     this.catalog = catalog;
     this.replicas = replicas;
     this.peers = peers;
-    peers.serve(QUERY, _ -> localPositions());
+    this.now = now;
+    this.executor = executor;
+    peers.serve(
+        QUERY,
+        request -> request.inspect() == null ? localPositions() : localContent(request.inspect()));
+  }
+
+  /** Returns the content of a shard's replicas, except for those that do not respond in time. */
+  public CompletionStage<Map<PeerId, ReplicaContent>> inspect(ReplicaId id) {
+    return peers
+        .askOthers(QUERY, new Request(id), INSPECTION_TIMEOUT)
+        .thenCombine(
+            localContent(id),
+            (remote, local) -> {
+              var responses = new HashMap<>(remote.byPeer());
+              responses.put(self, local);
+              var contents = new HashMap<PeerId, ReplicaContent>();
+              responses.forEach(
+                  (peer, response) -> {
+                    if (response.content() != null) {
+                      contents.put(peer, response.content());
+                    }
+                  });
+              return contents;
+            });
+  }
+
+  private CompletionStage<Positions> localContent(ReplicaId id) {
+    var none = new Positions(Map.of(), null);
+    return replicas
+        .find(id)
+        .map(
+            replica ->
+                ReplicaContent.of(replica, now.get(), executor)
+                    .thenApply(content -> new Positions(Map.of(), content))
+                    .toCompletableFuture()
+                    .orTimeout(INSPECTION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .exceptionally(_ -> none))
+        .orElseGet(() -> CompletableFuture.completedFuture(none));
   }
 
   /**
@@ -79,7 +129,7 @@ public final class ReplicaLagTracker {
         .thenCompose(
             local ->
                 peers
-                    .askOthers(QUERY, new Request(), PEER_TIMEOUT)
+                    .askOthers(QUERY, new Request(null), PEER_TIMEOUT)
                     .thenApply(remote -> compare(local, remote.byPeer())));
   }
 
@@ -99,7 +149,7 @@ public final class ReplicaLagTracker {
                         .toCompletableFuture()));
     return CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
         .orTimeout(LOCAL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .handle((_, _) -> new Positions(new HashMap<>(positions)));
+        .handle((_, _) -> new Positions(new HashMap<>(positions), null));
   }
 
   private synchronized List<Lag> compare(Positions local, Map<PeerId, Positions> remote) {

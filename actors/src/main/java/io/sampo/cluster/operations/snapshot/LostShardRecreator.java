@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
@@ -37,11 +38,14 @@ public record LostShardRecreator(
 
   /**
    * Recreates the shard if it has no usable replica, and then waits for its Dead replicas on live
-   * peers to recover. Those replicas resend their old writes during recovery, so the snapshot must
-   * be restored afterwards to overwrite them.
+   * peers to recover. The shard starts empty, in a new incarnation. If some peer does not support
+   * those, Dead replicas resend their old writes during recovery, so the snapshot must be restored
+   * afterwards to overwrite them.
+   *
+   * @param setAside the peers whose in-sync replicas are unusable and may be given up
    */
-  void revive(CollectionEntry entry, ShardId shard) {
-    if (!isLost(entry, shard)) {
+  void revive(CollectionEntry entry, ShardId shard, List<PeerId> setAside) {
+    if (!isLost(entry, shard, setAside)) {
       return;
     }
     LOG.warn(
@@ -49,7 +53,11 @@ public record LostShardRecreator(
         shard,
         entry.name());
     var id = entry.replica(shard);
-    commit(new CatalogCommand.ReviveShard(entry.uuid(), shard, self));
+    var renewal =
+        gateway.allPeersSupport(PeerProtocolVersions.RELEASE_0_3)
+            ? new CatalogCommand.ReviveShard.Renewal.Recreate(setAside)
+            : null;
+    commit(new CatalogCommand.ReviveShard(entry.uuid(), shard, self, renewal));
     RestoreWait.until(
         id, "its new replica does not open", OPEN_TIMEOUT, () -> is(id, ReplicaHandle::isOpen));
     commit(
@@ -64,14 +72,14 @@ public record LostShardRecreator(
         () -> areLiveReplicasRecovered(id));
   }
 
-  private boolean isLost(CollectionEntry entry, ShardId shard) {
+  private boolean isLost(CollectionEntry entry, ShardId shard, List<PeerId> setAside) {
     boolean isHere =
         entry
                 .stateAt(self, shard)
                 .filter(state -> state.mayLeadWrites() || state == ReplicaState.INITIALIZING)
                 .isPresent()
             && !is(entry.replica(shard), replica -> replica.damage().isPresent());
-    return opensShards && !isHere && !entry.hasInSyncReplicaElsewhere(self, shard);
+    return opensShards && !isHere && !entry.hasInSyncReplicaElsewhere(self, shard, setAside);
   }
 
   private boolean is(ReplicaId id, Predicate<ReplicaHandle> what) {

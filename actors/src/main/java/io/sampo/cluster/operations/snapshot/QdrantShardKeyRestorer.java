@@ -2,6 +2,7 @@ package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.cluster.control.placement.HashRing;
 import io.sampo.cluster.data.collection.RestoredPointWriter;
+import io.sampo.cluster.operations.recovery.ShardIncarnations;
 import io.sampo.cluster.operations.snapshot.SnapshotHeader.Content;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
@@ -57,7 +58,11 @@ final class QdrantShardKeyRestorer {
   }
 
   /** Replaces the points of the target's shards, and returns how many were written. */
-  long write(SnapshotRestorer.Target target, Content content, RestoredPointWriter writer)
+  long write(
+      SnapshotRestorer.Target target,
+      Content content,
+      RestoredPointWriter writer,
+      ShardIncarnations incarnations)
       throws BadSnapshotException {
     var entry = target.entry();
     var targets = ids.stream().map(id -> RestorePlan.target(entry, content, id.value())).toList();
@@ -70,6 +75,7 @@ final class QdrantShardKeyRestorer {
       // collection is still empty and has nothing to scan.
       for (var shard : covered(targets)) {
         if (!target.keeps().test(shard)) {
+          incarnations.beginRestore(entry.replica(shard));
           writer.retain(entry, shard, id -> sources.values().stream().anyMatch(in -> has(in, id)));
         }
       }

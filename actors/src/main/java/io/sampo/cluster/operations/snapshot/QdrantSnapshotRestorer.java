@@ -150,7 +150,8 @@ record QdrantSnapshotRestorer(
     var target = restorer.prepare(plan, options);
     long points = 0;
     for (var group : groups(plan, data)) {
-      points += group.write(target, plan.content(), restorer.restoration());
+      points +=
+          group.write(target, plan.content(), restorer.restoration(), restorer.incarnations());
       SnapshotCollectionResolver.requireNotReshardedSince(
           target.entry(), restorer.catalog().state());
     }

@@ -6,6 +6,7 @@ import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.cluster.data.collection.RestoredPointWriter;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.NewShardKey;
+import io.sampo.cluster.operations.recovery.ShardIncarnations;
 import io.sampo.cluster.operations.snapshot.SnapshotHeader.Content;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.EngineFactory;
@@ -49,6 +50,7 @@ record SnapshotRestorer(
     CollectionsApi collections,
     RestoredPointWriter restoration,
     LostShardRecreator lost,
+    ShardIncarnations incarnations,
     SoleReplicaFiles files,
     EngineFactory shards) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotRestorer.class);
@@ -183,9 +185,11 @@ record SnapshotRestorer(
         recovery.priority() == RestoreOptions.Priority.REPLICA
             && collections.exists(wanted.collection());
     var before = ensureCollection(wanted.collection(), content);
-    wanted
-        .shards()
-        .forEach(shard -> lost.revive(before, RestorePlan.target(before, content, shard)));
+    for (int shard : wanted.shards()) {
+      var target = RestorePlan.target(before, content, shard);
+      lost.revive(
+          before, target, othersCount ? List.of() : incarnations.setAsideElsewhere(before, target));
+    }
     var indexed = ensureIndexes(before, content, othersCount);
     SnapshotCollectionResolver.requireNotResharding(indexed);
     SnapshotCollectionResolver.requireNotReshardedSince(before, catalog.state());
@@ -215,6 +219,7 @@ record SnapshotRestorer(
       }
       if (!canRestoreByFileSwap || !source.install(wanted, shard, entry.replica(target))) {
         try (var engine = shards.open(source.folder(wanted, shard), content.config())) {
+          incarnations.beginRestore(entry.replica(target));
           restoration.fill(
               entry, target, new RestoredPointWriter.Source(engine.view(), content.ownedBy(shard)));
         }
@@ -245,6 +250,7 @@ record SnapshotRestorer(
                   opened.getLast().view(), wanted.content().ownedBy(shard)));
         }
       }
+      targets.forEach(target -> incarnations.beginRestore(entry.replica(target)));
       restoration.fill(entry, targets, points, opened.size() == targets.size());
       SnapshotCollectionResolver.requireNotReshardedSince(entry, catalog.state());
       LOG.info("Restored shard key {} of collection {}", key.key().shown(), entry.name());

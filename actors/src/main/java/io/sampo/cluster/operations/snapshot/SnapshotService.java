@@ -7,6 +7,7 @@ import io.sampo.cluster.control.coordinator.ScheduledWork;
 import io.sampo.cluster.data.collection.RestoredPointWriter;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.operations.diagnostics.PeerBroadcastClient;
+import io.sampo.cluster.operations.recovery.ShardIncarnations;
 import io.sampo.cluster.operations.schedule.BackupScheduler;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi.Download;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi.Stored;
@@ -79,6 +80,7 @@ public final class SnapshotService implements SnapshotsApi {
       CollectionsApi collections,
       RestoredPointWriter restoration,
       LostShardRecreator lost,
+      ShardIncarnations incarnations,
       LocalReplicaFileStore files,
       Optional<RemoteFileDownloader> others,
       ClusterAccess cluster,
@@ -140,7 +142,12 @@ public final class SnapshotService implements SnapshotsApi {
             dependencies.collections(),
             dependencies.restoration(),
             dependencies.lost(),
-            new SoleReplicaFiles(dependencies.self(), dependencies.catalog(), dependencies.files()),
+            dependencies.incarnations(),
+            new SoleReplicaFiles(
+                dependencies.self(),
+                dependencies.catalog(),
+                dependencies.files(),
+                dependencies.incarnations()),
             dependencies.shards());
     var holds =
         new ReplicaFilePinner(

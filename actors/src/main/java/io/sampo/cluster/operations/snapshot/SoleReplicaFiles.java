@@ -1,6 +1,7 @@
 package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.operations.recovery.ShardIncarnations;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.engine.ShardSnapshotInstaller;
@@ -15,7 +16,8 @@ import java.util.concurrent.CompletionException;
  * Replaces the files of a local replica that is the only one of its shard. Any other replica would
  * keep its points, and merge them back.
  */
-record SoleReplicaFiles(PeerId self, Catalog catalog, LocalReplicaFileStore files) {
+record SoleReplicaFiles(
+    PeerId self, Catalog catalog, LocalReplicaFileStore files, ShardIncarnations incarnations) {
   /**
    * Returns false, with nothing changed, if there is another replica or the copy is too old to
    * install. Blocks.
@@ -24,15 +26,17 @@ record SoleReplicaFiles(PeerId self, Catalog catalog, LocalReplicaFileStore file
     if (!isSole(id) || !ShardSnapshotInstaller.isComplete(copy)) {
       return false;
     }
+    long incarnation = incarnations.beginRestore(id);
     try {
       files.adopt(id, copy, () -> isSole(id)).toCompletableFuture().join();
-      return true;
     } catch (CompletionException e) {
       if (isSole(id)) {
         throw e;
       }
       return false;
     }
+    incarnations.filesReplaced(id, incarnation);
+    return true;
   }
 
   private boolean isSole(ReplicaId id) {

@@ -1,0 +1,98 @@
+package io.sampo.cluster.control.catalog;
+
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Decides the changes of a shard's incarnation. They are explicit events, so that a log written by
+ * an older release is replayed without any.
+ */
+public final class IncarnationRules {
+  private IncarnationRules() {}
+
+  /** Returns the peers whose replicas a restore carries over: those that get every write. */
+  public static List<PeerId> carriedOver(CollectionEntry entry, ShardId shard) {
+    return TransferRules.set(entry, shard).states().entrySet().stream()
+        .filter(replica -> replica.getValue() != ReplicaState.DEAD)
+        .map(Map.Entry::getKey)
+        .filter(peer -> !entry.isFilled(shard, peer))
+        .toList();
+  }
+
+  /** Starts an incarnation, and aborts the transfers whose targets therefore lose their data. */
+  static CatalogCommandDecision restore(
+      CatalogState state, CollectionEntry entry, ShardId shard, PeerId by, long replacedIn) {
+    var carriedOver = carriedOver(entry, shard);
+    if (carriedOver.isEmpty()) {
+      return TransferRules.reject("Shard %s has no active replica".formatted(shard));
+    }
+    var events = new ArrayList<CatalogEvent>();
+    for (var transfer : entry.transfers()) {
+      if (transfer.shard() == shard.value() && transfer.toShard() == null) {
+        events.add(
+            new CatalogEvent.TransferAborted(
+                TransferRules.next(state, events), entry.name(), transfer.number()));
+      }
+    }
+    var inherited = new TreeMap<Long, Long>();
+    carriedOver.forEach(
+        peer -> inherited.put(peer.value(), entry.epochsOf(shard).minIncarnation(peer)));
+    inherited.computeIfPresent(by.value(), (_, earliest) -> Math.max(earliest, replacedIn));
+    events.add(raise(TransferRules.next(state, events), entry, shard, inherited));
+    return new CatalogCommandDecision(events, true, Optional.empty());
+  }
+
+  static CatalogCommandDecision promote(
+      CatalogState state, CollectionEntry entry, ShardId shard, PeerId peer, List<PeerId> lost) {
+    var own = entry.stateAt(peer, shard).orElse(null);
+    if (own == null) {
+      return TransferRules.reject("Peer %s has no replica of shard %s".formatted(peer, shard));
+    }
+    for (var replica : TransferRules.set(entry, shard).states().entrySet()) {
+      if (isInSync(replica.getValue()) && !lost.contains(replica.getKey())) {
+        return TransferRules.reject(
+            "Shard %s has an in-sync replica on peer %s".formatted(shard, replica.getKey()));
+      }
+    }
+    if (entry.transfers().stream()
+        .anyMatch(
+            move -> !move.sync() && move.shard() == shard.value() && move.to() == peer.value())) {
+      return TransferRules.reject(
+          "The replica on peer %s is the target of an unfinished move".formatted(peer));
+    }
+    var resharding = entry.resharding();
+    if (resharding != null && resharding.stage().mayAbort()) {
+      // The replica may lack migrated points, which their source would then delete.
+      return TransferRules.reject("Abort the resharding of %s first".formatted(entry.name()));
+    }
+    var events = ReplicaCommandRules.leaveOnly(state, entry, shard, peer);
+    events.add(
+        new CatalogEvent.ReplicaStateSet(
+            TransferRules.next(state, events),
+            entry.name(),
+            shard.value(),
+            peer.value(),
+            ReplicaState.ACTIVE));
+    var inherited = Map.of(peer.value(), entry.epochsOf(shard).minIncarnation(peer));
+    events.add(raise(TransferRules.next(state, events), entry, shard, inherited));
+    return new CatalogCommandDecision(events, true, Optional.empty());
+  }
+
+  /** Returns true if a replica in this state has every acknowledged write. */
+  public static boolean isInSync(ReplicaState state) {
+    return state.mayLeadWrites() || state == ReplicaState.INITIALIZING;
+  }
+
+  /** Returns the event that starts an incarnation, in which only the inherited files count. */
+  static CatalogEvent raise(
+      long index, CollectionEntry entry, ShardId shard, Map<Long, Long> inherited) {
+    return new CatalogEvent.IncarnationRaised(
+        index, entry.name(), shard.value(), new TreeMap<>(inherited));
+  }
+}
