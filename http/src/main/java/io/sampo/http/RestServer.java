@@ -13,6 +13,7 @@ import io.sampo.http.routes.HealthAndVersionRoutes;
 import io.sampo.http.routes.LocalShardRoutes;
 import io.sampo.http.routes.PointRoutes;
 import io.sampo.http.routes.QuotaAndIssueRoutes;
+import io.sampo.http.routes.ReplicaPromotionRoutes;
 import io.sampo.http.routes.Route;
 import io.sampo.http.routes.Router;
 import io.sampo.http.routes.ShardRoutes;
@@ -65,6 +66,7 @@ public final class RestServer {
     routes.addAll(LocalShardRoutes.of(apis.points()));
     routes.addAll(ClusterRoutes.of(apis.cluster()));
     routes.addAll(ShardRoutes.of(apis.collections(), apis.cluster()));
+    routes.addAll(ReplicaPromotionRoutes.of(apis.promotions()));
     routes.addAll(SnapshotRoutes.of(apis.snapshots()));
     routes.addAll(BackupRoutes.of(apis.snapshots()));
     routes.addAll(QuotaAndIssueRoutes.of(apis.upkeep()));

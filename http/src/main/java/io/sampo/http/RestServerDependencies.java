@@ -5,6 +5,7 @@ import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.overview.ClusterOverviewApi;
+import io.sampo.cluster.operations.recovery.ReplicaPromotionApi;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.upkeep.QuotaAndIssueServices;
 import java.util.Optional;
@@ -14,6 +15,7 @@ public record RestServerDependencies(
     CollectionsApi collections,
     PointsApi points,
     ClusterApi cluster,
+    ReplicaPromotionApi promotions,
     SnapshotsApi snapshots,
     QuotaAndIssueServices upkeep,
     DiagnosticsApi diagnostics,

@@ -9,6 +9,7 @@ import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.overview.ClusterOverviewApi;
+import io.sampo.cluster.operations.recovery.ReplicaPromotionApi;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
 import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
@@ -207,6 +208,7 @@ class RestAccessTest {
         nothing(CollectionsApi.class),
         nothing(PointsApi.class),
         CLUSTER,
+        nothing(ReplicaPromotionApi.class),
         nothing(SnapshotsApi.class),
         UpkeepFixture.upkeep(),
         nothing(DiagnosticsApi.class),

@@ -12,6 +12,7 @@ import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.overview.ClusterOverviewApi;
+import io.sampo.cluster.operations.recovery.ReplicaPromotionApi;
 import io.sampo.cluster.operations.snapshot.SnapshotSource;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
@@ -96,6 +97,7 @@ class RestConnectionTest {
                     fake(CollectionsApi.class),
                     fake(PointsApi.class),
                     cluster,
+                    fake(ReplicaPromotionApi.class),
                     fake(SnapshotsApi.class),
                     UpkeepFixture.upkeep(),
                     fake(DiagnosticsApi.class),

@@ -12,6 +12,7 @@ import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.api.ResultPage;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.overview.ClusterOverviewApi;
+import io.sampo.cluster.operations.recovery.ReplicaPromotionApi;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
@@ -115,6 +116,7 @@ class RestServerTest {
                     collections(),
                     fakePoints(),
                     CLUSTER,
+                    fake(ReplicaPromotionApi.class, UnsupportedOperationException::new),
                     fake(SnapshotsApi.class, UnsupportedOperationException::new),
                     UpkeepFixture.upkeep(),
                     fake(DiagnosticsApi.class, UnsupportedOperationException::new),

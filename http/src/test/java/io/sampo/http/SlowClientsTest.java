@@ -7,6 +7,7 @@ import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.overview.ClusterOverviewApi;
+import io.sampo.cluster.operations.recovery.ReplicaPromotionApi;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.http.routes.HealthAndVersionRoutes.Identity;
@@ -102,6 +103,7 @@ class SlowClientsTest {
                 fake(CollectionsApi.class),
                 fake(PointsApi.class),
                 cluster,
+                fake(ReplicaPromotionApi.class),
                 fake(SnapshotsApi.class),
                 UpkeepFixture.upkeep(),
                 fake(DiagnosticsApi.class),

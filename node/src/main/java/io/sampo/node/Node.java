@@ -209,6 +209,7 @@ final class Node {
                     opened.collections(),
                     opened.points(),
                     opened.cluster(),
+                    opened.promotions(),
                     opened.snapshots(),
                     opened.upkeep(),
                     opened.startDiagnostics(audit, Logging.control(settings.log())),

@@ -70,7 +70,7 @@ final class ClusterHealthRules {
                 Health.UNAVAILABLE,
                 "Collection '%s' has no active replica for %s of %s shards"
                     .formatted(name, layout.shardCount() - available, layout.shardCount()),
-                "Bring the replicas back, or restore the collection from a backup"));
+                "Bring the replicas back, restore the collection from a backup, or run 'sampo promote-replica'"));
   }
 
   /** Reports a problem if a shard has a failed replica, or fewer in-sync replicas than wanted. */

@@ -23,6 +23,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       ReshardCommand.class,
       BackupCommands.class,
       RestoreCommand.class,
+      PromoteReplicaCommand.class,
       ImportCommand.class,
       CompletionCommand.class
     })

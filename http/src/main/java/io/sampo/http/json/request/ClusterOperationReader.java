@@ -240,6 +240,13 @@ public final class ClusterOperationReader {
         JsonValueConverters.noVariantOf("ShardKey"), json, IdReader::shardKey);
   }
 
+  /** Reads the peer whose replica is to be promoted. */
+  public static PeerId promoted(Json json) {
+    return JsonObjectAccessor.of(json, "PromoteReplica")
+        .only("peer_id")
+        .required("peer_id", ClusterOperationReader::peer);
+  }
+
   private static PeerId peer(Json json) {
     return switch (json) {
       case Json.Int(var number) when number >= 0 -> new PeerId(number);

@@ -1,0 +1,124 @@
+package io.sampo.node.cli;
+
+import io.sampo.node.admin.AdminException;
+import io.sampo.node.admin.ReplicaPromotionClient;
+import io.sampo.node.admin.ReplicaPromotionClient.Replica;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code sampo promote-replica} command, which continues a shard from a stale replica. */
+@Command(
+    name = "promote-replica",
+    description = "Serve a shard from a stale replica, losing its newer writes.")
+final class PromoteReplicaCommand extends ClientCommand {
+  @Parameters(
+      index = "0",
+      paramLabel = "COLLECTION",
+      converter = NonEmptyNameConverter.class,
+      description = "A collection or alias.")
+  private String collection = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "SHARD",
+      description = "A shard id from 'sampo status --replicas'.")
+  private int shard;
+
+  @Option(
+      names = "--peer",
+      paramLabel = "ID",
+      description = "The peer with the replica. Default: the least behind")
+  private @Nullable Long peer;
+
+  @Mixin private Confirmation confirmation = new Confirmation();
+
+  private record Result(String collection, int shard, long peer, long points) {}
+
+  @Override
+  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+    if (shard < 0) {
+      throw CommandFailure.usage("SHARD is negative", "Use an id from 'sampo status --replicas'.");
+    }
+    var client = new ReplicaPromotionClient(session.client(), collection, shard);
+    var replicas = client.replicas();
+    table(replicas).forEach(session.terminal()::note);
+    var chosen = choose(replicas);
+    confirmation.require(session, consequences(replicas, chosen));
+    client.promote(chosen.peer());
+    return session.succeed(
+        new Result(collection, shard, chosen.peer(), chosen.points()),
+        "Shard %s of '%s' is now served by peer %s.".formatted(shard, collection, chosen.peer()));
+  }
+
+  private static List<String> table(List<Replica> replicas) {
+    var table =
+        new Table("PEER", "STATE", "STATUS", "POINTS", "BEHIND", "LAST WRITE")
+            .alignRight("POINTS", "BEHIND");
+    for (var replica : replicas) {
+      table.add(
+          replica.peer(),
+          replica.state(),
+          replica.status().replace('_', ' '),
+          replica.isOpen() ? TerminalTextFormatter.number(replica.points()) : "-",
+          replica.isOpen() ? TerminalTextFormatter.number(replica.behind()) : "-",
+          Objects.requireNonNullElse(replica.lastWrite(), "-"));
+    }
+    return table.lines();
+  }
+
+  private Replica choose(List<Replica> replicas) throws CommandFailure {
+    for (var replica : replicas) {
+      if (replica.inSync() && !replica.isLost()) {
+        throw CommandFailure.failed(
+            "Shard %s has a healthy in-sync replica on peer %s".formatted(shard, replica.peer()),
+            "Stale replicas recover from it without any loss. See 'sampo status --replicas'.");
+      }
+    }
+    var wanted = peer;
+    return replicas.stream()
+        .filter(replica -> replica.isOpen() && (wanted == null || wanted == replica.peer()))
+        .min(Comparator.comparingLong(Replica::behind))
+        .orElseThrow(
+            () ->
+                CommandFailure.failed(
+                    "Shard %s has no open replica%s"
+                        .formatted(shard, wanted == null ? "" : " on peer " + wanted),
+                    "Start a peer that has a replica, or restore the collection from a backup."));
+  }
+
+  private List<String> consequences(List<Replica> replicas, Replica chosen) {
+    var lines = new ArrayList<String>();
+    lines.add(
+        "Promoting the replica on peer %s, with %s, will:"
+            .formatted(chosen.peer(), TerminalTextFormatter.count(chosen.points(), "point")));
+    lines.add(
+        chosen.lastWrite() == null
+            ? "  lose every write to the shard, because the replica has none"
+            : "  lose all writes after %s, and any that it missed before; deleted points may return"
+                .formatted(chosen.lastWrite()));
+    if (chosen.behind() > 0) {
+      lines.add(
+          "  lose %s that other open replicas have"
+              .formatted(TerminalTextFormatter.count(chosen.behind(), "operation")));
+    }
+    for (var other : replicas) {
+      if (other.peer() != chosen.peer()) {
+        lines.add(
+            "  erase the %s replica on peer %s%s%s"
+                .formatted(
+                    other.inSync() ? "in-sync" : "stale",
+                    other.peer(),
+                    other.status().equals("down") ? " if it returns" : "",
+                    other.error() == null ? "" : " (" + other.error() + ")"));
+      }
+    }
+    return lines;
+  }
+}
