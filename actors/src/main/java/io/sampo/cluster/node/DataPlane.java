@@ -2,6 +2,7 @@ package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
+import io.sampo.cluster.control.coordinator.CatalogLeaderElector;
 import io.sampo.cluster.data.hosting.CollectionFolderMigration;
 import io.sampo.cluster.data.hosting.CollectionInfoFileWriter;
 import io.sampo.cluster.data.hosting.DefaultLocalReplicaFileStore;
@@ -51,6 +52,9 @@ final class DataPlane {
 
   private static final long DEFAULT_FLUSH_INTERVAL_SECONDS = 5;
 
+  /** The soak test switches fencing off to show that its checker notices. */
+  private static final boolean FENCING = !"false".equals(System.getProperty("sampo.fencing"));
+
   private final LocalNode.Settings settings;
   private final PeerId self;
   private final NodeExecutors executors;
@@ -84,7 +88,7 @@ final class DataPlane {
             disk, folders, self, settings.configJson(), catalog::state, executors.chores());
     client = plane.client(self, executors.gathers());
     var committed = new CatalogReplicaMetadataView(catalog);
-    var sets = new ReplicaSetTracker(committed, self);
+    var sets = new ReplicaSetTracker(committed, self, FENCING);
     replication = newReplication(sets, committed);
     scrubber = Scrubber.start(settings.mode().scrubBytesPerSecond(), settings.nanoTime());
     var space = diskSpace();
@@ -114,6 +118,7 @@ final class DataPlane {
             self,
             committed,
             plane.gateway()::declareDead,
+            new CatalogLeaderElector(plane.gateway(), settings.nanoTime()),
             plane.peers(),
             registry,
             client,

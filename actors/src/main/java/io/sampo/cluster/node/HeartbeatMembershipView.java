@@ -103,6 +103,12 @@ record HeartbeatMembershipView(
   }
 
   @Override
+  public Instant clockOf(PeerId peer) {
+    var now = now();
+    return now.minus(Duration.between(now, liveness.onOwnClock(now, peer)));
+  }
+
+  @Override
   public boolean hasPassed(Instant moment, PeerId onClockOf) {
     return now().isAfter(onClockOf.equals(self) ? moment : liveness.onOwnClock(moment, onClockOf));
   }

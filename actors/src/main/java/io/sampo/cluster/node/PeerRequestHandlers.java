@@ -82,13 +82,13 @@ record PeerRequestHandlers(
             frozen,
             fileCopy,
             new FilteredPointSender(feed, others::merge),
-            new ReshardingPointMigrator(catalog, feed, updates::merge, nanoTime),
+            new ReshardingPointMigrator(catalog, feed, updates, nanoTime),
             executors.moves()),
         updates,
         executors.reads(),
         executors.management(),
         memory);
-    ReplicationServer.start(network, replicas, replication.sets(), catalog, gathers);
+    ReplicationServer.start(network, replicas, replication, gathers);
     new DigestAntiEntropy(
             new DigestAntiEntropy.Dependencies(
                 replicas,

@@ -56,7 +56,7 @@ public record GoldenFile<T>(
    * the release.
    */
   private static String released(String shown) {
-    return shown.replaceAll("(?: null| 0| false| \\(\\)| \\(\\(\\)\\))+\\)", ")");
+    return shown.replaceAll("(?: null| 0| false| \\(0 \\(\\)\\)| \\(\\)| \\(\\(\\)\\))+\\)", ")");
   }
 
   /** Returns the lines of a golden file, or an empty list if it does not exist. */

@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
 import io.sampo.cluster.control.consensus.FakeGroup;
 import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.control.coordinator.CatalogLeaderElector;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.coordinator.ProtocolVersionCheck;
 import io.sampo.cluster.control.formation.Heartbeat;
@@ -105,6 +106,7 @@ final class SimulatedPeerProcess {
                 peer.id(),
                 committed,
                 gateway::declareDead,
+                new CatalogLeaderElector(gateway, process::nanoTime),
                 view,
                 registry,
                 client,
@@ -155,7 +157,7 @@ final class SimulatedPeerProcess {
   private SimulatedShardServer end() {
     var updates = new InternalWriteService(routes, registry);
     var feed = new ReplicaPointStreamer(registry, process::nanoTime, process);
-    var mover = new ReshardingPointMigrator(catalog, feed, updates::merge, process::nanoTime);
+    var mover = new ReshardingPointMigrator(catalog, feed, updates, process::nanoTime);
     return new SimulatedShardServer(
         registry,
         catalog,
@@ -184,9 +186,10 @@ final class SimulatedPeerProcess {
 
   private static CompletionStage<?> unclaimed(CompletionStage<?> offered) {
     return offered.thenApply(
-        offer ->
-            new ReplicaClient.DeltaResponse(
-                ((ReplicaClient.DeltaResponse) offer).missing(), Optional.empty()));
+        offer -> {
+          var delta = (ReplicaClient.DeltaResponse) offer;
+          return new ReplicaClient.DeltaResponse(delta.missing(), Optional.empty(), delta.index());
+        });
   }
 
   private MetadataCommandClient gateway() {
@@ -212,7 +215,8 @@ final class SimulatedPeerProcess {
             sets,
             lacks(SafetyMechanism.HANDOVER) ? endless() : view,
             _ -> false,
-            replication.writeCoordinator(),
+            replication.writeLeader(),
+            replication.verifier(),
             replication.deactivation(),
             new ReshardingWriteFence(catalog),
             process));

@@ -73,6 +73,12 @@ final class SimulatedPeerView implements ClusterMembershipView {
   }
 
   @Override
+  public Instant clockOf(PeerId peer) {
+    var now = now();
+    return now.minus(Duration.between(now, liveness.onOwnClock(now, peer)));
+  }
+
+  @Override
   public boolean hasPassed(Instant moment, PeerId onClockOf) {
     return now()
         .isAfter(onClockOf.equals(self.id()) ? moment : liveness.onOwnClock(moment, onClockOf));

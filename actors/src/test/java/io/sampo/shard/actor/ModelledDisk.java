@@ -46,7 +46,7 @@ public final class ModelledDisk implements RetainedWalReader {
     void append(ReplicaEvent event) {
       events.add(event);
       state = ReplicaStateMachine.evolve(state, event);
-      if (event instanceof ReplicaEvent.OperationLogged(_, var stamp, var update)) {
+      if (event instanceof ReplicaEvent.OperationLogged(_, var stamp, var update, _)) {
         points.apply(stamp, update);
       }
     }

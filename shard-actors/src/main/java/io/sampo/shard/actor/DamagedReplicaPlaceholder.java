@@ -5,6 +5,7 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
+import io.sampo.shard.model.WriteTerms;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.LocalShardReader;
@@ -15,7 +16,6 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 
 /**
  * Stands in for a replica whose data cannot be opened, and rejects every request with the reason.
@@ -71,9 +71,8 @@ record DamagedReplicaPlaceholder(ReplicaState state, String why) implements Repl
   }
 
   @Override
-  public ReplicatedWriteFutures submit(
-      ReplicaWriteRequest draft, boolean await, BooleanSupplier mayBegin) {
-    var update = PendingUpdate.of(draft, await, mayBegin);
+  public ReplicatedWriteFutures submit(ReplicaWriteRequest draft, boolean await, WriteTerms terms) {
+    var update = PendingUpdate.of(draft, await, terms);
     update.fail(rejected("Update Points"));
     return update.submission();
   }

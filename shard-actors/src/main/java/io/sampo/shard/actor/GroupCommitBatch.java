@@ -1,16 +1,22 @@
 package io.sampo.shard.actor;
 
 import io.sampo.shard.core.ReplicaStateMachine;
+import io.sampo.shard.model.Receipt;
+import io.sampo.shard.model.ReplicaCommand;
 import io.sampo.shard.model.ReplicaCommandResult;
 import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.RequestId;
+import io.sampo.shard.model.WriteEffect;
+import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.port.Replicator;
 import io.sampo.storage.model.Rejection;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A batch of updates that share one WAL write (group commit). The replica's actor sends the batch
@@ -48,11 +54,37 @@ final class GroupCommitBatch {
   }
 
   private void decide(PendingUpdate update, WriteTimestampAssigner clock) {
-    if (!update.mayBegin().getAsBoolean()) {
-      update.fail(new Rejection.ShardUnavailable("the write came too late"));
+    // The clock is read first, so that a pause after the check cannot make the timestamp later.
+    long startMillis = Objects.requireNonNullElseGet(update.startMillis(), clock::millis);
+    if (!update.checkMayBegin()) {
       return;
     }
-    switch (ReplicaStateMachine.decide(last, clock.take(last, update.draft()))) {
+    var terms = update.terms();
+    var append = clock.take(last, update.draft(), Math.max(startMillis, terms.notBeforeMillis()));
+    var effect =
+        update.draft() instanceof ReplicaWriteRequest.Resolved resolved
+            ? resolved.effect()
+            : WriteEffect.NONE;
+    var operation = append.update();
+    var tag = terms.tag();
+    var id = terms.id();
+    if (id != null) {
+      long millis = ReplicaStateMachine.millis(append.stamp().hlt());
+      var first = last.receipts().find(id, millis).orElse(null);
+      if (first == null) {
+        tag = new WriteTag(tag.epoch(), List.of(new Receipt(id, effect, millis)));
+      } else if (first.id().request().hasSameUpdate(id.request())) {
+        // The no-op takes the write's place, so that the response waits for the other replicas.
+        operation = ReplicaWriteRequest.NO_OP;
+        effect = first.effect();
+      } else {
+        update.fail(RequestId.KEY_REUSED);
+        return;
+      }
+    }
+    update.effect().complete(effect);
+    switch (ReplicaStateMachine.decide(
+        last, new ReplicaCommand.Append(append.stamp(), operation, append.admission(), tag))) {
       case ReplicaCommandResult.Accepted(var event) -> {
         events.add((OperationLogged) event);
         updates.add(update);

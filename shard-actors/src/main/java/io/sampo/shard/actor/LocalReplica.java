@@ -1,11 +1,15 @@
 package io.sampo.shard.actor;
 
+import io.sampo.shard.core.ReplicaStateMachine;
+import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
+import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.model.JsonPath;
@@ -20,6 +24,7 @@ import io.sampo.storage.shard.ShardStats;
 import io.sampo.storage.shard.ShardStatusAndSize;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -28,7 +33,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -264,9 +268,8 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   @Override
-  public ReplicatedWriteFutures submit(
-      ReplicaWriteRequest draft, boolean await, BooleanSupplier mayBegin) {
-    var update = PendingUpdate.of(draft, await, mayBegin);
+  public ReplicatedWriteFutures submit(ReplicaWriteRequest draft, boolean await, WriteTerms terms) {
+    var update = PendingUpdate.of(draft, await, terms);
     boolean isCopy = draft instanceof ReplicaWriteRequest.Copied;
     if (isCopy && backlog().isExhausted()) {
       update.fail(new Rejection.Overloaded("unapplied writes take the whole memory budget"));
@@ -282,7 +285,8 @@ final class LocalReplica implements ReplicaHandle {
     return new ReplicatedWriteFutures(
         new WriteCompletionFutures(
             backlog().acknowledge(id.collection(), here.logged()), here.applied()),
-        submission.copies());
+        submission.copies(),
+        submission.effect());
   }
 
   private void offer(PendingUpdate update) {
@@ -297,6 +301,12 @@ final class LocalReplica implements ReplicaHandle {
     } else if (isFirst && live != null) {
       live.accept(new ShardReplica.Command.Drain());
     }
+  }
+
+  @Override
+  public List<Receipt> receipts(RequestId request) {
+    var now = logged;
+    return now.receipts().of(request, ReplicaStateMachine.millis(now.latestHlt()));
   }
 
   @Override

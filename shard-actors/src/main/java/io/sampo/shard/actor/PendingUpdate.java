@@ -1,6 +1,8 @@
 package io.sampo.shard.actor;
 
 import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.WriteEffect;
+import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.model.RejectedException;
@@ -9,53 +11,53 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.operation.OperationSizeEstimator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks an update from submission until it is applied or fails. Each future is completed exactly
  * once.
  *
  * @param await whether the client waits until the update is applied
- * @param mayBegin a precondition, checked just before the update is written to the WAL
+ * @param startMillis the clock when the update left the queue, or {@code null} before; a pause
+ *     after that does not make its timestamp later
  */
 record PendingUpdate(
     ReplicaWriteRequest draft,
     boolean await,
-    BooleanSupplier mayBegin,
+    WriteTerms terms,
     long bytes,
+    @Nullable Long startMillis,
     CompletableFuture<Long> logged,
     CompletableFuture<Long> applied,
-    CompletableFuture<List<RemoteWriteCompletionFutures>> copies) {
+    CompletableFuture<List<RemoteWriteCompletionFutures>> copies,
+    CompletableFuture<WriteEffect> effect) {
 
   /** Heap overhead of an update: its futures, callbacks, event and task. */
   private static final long OWN_HEAP_BYTES = 1 << 10;
 
-  static PendingUpdate of(ReplicaWriteRequest draft, boolean await, BooleanSupplier mayBegin) {
-    return of(
+  static PendingUpdate of(ReplicaWriteRequest draft, boolean await, WriteTerms terms) {
+    return new PendingUpdate(
         draft,
         await,
-        mayBegin,
+        terms,
+        estimateBytes(draft, terms),
+        null,
+        new CompletableFuture<>(),
         new CompletableFuture<>(),
         new CompletableFuture<>(),
         new CompletableFuture<>());
   }
 
-  private static PendingUpdate of(
-      ReplicaWriteRequest draft,
-      boolean await,
-      BooleanSupplier mayBegin,
-      CompletableFuture<Long> logged,
-      CompletableFuture<Long> applied,
-      CompletableFuture<List<RemoteWriteCompletionFutures>> copies) {
-    long bytes = size(draft, OperationSizeEstimator::estimateBytes);
-    return new PendingUpdate(draft, await, mayBegin, bytes, logged, applied, copies);
+  private static long estimateBytes(ReplicaWriteRequest draft, WriteTerms terms) {
+    return size(draft, OperationSizeEstimator::estimateBytes)
+        + (long) ReceiptCodec.RECEIPT_BYTES * terms.tag().receipts().size();
   }
 
   private static long size(ReplicaWriteRequest draft, ToLongFunction<UpdateOperation> measure) {
     return switch (draft) {
-      case ReplicaWriteRequest.Resolved(var update) -> measure.applyAsLong(update);
-      case ReplicaWriteRequest.Copied(_, var update) -> measure.applyAsLong(update);
+      case ReplicaWriteRequest.Resolved(var update, _) -> measure.applyAsLong(update);
+      case ReplicaWriteRequest.Copied(_, var update, _) -> measure.applyAsLong(update);
       case ReplicaWriteRequest.Local(var update) -> measure.applyAsLong(update);
       case ReplicaWriteRequest.Conditional _ -> OperationSizeEstimator.FIXED_BYTES;
     };
@@ -76,14 +78,40 @@ record PendingUpdate(
   }
 
   PendingUpdate resolvedTo(ReplicaWriteRequest.Resolved resolved) {
-    return of(resolved, await, mayBegin, logged, applied, copies);
+    return new PendingUpdate(
+        resolved,
+        await,
+        terms,
+        estimateBytes(resolved, terms),
+        startMillis,
+        logged,
+        applied,
+        copies,
+        effect);
+  }
+
+  /** Returns the update with its start time, which is {@code millis} unless it has one. */
+  PendingUpdate startedAt(long millis) {
+    return startMillis != null
+        ? this
+        : new PendingUpdate(draft, await, terms, bytes, millis, logged, applied, copies, effect);
+  }
+
+  /** Checks the update's precondition, and fails the update if it does not hold. */
+  boolean checkMayBegin() {
+    boolean holds = terms.mayBegin().getAsBoolean();
+    if (!holds) {
+      fail(new Rejection.ShardUnavailable("the write came too late"));
+    }
+    return holds;
   }
 
   ReplicatedWriteFutures submission() {
     return new ReplicatedWriteFutures(
         new WriteCompletionFutures(
             logged.minimalCompletionStage(), applied.minimalCompletionStage()),
-        copies.minimalCompletionStage());
+        copies.minimalCompletionStage(),
+        effect.minimalCompletionStage());
   }
 
   void fail(Rejection why) {
@@ -91,6 +119,7 @@ record PendingUpdate(
   }
 
   void fail(Throwable why) {
+    effect.complete(WriteEffect.NONE);
     copies.complete(List.of());
     logged.completeExceptionally(why);
     applied.completeExceptionally(why);

@@ -89,6 +89,7 @@ final class ReplicaCommandHandler {
         new UpdateBatcher(
             replica,
             settings.space(),
+            settings.time(),
             () -> shell.tell(new Command.Drain()),
             resolution -> shell.tell(new Command.Resolved(resolution)));
     this.clock = new WriteTimestampAssigner(settings.self(), settings.time(), replica::nextClock);

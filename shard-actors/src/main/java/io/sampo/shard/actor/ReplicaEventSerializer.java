@@ -6,6 +6,7 @@ import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaEvent.RestartedEmpty;
 import io.sampo.shard.model.ReplicaEvent.StateChanged;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.WriteTag;
 import io.sampo.storage.journal.ReplayedEvent;
 import io.sampo.storage.operation.OperationCodec;
 import java.nio.BufferOverflowException;
@@ -18,13 +19,14 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 /**
  * Pekko serializer for replica events in the WAL. Operations are written directly into the
  * journal's buffer. The serializer manifest identifies the event type: {@code o} is an operation,
- * {@code s} a state change, {@code a} a version vector merged from another replica, and {@code n} a
- * restart without data.
+ * {@code t} one that follows its tag, {@code s} a state change, {@code a} a version vector merged
+ * from another replica, and {@code n} a restart without data.
  */
 public final class ReplicaEventSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer, ReplayedEvent.Deferring {
   private static final int IDENTIFIER = 7_301;
   private static final String OPERATION = "o";
+  private static final String TAGGED_OPERATION = "t";
   private static final String STATE = "s";
   private static final String ADOPTED = "a";
   private static final String RESTARTED_EMPTY = "n";
@@ -38,7 +40,8 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
   @Override
   public String manifest(Object event) {
     return switch ((ReplicaEvent) event) {
-      case OperationLogged _ -> OPERATION;
+      case OperationLogged logged ->
+          logged.tag().equals(WriteTag.NONE) ? OPERATION : TAGGED_OPERATION;
       case StateChanged _ -> STATE;
       case Adopted _ -> ADOPTED;
       case RestartedEmpty _ -> RESTARTED_EMPTY;
@@ -62,8 +65,12 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
   @Override
   public void toBinary(Object event, ByteBuffer buffer) {
     switch ((ReplicaEvent) event) {
-      case OperationLogged(var operation, var stamp, var update) ->
-          OperationCodec.write(update, stamp, operation, buffer);
+      case OperationLogged(var operation, var stamp, var update, var tag) -> {
+        if (!tag.equals(WriteTag.NONE)) {
+          ReceiptCodec.putTag(buffer.order(ByteOrder.LITTLE_ENDIAN), tag);
+        }
+        OperationCodec.write(update, stamp, operation, buffer);
+      }
       case StateChanged(var operation, var from, var to) ->
           buffer.order(ByteOrder.LITTLE_ENDIAN).putLong(operation).put(from.code()).put(to.code());
       case RestartedEmpty(var operation) ->
@@ -83,9 +90,13 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
   @Override
   public Object fromBinary(ByteBuffer buffer, String manifest) {
     return switch (manifest) {
-      case OPERATION -> {
+      case OPERATION, TAGGED_OPERATION -> {
+        var tag =
+            manifest.equals(OPERATION)
+                ? WriteTag.NONE
+                : ReceiptCodec.readTag(buffer.order(ByteOrder.LITTLE_ENDIAN));
         var logged = OperationCodec.read(buffer);
-        yield new OperationLogged(logged.number(), logged.stamp(), logged.operation());
+        yield new OperationLogged(logged.number(), logged.stamp(), logged.operation(), tag);
       }
       case STATE -> {
         buffer.order(ByteOrder.LITTLE_ENDIAN);

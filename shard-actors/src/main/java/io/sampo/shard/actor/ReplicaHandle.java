@@ -1,10 +1,13 @@
 package io.sampo.shard.actor;
 
+import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
+import io.sampo.shard.model.WriteTerms;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardInfo;
@@ -12,11 +15,11 @@ import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.ShardStats;
 import io.sampo.storage.shard.ShardStatusAndSize;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 
 /**
  * Thread-safe access to a local replica. Reads go directly to the data, not through the actor's
@@ -83,16 +86,16 @@ public interface ReplicaHandle {
    * @param await whether the caller will wait until all replicas have applied it
    */
   default ReplicatedWriteFutures submit(ReplicaWriteRequest draft, boolean await) {
-    return submit(draft, await, () -> true);
+    return submit(draft, await, WriteTerms.NONE);
   }
 
-  /**
-   * Submits an update with a precondition that is checked just before the update is logged.
-   *
-   * @param mayBegin checked when the update gets its timestamp; if false, the update fails with
-   *     {@code ShardUnavailable} and no replica has it
-   */
-  ReplicatedWriteFutures submit(ReplicaWriteRequest draft, boolean await, BooleanSupplier mayBegin);
+  /** Submits an update on the given terms. */
+  ReplicatedWriteFutures submit(ReplicaWriteRequest draft, boolean await, WriteTerms terms);
+
+  /** Returns the logged receipts of the request's parts that have not expired. */
+  default List<Receipt> receipts(RequestId request) {
+    return List.of();
+  }
 
   /** Returns the number of updates that are not visible to reads yet. */
   int pendingUpdates();

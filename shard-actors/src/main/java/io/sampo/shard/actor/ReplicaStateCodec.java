@@ -1,5 +1,6 @@
 package io.sampo.shard.actor;
 
+import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.SequenceNumberSet;
@@ -15,6 +16,7 @@ import java.util.List;
 
 /** Binary codec for the {@link ReplicaFsmState} state that the engine stores with every flush. */
 public final class ReplicaStateCodec {
+  /** The format. Receipts, if there are any, follow the other fields; 0.2.0 ignores them. */
   private static final byte VERSION = 2;
 
   /**
@@ -36,8 +38,10 @@ public final class ReplicaStateCodec {
     for (var mark : coverage.marks()) {
       size += Long.BYTES + VersionVectorCodec.size(mark.versionVector());
     }
+    var receipts = replica.receipts().toList();
+    var trailer = receipts.isEmpty() ? new byte[0] : ReceiptCodec.write(receipts);
     var buffer =
-        ByteBuffer.allocate(size)
+        ByteBuffer.allocate(size + trailer.length)
             .order(ByteOrder.LITTLE_ENDIAN)
             .put(VERSION)
             .put(replica.state().code())
@@ -50,7 +54,7 @@ public final class ReplicaStateCodec {
       buffer.putLong(mark.operation());
       VersionVectorCodec.put(buffer, mark.versionVector());
     }
-    return buffer.array();
+    return buffer.put(trailer).array();
   }
 
   /** Returns true if the FSM state stored in a shard snapshot is usable for a restore. */
@@ -101,7 +105,12 @@ public final class ReplicaStateCodec {
               buffer.getLong(), VersionVectorCodec.read(buffer)));
     }
     return new ReplicaFsmState(
-        state, versionVector, latestHlt, lastOperation, new VersionToWalOffsetIndex(marks, merged));
+        state,
+        versionVector,
+        latestHlt,
+        lastOperation,
+        new VersionToWalOffsetIndex(marks, merged),
+        buffer.hasRemaining() ? Receipts.NONE.with(ReceiptCodec.readAll(buffer)) : Receipts.NONE);
   }
 
   private static VersionVector withoutGaps(ByteBuffer buffer) {

@@ -4,8 +4,8 @@ import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.port.FreeDiskSpaceProvider;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
-import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.shard.LocalShardReader;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -23,11 +23,13 @@ final class UpdateBatcher {
    * The result of evaluating an update's filter. On success, {@code to} is the equivalent operation
    * on explicit point ids. On failure, {@code why} is the error.
    */
-  record Resolution(PendingUpdate update, @Nullable UpdateOperation to, @Nullable Throwable why) {}
+  record Resolution(
+      PendingUpdate update, ReplicaWriteRequest.@Nullable Resolved to, @Nullable Throwable why) {}
 
   private final LocalReplica replica;
   private final WalApplyWorker worker;
   private final FreeDiskSpaceProvider space;
+  private final InstantSource time;
   private final Runnable wake;
   private final Consumer<Resolution> onResolution;
   private final UpdateChunkQueue chunks = new UpdateChunkQueue();
@@ -43,11 +45,13 @@ final class UpdateBatcher {
   UpdateBatcher(
       LocalReplica replica,
       FreeDiskSpaceProvider space,
+      InstantSource time,
       Runnable wake,
       Consumer<Resolution> onResolution) {
     this.replica = replica;
     this.worker = replica.worker();
     this.space = space;
+    this.time = time;
     this.wake = wake;
     this.onResolution = onResolution;
   }
@@ -68,7 +72,12 @@ final class UpdateBatcher {
     var group = replica.queue().takeGroup();
     if (!group.isEmpty()
         && group.getFirst().draft() instanceof ReplicaWriteRequest.Conditional(var resolve)) {
-      resolve(group.getFirst(), resolve);
+      var update = group.getFirst().startedAt(time.millis());
+      if (update.checkMayBegin()) {
+        resolve(update, resolve);
+      } else {
+        wakeIfPending();
+      }
       return List.of();
     }
     return withSpace(group.size() == 1 ? List.of(firstChunk(group.getFirst())) : group);
@@ -76,17 +85,30 @@ final class UpdateBatcher {
 
   /** Splits an oversized update and returns its first chunk; returns a small one unchanged. */
   private PendingUpdate firstChunk(PendingUpdate update) {
-    return chunks.begin(update, UpdateQueue.MAX_GROUP_BYTES);
+    var started = update.startedAt(time.millis());
+    var id = update.terms().id();
+    if (started.bytes() > UpdateQueue.MAX_GROUP_BYTES && id != null) {
+      var first =
+          replica.receipts(id.request()).stream()
+              .filter(known -> known.id().matches(id))
+              .findFirst();
+      if (first.isPresent()) {
+        return started.resolvedTo(
+            new ReplicaWriteRequest.Resolved(ReplicaWriteRequest.NO_OP, first.get().effect()));
+      }
+    }
+    return chunks.begin(started, UpdateQueue.MAX_GROUP_BYTES);
   }
 
   private void resolve(
-      PendingUpdate update, BiFunction<LocalShardReader, Reservation, UpdateOperation> resolve) {
+      PendingUpdate update,
+      BiFunction<LocalShardReader, Reservation, ReplicaWriteRequest.Resolved> resolve) {
     resolving = update;
     worker.runAfterPending(
         () -> {
           try (var scratch = replica.backlog().openScratch()) {
             var operation = worker.readOnCallingThread(view -> resolve.apply(view, scratch));
-            long bytes = update.resolvedTo(new ReplicaWriteRequest.Resolved(operation)).heapBytes();
+            long bytes = update.resolvedTo(operation).heapBytes();
             replica.backlog().hold(replica.id().collection(), bytes, update.applied());
             onResolution.accept(new Resolution(update, operation, null));
           } catch (RuntimeException e) {
@@ -110,7 +132,7 @@ final class UpdateBatcher {
       resolution.update().fail(why == null ? new IllegalStateException("not resolved") : why);
       return next();
     }
-    var update = resolution.update().resolvedTo(new ReplicaWriteRequest.Resolved(resolution.to()));
+    var update = resolution.update().resolvedTo(resolution.to());
     return withSpace(List.of(firstChunk(update)));
   }
 

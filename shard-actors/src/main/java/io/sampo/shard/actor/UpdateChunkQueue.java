@@ -1,6 +1,8 @@
 package io.sampo.shard.actor;
 
 import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.WriteEffect;
+import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.model.PeerId;
@@ -27,7 +29,7 @@ final class UpdateChunkQueue {
   /** Splits an oversized update and returns its first chunk. {@link #next} returns the rest. */
   PendingUpdate begin(PendingUpdate update, long maxBytes) {
     if (update.bytes() <= maxBytes
-        || !(update.draft() instanceof ReplicaWriteRequest.Resolved(var operation))) {
+        || !(update.draft() instanceof ReplicaWriteRequest.Resolved(var operation, var effect))) {
       return update;
     }
     var operations = OperationSplitter.of(operation, maxBytes);
@@ -35,21 +37,34 @@ final class UpdateChunkQueue {
       return update;
     }
     var chunks = new ArrayList<PendingUpdate>();
-    for (var chunk : operations) {
-      var before = chunks.isEmpty() ? null : chunks.getLast();
-      chunks.add(
-          PendingUpdate.of(
-              new ReplicaWriteRequest.Resolved(chunk),
-              update.await(),
-              before == null
-                  ? update.mayBegin()
-                  : () ->
-                      !before.logged().isCompletedExceptionally()
-                          && update.mayBegin().getAsBoolean()));
+    for (var part : operations) {
+      boolean isLast = chunks.size() == operations.size() - 1;
+      var terms = isLast ? update.terms() : leadingTerms(update, chunks.size() + 1, effect);
+      if (!chunks.isEmpty()) {
+        var before = chunks.getLast();
+        terms = terms.and(() -> !before.logged().isCompletedExceptionally());
+      }
+      var chunk =
+          PendingUpdate.of(new ReplicaWriteRequest.Resolved(part, effect), update.await(), terms);
+      chunks.add(update.startMillis() == null ? chunk : chunk.startedAt(update.startMillis()));
     }
     join(chunks, update);
     waiting.addAll(chunks.subList(1, chunks.size()));
     return chunks.getFirst();
+  }
+
+  /**
+   * Returns the terms of a chunk before the last one, which carries the receipt of the whole
+   * update. A condition selects other points when it is evaluated again, so its chunks get none.
+   */
+  private static WriteTerms leadingTerms(PendingUpdate update, int number, WriteEffect effect) {
+    var terms = update.terms();
+    var id = terms.id();
+    return new WriteTerms(
+        terms.mayBegin(),
+        terms.tag(),
+        id == null || effect.changed() != null ? null : id.withChunk(number),
+        terms.notBeforeMillis());
   }
 
   /** Returns the next chunk to log, or {@code null} if none is left. */
@@ -72,6 +87,7 @@ final class UpdateChunkQueue {
     var logged = all(chunks.stream().map(PendingUpdate::logged).toList());
     logged.whenComplete(
         (operation, failure) -> {
+          whole.effect().complete(chunks.getLast().effect().getNow(WriteEffect.NONE));
           whole.copies().complete(copies(chunks));
           end(whole.logged(), operation, failure);
         });

@@ -6,6 +6,7 @@ import io.sampo.shard.model.ReplicaCommand;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.VersionVector.Clock;
+import io.sampo.shard.model.WriteTag;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.UpdateOperation;
 import java.time.InstantSource;
@@ -61,22 +62,36 @@ final class WriteTimestampAssigner {
    * Converts an update to a WAL append command. A new update gets a timestamp here; a replicated
    * update keeps the timestamp that its leader assigned.
    */
-  ReplicaCommand.Append take(ReplicaFsmState state, ReplicaWriteRequest draft) {
-    long now = shardTime.forWrites(state.latestHlt(), time.millis());
+  ReplicaCommand.Append take(
+      ReplicaFsmState state, ReplicaWriteRequest draft, long physicalMillis) {
+    long now = shardTime.forWrites(state.latestHlt(), physicalMillis);
     return switch (draft) {
-      case ReplicaWriteRequest.Resolved(var update) ->
+      case ReplicaWriteRequest.Resolved(var update, _) ->
           new ReplicaCommand.Append(
               ReplicaStateMachine.stamp(state, clock, now),
               update,
               // Point merges come from transfers, so they are accepted in every replica state.
               update instanceof UpdateOperation.MergePoints);
-      case ReplicaWriteRequest.Copied(var stamp, var update) ->
-          new ReplicaCommand.Append(stamp, update, true);
-      case ReplicaWriteRequest.Local(var update) ->
+      case ReplicaWriteRequest.Copied(var stamp, var update, var inOrder) ->
           new ReplicaCommand.Append(
-              ReplicaStateMachine.localStamp(state, clock, now), update, true);
+              stamp,
+              update,
+              inOrder ? ReplicaCommand.Admission.IN_ORDER : ReplicaCommand.Admission.FORCED,
+              WriteTag.NONE);
+      case ReplicaWriteRequest.Local(var update) -> {
+        if (update instanceof UpdateOperation.Reset) {
+          begin(state); // the version vector is about to forget which sequence numbers were used
+        }
+        yield new ReplicaCommand.Append(
+            ReplicaStateMachine.localStamp(state, clock, now), update, true);
+      }
       case ReplicaWriteRequest.Conditional _ ->
           throw new IllegalStateException("it was not resolved");
     };
+  }
+
+  /** Returns the physical time. */
+  long millis() {
+    return time.millis();
   }
 }

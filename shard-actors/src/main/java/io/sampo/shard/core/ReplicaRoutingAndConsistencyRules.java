@@ -1,5 +1,6 @@
 package io.sampo.shard.core;
 
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicatedWriteResult;
@@ -13,6 +14,7 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions.Ordering;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -33,7 +35,7 @@ public final class ReplicaRoutingAndConsistencyRules {
 
   /**
    * Returns the peers that may lead a write, best first. With weak ordering this peer is preferred;
-   * otherwise all peers select the same leader.
+   * otherwise all peers select the same leader: the elected one, or the highest peer id.
    *
    * @param alive whether a peer has sent a recent heartbeat
    */
@@ -49,12 +51,47 @@ public final class ReplicaRoutingAndConsistencyRules {
         able.stream().filter(peer -> !order.contains(peer)).forEach(order::add);
         yield order;
       }
-      case MEDIUM -> {
-        var able = eligibleLeaders(set);
-        yield able.isEmpty() ? List.of() : List.of(able.getLast());
+      case MEDIUM -> orderedLeaders(set, alive);
+      case STRONG -> {
+        if (set.states().isEmpty() || set.settings().isLinearizable()) {
+          yield orderedLeaders(set, alive);
+        }
+        // As in Qdrant, these writes fail while the highest peer is down.
+        var highest = set.states().lastKey();
+        yield eligibleLeaders(set).contains(highest) || !alive.test(highest)
+            ? List.of(highest)
+            : orderedLeaders(set, alive);
       }
-      case STRONG -> set.states().isEmpty() ? List.of() : List.of(set.states().lastKey());
     };
+  }
+
+  private static List<PeerId> orderedLeaders(ReplicaSet set, Predicate<PeerId> alive) {
+    return eligibleLeaders(set).reversed().stream()
+        .sorted(
+            Comparator.comparing((PeerId peer) -> !alive.test(peer))
+                .thenComparing(peer -> !set.leader().isOn(peer)))
+        .toList();
+  }
+
+  /** Returns true if {@code sampo_min_in_sync} replicas are in sync, usable and {@code counted}. */
+  public static boolean hasMinInSync(ReplicaSet set, Predicate<PeerId> counted) {
+    int min = set.settings().minInSync();
+    return min == 1 || eligibleLeaders(set).stream().filter(counted).count() >= min;
+  }
+
+  /** Returns the error of a write that {@link #hasMinInSync} has stopped. */
+  public static Rejection tooFewInSync(ReplicaId id, ReplicaSet set) {
+    return new Rejection.ShardUnavailable(
+        "shard %s has fewer than sampo_min_in_sync = %d replicas in sync"
+            .formatted(id.shard(), set.settings().minInSync()));
+  }
+
+  /** Returns true if {@code sampo_min_in_sync} in-sync replicas have logged a write. */
+  public static boolean reachedMinInSync(ReplicaSet set, List<WriteOutcome> outcomes) {
+    return hasMinInSync(
+        set,
+        peer ->
+            outcomes.stream().anyMatch(outcome -> isTaken(outcome) && outcome.peer().equals(peer)));
   }
 
   private static List<PeerId> eligibleLeaders(ReplicaSet set) {
@@ -138,7 +175,7 @@ public final class ReplicaRoutingAndConsistencyRules {
   /** Returns true if enough in-sync replicas logged a write for the write consistency factor. */
   public static boolean reachedFactor(ReplicaSet now, List<WriteOutcome> outcomes) {
     return outcomes.stream()
-            .filter(outcome -> isTaken(outcome) && isInSync(now, outcome.peer()))
+            .filter(outcome -> isTaken(outcome) && now.isInSync(outcome.peer()))
             .count()
         >= needed(now);
   }
@@ -146,11 +183,6 @@ public final class ReplicaRoutingAndConsistencyRules {
   private static long needed(ReplicaSet set) {
     long complete = set.states().values().stream().filter(ReplicaState::mayLeadWrites).count();
     return Math.min(set.writeFactor(), complete);
-  }
-
-  private static boolean isInSync(ReplicaSet set, PeerId peer) {
-    var state = set.states().get(peer);
-    return state != null && state.mayLeadWrites();
   }
 
   private static boolean isTaken(WriteOutcome outcome) {

@@ -1,5 +1,6 @@
 package io.sampo.shard.core;
 
+import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaCommand;
 import io.sampo.shard.model.ReplicaCommand.Adopt;
 import io.sampo.shard.model.ReplicaCommand.Append;
@@ -39,6 +40,10 @@ public final class ReplicaStateMachine {
    */
   private static final int COUNTER_BITS = 16;
 
+  /** The error for an operation that must be logged in order and has overtaken its predecessor. */
+  public static final Rejection OUT_OF_ORDER =
+      new Rejection.Precondition("the replica lacks the previous operation");
+
   private ReplicaStateMachine() {}
 
   public static ReplicaCommandResult decide(ReplicaFsmState replica, ReplicaCommand command) {
@@ -54,14 +59,25 @@ public final class ReplicaStateMachine {
   }
 
   private static ReplicaCommandResult take(ReplicaFsmState replica, Append take) {
-    if (!take.forced() && replica.state().accepts() != ReplicaState.Acceptance.ALWAYS) {
+    if (take.admission() == ReplicaCommand.Admission.NORMAL
+        && replica.state().accepts() != ReplicaState.Acceptance.ALWAYS) {
       return new Rejected(new Rejection.Precondition("the replica is " + replica.state().label()));
     }
     if (replica.versionVector().has(take.stamp())) {
       return new Ignored("it has the operation");
     }
+    if (take.admission() == ReplicaCommand.Admission.IN_ORDER
+        && replica.state().mayLeadWrites()
+        && !replica.versionVector().hasPredecessor(take.stamp())) {
+      return new Rejected(OUT_OF_ORDER);
+    }
     return new Accepted(
-        new OperationLogged(replica.lastOperation() + 1, take.stamp(), take.update()));
+        new OperationLogged(replica.lastOperation() + 1, take.stamp(), take.update(), take.tag()));
+  }
+
+  /** Returns the physical part of a hybrid logical timestamp. */
+  public static long millis(long hlt) {
+    return hlt >> COUNTER_BITS;
   }
 
   /**
@@ -110,18 +126,20 @@ public final class ReplicaStateMachine {
           "operation " + event.operation() + " cannot follow " + replica.lastOperation());
     }
     return switch (event) {
-      case OperationLogged(var operation, var stamp, UpdateOperation.Reset _) ->
-          replica.after(
-              operation, VersionVector.NONE, stamp.hlt(), replica.coverage().emptied(operation));
-      case OperationLogged(var operation, var stamp, UpdateOperation.MergePoints(var points)) ->
-          replica.after(
-              operation,
-              replica.versionVector().with(stamp),
-              latestHlt(stamp, points),
-              replica.coverage());
-      case OperationLogged(var operation, var stamp, _) ->
-          replica.after(
-              operation, replica.versionVector().with(stamp), stamp.hlt(), replica.coverage());
+      case OperationLogged(var operation, var stamp, UpdateOperation.Reset _, _) ->
+          replica
+              .after(
+                  operation, VersionVector.NONE, stamp.hlt(), replica.coverage().emptied(operation))
+              .with(Receipts.NONE);
+      case OperationLogged(var operation, var stamp, var update, var tag) -> {
+        long hlt =
+            update instanceof UpdateOperation.MergePoints(var points)
+                ? latestHlt(stamp, points)
+                : stamp.hlt();
+        yield replica
+            .after(operation, replica.versionVector().with(stamp), hlt, replica.coverage())
+            .with(replica.receipts().with(tag.receipts()));
+      }
       case StateChanged(var operation, var from, var to) -> {
         if (from != replica.state()) {
           throw new IllegalStateException(

@@ -4,11 +4,24 @@ import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 
 public sealed interface ReplicaCommand {
-  /**
-   * Appends an operation to the WAL. If {@code forced} is true, the operation is accepted even in a
-   * replica state that rejects writes.
-   */
-  record Append(Stamp stamp, UpdateOperation update, boolean forced) implements ReplicaCommand {}
+  /** Appends an operation to the WAL. */
+  record Append(Stamp stamp, UpdateOperation update, Admission admission, WriteTag tag)
+      implements ReplicaCommand {
+
+    public Append(Stamp stamp, UpdateOperation update, boolean forced) {
+      this(stamp, update, forced ? Admission.FORCED : Admission.NORMAL, WriteTag.NONE);
+    }
+  }
+
+  /** When a replica accepts an operation. */
+  enum Admission {
+    /** Only in a state that accepts writes. */
+    NORMAL,
+    /** In every state. */
+    FORCED,
+    /** In every state, but an in-sync replica must have the writer's previous operation. */
+    IN_ORDER
+  }
 
   /** Sets the replica's state to the one committed through Raft. */
   record SetState(ReplicaState state) implements ReplicaCommand {}

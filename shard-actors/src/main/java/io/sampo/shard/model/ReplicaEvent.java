@@ -11,8 +11,13 @@ public sealed interface ReplicaEvent {
   long operation();
 
   /** An update was appended to the WAL. It is applied to the storage engine afterwards. */
-  record OperationLogged(long operation, Stamp stamp, UpdateOperation update)
-      implements ReplicaEvent {}
+  record OperationLogged(long operation, Stamp stamp, UpdateOperation update, WriteTag tag)
+      implements ReplicaEvent {
+
+    public OperationLogged(long operation, Stamp stamp, UpdateOperation update) {
+      this(operation, stamp, update, WriteTag.NONE);
+    }
+  }
 
   /** The replica's state changed, following a decision that Raft committed. */
   record StateChanged(long operation, ReplicaState from, ReplicaState to) implements ReplicaEvent {}

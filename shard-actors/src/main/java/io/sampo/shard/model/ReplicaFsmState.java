@@ -7,13 +7,25 @@ package io.sampo.shard.model;
  * @param latestHlt the largest hybrid logical timestamp seen so far; new ones must be larger
  * @param lastOperation the sequence number of the last WAL event
  * @param coverage an index that finds the WAL position from which another replica can catch up
+ * @param receipts identifies the writes that must not run again
  */
 public record ReplicaFsmState(
     ReplicaState state,
     VersionVector versionVector,
     long latestHlt,
     long lastOperation,
-    VersionToWalOffsetIndex coverage) {
+    VersionToWalOffsetIndex coverage,
+    Receipts receipts) {
+
+  public ReplicaFsmState(
+      ReplicaState state,
+      VersionVector versionVector,
+      long latestHlt,
+      long lastOperation,
+      VersionToWalOffsetIndex coverage) {
+    this(state, versionVector, latestHlt, lastOperation, coverage, Receipts.NONE);
+  }
+
   /** The state of a newly created replica. */
   public static final ReplicaFsmState NEW =
       new ReplicaFsmState(
@@ -30,7 +42,8 @@ public record ReplicaFsmState(
         other.versionVector,
         Math.max(latestHlt, other.latestHlt),
         lastOperation,
-        VersionToWalOffsetIndex.NONE.emptied(lastOperation).merged(other.versionVector));
+        VersionToWalOffsetIndex.NONE.emptied(lastOperation).merged(other.versionVector),
+        other.receipts);
   }
 
   /**
@@ -38,7 +51,11 @@ public record ReplicaFsmState(
    * {@code operation}.
    */
   public ReplicaFsmState after(long operation, ReplicaState next) {
-    return new ReplicaFsmState(next, versionVector, latestHlt, operation, coverage);
+    return new ReplicaFsmState(next, versionVector, latestHlt, operation, coverage, receipts);
+  }
+
+  public ReplicaFsmState with(Receipts changed) {
+    return new ReplicaFsmState(state, versionVector, latestHlt, lastOperation, coverage, changed);
   }
 
   /**
@@ -48,6 +65,6 @@ public record ReplicaFsmState(
   public ReplicaFsmState after(
       long operation, VersionVector now, long hlt, VersionToWalOffsetIndex covered) {
     return new ReplicaFsmState(
-        state, now, Math.max(latestHlt, hlt), operation, covered.after(operation, now));
+        state, now, Math.max(latestHlt, hlt), operation, covered.after(operation, now), receipts);
   }
 }

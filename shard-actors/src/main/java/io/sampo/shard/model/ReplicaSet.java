@@ -1,8 +1,11 @@
 package io.sampo.shard.model;
 
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.schema.CollectionSettings;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -17,7 +20,18 @@ import java.util.TreeSet;
  * @param writeFactor the write consistency factor
  */
 public record ReplicaSet(
-    PeerId self, SortedMap<PeerId, ReplicaState> states, Set<PeerId> disabled, int writeFactor) {
+    PeerId self,
+    SortedMap<PeerId, ReplicaState> states,
+    Set<PeerId> disabled,
+    int writeFactor,
+    ShardLeader leader,
+    CollectionSettings settings) {
+
+  public ReplicaSet(
+      PeerId self, SortedMap<PeerId, ReplicaState> states, Set<PeerId> disabled, int writeFactor) {
+    this(self, states, disabled, writeFactor, ShardLeader.NONE, CollectionSettings.DEFAULTS);
+  }
+
   public static final Comparator<PeerId> BY_ID = Comparator.comparingLong(PeerId::value);
 
   public ReplicaSet {
@@ -27,6 +41,20 @@ public record ReplicaSet(
     var sorted = new TreeSet<>(BY_ID);
     sorted.addAll(disabled);
     disabled = Collections.unmodifiableSortedSet(sorted);
+  }
+
+  /** Returns true if the peer's replica is committed as one that has every acknowledged write. */
+  public boolean isInSync(PeerId peer) {
+    var state = states.get(peer);
+    return state != null && state.mayLeadWrites();
+  }
+
+  /** Returns the peers whose replicas are committed to receive new writes. */
+  public List<PeerId> receivers() {
+    return states.entrySet().stream()
+        .filter(replica -> replica.getValue().getsWrites())
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /** Returns true unless this peer has locally disabled that peer's replica. */

@@ -4,12 +4,21 @@ import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.shard.LocalShardReader;
+import java.util.List;
 import java.util.function.BiFunction;
 
 /** An update that is submitted to a replica and not yet logged. */
 public sealed interface ReplicaWriteRequest {
+  /** An operation that changes no point, and is logged and replicated like any other. */
+  UpdateOperation NO_OP = new UpdateOperation.DeletePoints(List.of());
+
   /** A new update whose target points are known. */
-  record Resolved(UpdateOperation update) implements ReplicaWriteRequest {}
+  record Resolved(UpdateOperation update, WriteEffect effect) implements ReplicaWriteRequest {
+
+    public Resolved(UpdateOperation update) {
+      this(update, WriteEffect.NONE);
+    }
+  }
 
   /**
    * A new update whose target points depend on the data, such as a delete by filter. It is resolved
@@ -17,15 +26,23 @@ public sealed interface ReplicaWriteRequest {
    *
    * @param resolve computes the operation and reserves the heap for it
    */
-  record Conditional(BiFunction<LocalShardReader, Reservation, UpdateOperation> resolve)
+  record Conditional(BiFunction<LocalShardReader, Reservation, Resolved> resolve)
       implements ReplicaWriteRequest {}
 
   /**
    * An update replicated from another peer, which has already assigned its timestamp. A replica
    * accepts it in any state, because the order in which operations are applied does not affect the
    * result.
+   *
+   * @param inOrder whether an in-sync replica must have the writer's previous operation
    */
-  record Copied(Stamp stamp, UpdateOperation update) implements ReplicaWriteRequest {}
+  record Copied(Stamp stamp, UpdateOperation update, boolean inOrder)
+      implements ReplicaWriteRequest {
+
+    public Copied(Stamp stamp, UpdateOperation update) {
+      this(stamp, update, false);
+    }
+  }
 
   /** An update for this replica only, such as a repair. It is accepted in every replica state. */
   record Local(UpdateOperation update) implements ReplicaWriteRequest {}

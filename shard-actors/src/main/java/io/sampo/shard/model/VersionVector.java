@@ -37,6 +37,11 @@ public record VersionVector(Map<Clock, SequenceNumberSet> clocks) {
     return !stamp.isLocal() && of(Clock.of(stamp)).has(stamp.tick());
   }
 
+  /** Returns true if this vector includes the operation that the writer stamped just before. */
+  public boolean hasPredecessor(Stamp stamp) {
+    return of(Clock.of(stamp)).has(stamp.tick() - 1);
+  }
+
   /** Returns the sequence numbers of the operations received from the given writer. */
   public SequenceNumberSet of(Clock clock) {
     return clocks.getOrDefault(clock, SequenceNumberSet.NONE);

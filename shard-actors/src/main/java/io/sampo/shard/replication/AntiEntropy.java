@@ -129,14 +129,15 @@ public final class AntiEntropy {
   }
 
   private void repair(ReplicaId id, PeerId peer) {
-    LOG.info("replica of {} on peer {} lacks operations that others have", id, peer);
+    LOG.info("replica of {} on peer {} lacks operations that others have", sets.describe(id), peer);
     found.run();
     client
         .requestCatchUp(peer, id, REQUEST_TIMEOUT)
         .whenComplete(
             (all, failure) -> {
               if (failure == null && !all) {
-                deactivation.deactivate(id, List.of(peer));
+                deactivation.deactivate(
+                    id, peer, "it lacks operations that are no longer in the WAL");
               }
             });
   }

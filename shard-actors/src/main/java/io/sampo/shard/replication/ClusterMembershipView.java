@@ -48,6 +48,11 @@ public interface ClusterMembershipView {
     return Map.of();
   }
 
+  /** Returns the current time on another peer's clock, as estimated from its heartbeats. */
+  default Instant clockOf(PeerId peer) {
+    return now();
+  }
+
   /** Returns true if the clock of peer {@code onClockOf} is estimated to be past {@code moment}. */
   boolean hasPassed(Instant moment, PeerId onClockOf);
 

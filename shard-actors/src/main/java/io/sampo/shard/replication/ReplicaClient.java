@@ -1,5 +1,6 @@
 package io.sampo.shard.replication;
 
+import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -36,8 +37,9 @@ public interface ReplicaClient {
    * The response to a catch-up request.
    *
    * @param yours the state of the requesting peer's replica as the responding peer sees it
+   * @param index the metadata index that the responding peer had applied; 0 if it runs 0.2.0
    */
-  record DeltaResponse(WalDelta missing, Optional<ReplicaState> yours) {}
+  record DeltaResponse(WalDelta missing, Optional<ReplicaState> yours, long index) {}
 
   /** Requests the operations of that peer's replica that are not in {@code known}. */
   CompletionStage<DeltaResponse> missing(
@@ -46,11 +48,22 @@ public interface ReplicaClient {
   /**
    * A replica's version vector and latest timestamp. Any later read of that replica includes all
    * operations in the vector.
+   *
+   * @param index the metadata index that its peer had applied afterwards; 0 if it runs 0.2.0
    */
-  record ReplicaVersion(VersionVector versionVector, long latestHlt) {}
+  record ReplicaVersion(VersionVector versionVector, long latestHlt, long index) {}
 
   /** Requests the replica's version vector. */
   CompletionStage<ReplicaVersion> version(PeerId peer, ReplicaId replica, Duration limit);
+
+  /**
+   * Requests the replica's version vector once its peer has applied the metadata up to {@code
+   * index}. The replica then logs no further operation that those metadata forbid.
+   */
+  CompletionStage<ReplicaVersion> fence(PeerId peer, ReplicaId replica, long index, Duration limit);
+
+  /** Requests the replica's receipts. */
+  CompletionStage<List<Receipt>> receipts(PeerId peer, ReplicaId replica, Duration limit);
 
   /**
    * Makes that peer's replica catch up from this peer's WAL.

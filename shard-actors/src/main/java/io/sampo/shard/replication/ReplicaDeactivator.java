@@ -5,7 +5,6 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -86,18 +85,14 @@ public final class ReplicaDeactivator {
   }
 
   /**
-   * Disables the replicas locally and proposes to mark them Dead.
+   * Disables the replica locally and proposes to mark it Dead.
    *
+   * @param cause the reason, for the log
    * @return completes when this peer has applied the change; fails with a {@code TimeoutException}
    *     without a quorum, and with an {@code IllegalStateException} if no other replica would be
    *     left
    */
-  public CompletionStage<Void> deactivate(ReplicaId replica, List<PeerId> failed) {
-    var all = failed.stream().map(peer -> deactivate(replica, peer)).toList();
-    return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new));
-  }
-
-  private CompletableFuture<Void> deactivate(ReplicaId replica, PeerId peer) {
+  public CompletableFuture<Void> deactivate(ReplicaId replica, PeerId peer, String cause) {
     var before = sets.of(replica);
     var state = before.states().get(peer);
     if (state == null) {
@@ -109,7 +104,7 @@ public final class ReplicaDeactivator {
     }
     if (before.isEnabled(peer)) {
       LOG.info(
-          "Marking the replica of shard {} on peer {} as Dead: it missed a write", replica, peer);
+          "Marking the replica of {} on peer {} as Dead: {}", sets.describe(replica), peer, cause);
       attempts.computeIfPresent( // reset the backoff of an earlier deactivation
           new Target(replica, peer), (_, earlier) -> earlier.running() ? earlier : null);
     }
@@ -188,7 +183,7 @@ public final class ReplicaDeactivator {
               if (failure != null) {
                 LOG.warn(
                     "Cannot commit the Dead state of the replica of {} on peer {} yet: {}",
-                    replica,
+                    sets.describe(replica),
                     peer,
                     failure.getMessage());
               }

@@ -4,6 +4,8 @@ import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.WriteTag;
+import io.sampo.shard.model.WriteTerms;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
@@ -183,12 +185,21 @@ public final class ReplicaPointCopier {
       return local.submit(new ReplicaWriteRequest.Local(operation), true).here().applied();
     }
 
+    private boolean accepts(Progress now) {
+      return sets.acceptsCopy(id, source, now.holding().index());
+    }
+
     private Progress remember(Progress now) {
       progress.put(new SourceAndReplica(source, id), now);
       return now;
     }
 
     CompletionStage<Boolean> pages(Progress now) {
+      if (!accepts(now)) {
+        return complete
+            ? CompletableFuture.completedFuture(true)
+            : reject("the source's replica is outdated");
+      }
       return page(now).thenCompose(points -> take(now, points));
     }
 
@@ -203,6 +214,9 @@ public final class ReplicaPointCopier {
      * true if all pages have been copied.
      */
     private CompletionStage<Boolean> take(Progress before, List<ReplicatedPoint> points) {
+      if (!accepts(before)) {
+        return pages(before);
+      }
       if (points.isEmpty()) {
         return end(before);
       }
@@ -252,9 +266,28 @@ public final class ReplicaPointCopier {
           .toList();
     }
 
+    private CompletionStage<?> copyReceipts(Progress now) {
+      if (now.holding().index() == 0) {
+        return CompletableFuture.completedFuture(null); // the source runs 0.2.0
+      }
+      return client
+          .receipts(source, id, PAGE_TIMEOUT)
+          .thenCompose(
+              receipts ->
+                  receipts.isEmpty()
+                      ? CompletableFuture.completedFuture(0L)
+                      : local
+                          .submit(
+                              new ReplicaWriteRequest.Local(ReplicaWriteRequest.NO_OP),
+                              false,
+                              WriteTerms.NONE.withTag(new WriteTag(0, receipts)))
+                          .here()
+                          .logged());
+    }
+
     private CompletionStage<Boolean> end(Progress now) {
-      return local
-          .adopt(now.holding().versionVector(), now.holding().latestHlt())
+      return copyReceipts(now)
+          .thenCompose(_ -> local.adopt(now.holding().versionVector(), now.holding().latestHlt()))
           .thenApply(
               _ -> {
                 progress.remove(new SourceAndReplica(source, id));

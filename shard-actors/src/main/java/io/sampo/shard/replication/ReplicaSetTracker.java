@@ -4,10 +4,12 @@ import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.ShardLeader;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.CollectionSettings;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
 import java.time.Duration;
@@ -28,14 +30,29 @@ import java.util.function.Predicate;
 public final class ReplicaSetTracker {
   private final ReplicaMetadataView committed;
   private final PeerId self;
+  private final boolean fences;
   private final Map<ReplicaId, Map<PeerId, ReplicaState>> disabled = new ConcurrentHashMap<>();
   private final Map<ReplicaId, CachedSet> known = new ConcurrentHashMap<>();
 
   /** A cached replica set and read fan-out, with the metadata index that they were derived from. */
   private record CachedSet(
-      long index, ReplicaSet set, ReadFanOutSettings spread, Set<PeerId> recovering) {}
+      long index,
+      ReplicaSet set,
+      ReadFanOutSettings spread,
+      Set<PeerId> recovering,
+      long incarnation) {}
 
   public ReplicaSetTracker(ReplicaMetadataView committed, PeerId self) {
+    this(committed, self, true);
+  }
+
+  /**
+   * Creates the tracker.
+   *
+   * @param fences false only in tests, which show that their checkers notice a deposed leader
+   */
+  public ReplicaSetTracker(ReplicaMetadataView committed, PeerId self, boolean fences) {
+    this.fences = fences;
     this.committed = committed;
     this.self = self;
     committed.listen(this::changed);
@@ -53,6 +70,52 @@ public final class ReplicaSetTracker {
   /** Returns true if other peers have a replica of the shard, whether or not this peer has one. */
   public boolean hasOthers(ReplicaId id) {
     return of(id).states().keySet().stream().anyMatch(peer -> !peer.equals(self));
+  }
+
+  /** Returns the index of the last metadata change that this peer has applied. */
+  public long index() {
+    return committed.index();
+  }
+
+  /** Names the shard for the log. */
+  public String describe(ReplicaId id) {
+    return "shard %s of collection %s"
+        .formatted(
+            id.shard(),
+            committed.shard(id).map(CommittedShardMetadata::collection).orElse("(deleted)"));
+  }
+
+  /** Returns false only in tests that show what fencing prevents. */
+  public boolean fences() {
+    return fences;
+  }
+
+  /**
+   * Returns true if the local replica may log an operation that its leader replicates.
+   *
+   * @param index the metadata index that the leader had applied
+   * @param epoch the epoch in which it ordered the operation, or 0
+   */
+  public boolean acceptsWrite(ReplicaId id, PeerId leader, long index, long epoch) {
+    var now = known(id);
+    var set = now.set();
+    boolean deposed =
+        (now.index() >= index && !set.isInSync(leader))
+            || ((epoch > 0 || set.settings().isLinearizable()) && epoch < set.leader().epoch());
+    return index >= now.incarnation() && !(deposed && fences);
+  }
+
+  /**
+   * Returns true if the local replica may merge what the source has. It may not if the source's
+   * data is of an earlier incarnation. In a linearizable shard, the source must also be in sync:
+   * what only another replica has was never acknowledged, and later writes have not seen it.
+   *
+   * @param index the metadata index that the source had applied
+   */
+  boolean acceptsCopy(ReplicaId id, PeerId source, long index) {
+    var now = known(id);
+    return index >= now.incarnation()
+        && (!fences || !now.set().settings().isLinearizable() || now.set().isInSync(source));
   }
 
   /** Returns how many extra replicas a read of the shard queries, and after what delay. */
@@ -97,7 +160,7 @@ public final class ReplicaSetTracker {
   }
 
   /** Completes when this peer has applied the metadata index, or fails after {@code limit}. */
-  CompletionStage<Void> awaitCommit(long index, Duration limit) {
+  public CompletionStage<Void> awaitCommit(long index, Duration limit) {
     return committed.await(() -> committed.index() >= index, limit);
   }
 
@@ -143,12 +206,15 @@ public final class ReplicaSetTracker {
             self,
             states,
             disabled.getOrDefault(id, Map.of()).keySet(),
-            params.map(CollectionParams::writeConsistencyFactor).orElse(1));
+            params.map(CollectionParams::writeConsistencyFactor).orElse(1),
+            shard.map(CommittedShardMetadata::leader).orElse(ShardLeader.NONE),
+            shard.map(CommittedShardMetadata::settings).orElse(CollectionSettings.DEFAULTS));
     return new CachedSet(
         index,
         set,
         params.map(ReadFanOutSettings::of).orElse(ReadFanOutSettings.DEFAULT),
-        committed.recovering(id.collection()));
+        committed.recovering(id.collection()),
+        shard.map(CommittedShardMetadata::incarnation).orElse(0L));
   }
 
   /**

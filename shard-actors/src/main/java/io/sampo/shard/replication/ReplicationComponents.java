@@ -15,7 +15,8 @@ public record ReplicationComponents(
     StaleReplicaReadGuard caughtUp,
     AntiEntropy antiEntropy,
     NetworkPartitionReconciler partitionHealing,
-    WriteCoordinator writeCoordinator) {
+    WriteLeader writeLeader,
+    CommitVerifier verifier) {
 
   /**
    * Dependencies of replication.
@@ -27,6 +28,7 @@ public record ReplicationComponents(
       PeerId self,
       ReplicaMetadataView agreed,
       ReplicaDeactivator.DeadProposer declaring,
+      LeaderElector elector,
       ClusterMembershipView peers,
       ReplicaRegistry replicas,
       ReplicaClient client,
@@ -56,6 +58,15 @@ public record ReplicationComponents(
             dependencies.nanoTime(),
             dependencies.scheduler(),
             dependencies.executor());
+    var exchange = new ReplicaExchange(sets, catchUp, dependencies.client(), deactivation);
+    var leadership =
+        new ShardLeadership(
+            sets,
+            dependencies.elector(),
+            exchange,
+            deactivation,
+            dependencies.peers(),
+            dependencies.agreed());
     return new ReplicationComponents(
         sets,
         deactivation,
@@ -84,7 +95,13 @@ public record ReplicationComponents(
             dependencies.nanoTime(),
             dependencies.scheduler(),
             dependencies.executor()),
-        new WriteCoordinator(sets, deactivation, dependencies.scheduler()));
+        new WriteLeader(
+            sets,
+            leadership,
+            exchange,
+            new WriteCoordinator(sets, deactivation, dependencies.scheduler()),
+            dependencies.peers()),
+        new CommitVerifier(sets, dependencies.replicas(), dependencies.client()));
   }
 
   /** Starts the background checks of this peer's replicas. */

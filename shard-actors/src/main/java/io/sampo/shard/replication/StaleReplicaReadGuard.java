@@ -20,8 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Prevents stale reads from a replica that was offline. Before it serves, the replica fetches
@@ -29,7 +27,6 @@ import org.slf4j.LoggerFactory;
  * The wait for unreachable replicas times out, so that a sole survivor can serve. Thread-safe.
  */
 public final class StaleReplicaReadGuard {
-  private static final Logger LOG = LoggerFactory.getLogger(StaleReplicaReadGuard.class);
 
   private static final Duration PAUSE = Duration.ofMillis(100);
 
@@ -261,8 +258,8 @@ public final class StaleReplicaReadGuard {
       return;
     }
     if (verdict == Verdict.GIVE_UP && ReplicaReadinessRule.mayMarkDead(own)) {
-      LOG.info("replica of {} is too far behind to catch up from another replica's WAL", id);
-      deactivation.deactivate(id, List.of(sets.self()));
+      deactivation.deactivate(
+          id, sets.self(), "it is too far behind to catch up from another replica's WAL");
     }
     if (verdict != Verdict.SERVE) {
       if (local.get().isCaughtUp()) {

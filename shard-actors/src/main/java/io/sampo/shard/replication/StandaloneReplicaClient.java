@@ -1,5 +1,6 @@
 package io.sampo.shard.replication;
 
+import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
@@ -34,6 +35,17 @@ final class StandaloneReplicaClient implements ReplicaClient {
 
   @Override
   public CompletionStage<ReplicaVersion> version(PeerId peer, ReplicaId replica, Duration limit) {
+    return noSuchPeer(peer);
+  }
+
+  @Override
+  public CompletionStage<ReplicaVersion> fence(
+      PeerId peer, ReplicaId replica, long index, Duration limit) {
+    return noSuchPeer(peer);
+  }
+
+  @Override
+  public CompletionStage<List<Receipt>> receipts(PeerId peer, ReplicaId replica, Duration limit) {
     return noSuchPeer(peer);
   }
 

@@ -6,6 +6,7 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WalDelta;
+import io.sampo.shard.model.WriteTerms;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -61,7 +63,7 @@ public final class WalCatchUp {
     /**
      * Catching up from the WAL is impossible, so a full copy is needed. Either the source's WAL
      * lacks some missing operations, or one of the replicas stores points that resharding has moved
-     * to other shards.
+     * to other shards, or the local replica has operations that its shard has discarded.
      *
      * @param yours the local replica's state as the source peer sees it
      */
@@ -100,6 +102,11 @@ public final class WalCatchUp {
       ReplicaHandle local,
       ReplicaClient.DeltaResponse offer,
       long taken) {
+    BooleanSupplier accepts = () -> sets.acceptsCopy(id, source, offer.index());
+    if (!accepts.getAsBoolean()) {
+      return skip(source, id, offer);
+    }
+    var terms = WriteTerms.when(accepts);
     return switch (offer.missing()) {
       case WalDelta.Truncated() ->
           CompletableFuture.completedFuture(new Result.WalTruncated(offer.yours()));
@@ -114,7 +121,8 @@ public final class WalCatchUp {
                             .submit(
                                 new ReplicaWriteRequest.Copied(
                                     operation.stamp(), operation.update()),
-                                false)
+                                false,
+                                terms.withTag(operation.tag()))
                             .here()
                             .logged()
                             .toCompletableFuture())
@@ -128,9 +136,48 @@ public final class WalCatchUp {
                         ? CompletableFuture.completedFuture(logFailed(failure.get()))
                         : more
                             ? fetchBatch(source, id, sum)
-                            : finish(id, local, new Result.CaughtUp(sum, offer.yours())));
+                            : finish(id, local, new Result.CaughtUp(sum, offer.yours()))
+                                .thenCompose(result -> checkDivergence(source, id, local, result)));
       }
     };
+  }
+
+  /**
+   * Ends a catch-up from a source whose operations must not be merged. An in-sync replica needs
+   * nothing from a source that is out of sync. Otherwise one of the two has outdated metadata.
+   */
+  private CompletionStage<Result> skip(
+      PeerId source, ReplicaId id, ReplicaClient.DeltaResponse offer) {
+    var set = sets.of(id);
+    return set.isInSync(set.self()) && !set.isInSync(source)
+        ? CompletableFuture.completedFuture(new Result.CaughtUp(0, offer.yours()))
+        : CompletableFuture.failedFuture(
+            new RejectedException(
+                new Rejection.Precondition(
+                    "the replica of shard %s on peer %s is outdated"
+                        .formatted(id.shard(), source))));
+  }
+
+  /**
+   * Demands a full copy for a recovering replica of a linearizable shard if it has operations that
+   * the source lacks. They were never acknowledged, and only a copy removes their effects.
+   */
+  private CompletionStage<Result> checkDivergence(
+      PeerId source, ReplicaId id, ReplicaHandle local, Result result) {
+    var set = sets.of(id);
+    if (!set.settings().isLinearizable()
+        || set.receivers().contains(set.self())
+        || !(result instanceof Result.CaughtUp(_, var yours))) {
+      return CompletableFuture.completedFuture(result);
+    }
+    var own = local.versionVector();
+    return client
+        .version(source, id, BATCH_TIMEOUT)
+        .thenApply(
+            theirs ->
+                theirs.versionVector().covers(own) || !sets.fences()
+                    ? result
+                    : new Result.WalTruncated(yours));
   }
 
   /**

@@ -7,7 +7,9 @@ import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.ReplicatedWriteResult;
+import io.sampo.shard.model.WriteEffect;
 import io.sampo.shard.model.WriteOutcome;
+import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.port.StaleLeaderException;
@@ -25,7 +27,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,13 +34,12 @@ import org.jspecify.annotations.Nullable;
  * sent to the other replicas in parallel. The coordinator waits for all responses, and deactivates
  * replicas that missed the write before it reports success.
  */
-public final class WriteCoordinator {
+final class WriteCoordinator {
   private final ReplicaSetTracker sets;
   private final ReplicaDeactivator deactivation;
   private final Scheduler scheduler;
 
-  public WriteCoordinator(
-      ReplicaSetTracker sets, ReplicaDeactivator deactivation, Scheduler scheduler) {
+  WriteCoordinator(ReplicaSetTracker sets, ReplicaDeactivator deactivation, Scheduler scheduler) {
     this.sets = sets;
     this.deactivation = deactivation;
     this.scheduler = scheduler;
@@ -48,17 +48,18 @@ public final class WriteCoordinator {
   /**
    * Writes the update to all replicas. The local replica acts as the leader and must be in sync.
    *
-   * @param mayBegin a precondition, checked when the update gets its timestamp; if it is false, no
-   *     replica receives the update
+   * @param exclusive whether the response needs every in-sync replica, even without {@code wait} or
+   *     a majority
    */
-  public CompletionStage<UpdateResult> write(
+  CompletionStage<UpdateResult> write(
       ReplicaId id,
       ReplicaHandle local,
       ReplicaWriteRequest draft,
       WriteOptions options,
-      BooleanSupplier mayBegin) {
+      WriteTerms terms,
+      boolean exclusive) {
     if (ReplicaRoutingAndConsistencyRules.canReachFactor(sets.of(id))) {
-      return begin(id, local, draft, options, mayBegin);
+      return begin(id, local, draft, options, terms, exclusive);
     }
     return deactivation
         .pending(id)
@@ -66,7 +67,7 @@ public final class WriteCoordinator {
         .thenCompose(
             now ->
                 ReplicaRoutingAndConsistencyRules.canReachFactor(now) && local.leads()
-                    ? begin(id, local, draft, options, mayBegin)
+                    ? begin(id, local, draft, options, terms, exclusive)
                     : reject(tooFew(id, now)));
   }
 
@@ -82,10 +83,11 @@ public final class WriteCoordinator {
       ReplicaHandle local,
       ReplicaWriteRequest draft,
       WriteOptions options,
-      BooleanSupplier mayBegin) {
+      WriteTerms terms,
+      boolean exclusive) {
     var set = sets.of(id);
     int epoch = local.leadershipEpoch();
-    var submission = local.submit(draft, options.await(), mayBegin);
+    var submission = local.submit(draft, options.await(), terms);
     var here = outcome(set.self(), submission.here(), options);
     return submission
         .copies()
@@ -93,11 +95,23 @@ public final class WriteCoordinator {
         .thenCompose(
             outcomes ->
                 new Completion(id, local, epoch, set, outcomes, options)
-                    .conclude(movesPoints(draft)));
+                    .conclude(exclusive, exclusive || movesPoints(draft)))
+        .thenCombine(
+            submission.effect(),
+            (result, effect) ->
+                withEffect(result, effect, options.await() || set.settings().isLinearizable()));
+  }
+
+  private static UpdateResult withEffect(
+      UpdateResult result, WriteEffect effect, boolean reportsMissing) {
+    if (reportsMissing && effect.missing() != null) {
+      throw new RejectedException(Rejection.NotFound.point(effect.missing()));
+    }
+    return new UpdateResult(result.operationId(), result.status(), effect.changed());
   }
 
   private static boolean movesPoints(ReplicaWriteRequest draft) {
-    return draft instanceof ReplicaWriteRequest.Resolved(UpdateOperation.MergePoints _);
+    return draft instanceof ReplicaWriteRequest.Resolved(UpdateOperation.MergePoints _, _);
   }
 
   /** Collects the outcomes of all replicas, the local one first. */
@@ -225,16 +239,35 @@ public final class WriteCoordinator {
     /**
      * Computes the client's response after deactivating the replicas that missed the write.
      *
+     * @param exclusive whether even a response without {@code wait}, or an error, awaits that
      * @param needsAll whether every serving replica must have the write, regardless of the write
      *     consistency factor
      */
-    CompletionStage<UpdateResult> conclude(boolean needsAll) {
+    CompletionStage<UpdateResult> conclude(boolean exclusive, boolean needsAll) {
       if (local.leadershipEpoch() != epoch) {
         return outdated();
       }
       var verdict = ReplicaRoutingAndConsistencyRules.judge(set, outcomes);
-      var deactivated = deactivation.deactivate(id, verdict.failed());
-      if (!options.await() || verdict.rejection().isPresent()) {
+      var deactivated =
+          CompletableFuture.allOf(
+              verdict.deactivate().stream()
+                  .map(
+                      failed ->
+                          deactivation.deactivate(
+                              id, failed.peer(), "it missed a write: " + failed.why().text()))
+                  .toArray(CompletableFuture[]::new));
+      if (verdict.rejection().isEmpty()
+          && !ReplicaRoutingAndConsistencyRules.reachedMinInSync(set, outcomes)) {
+        return reject(
+            new Rejection.Internal(
+                "Fewer than sampo_min_in_sync = %d replicas of shard %s have logged the update. It may still take effect. Please retry."
+                    .formatted(set.settings().minInSync(), id.shard())));
+      }
+      var error = verdict.rejection();
+      // A missing point is a result too, and an exclusive write must not report it from stale data.
+      if (exclusive
+          ? error.filter(why -> !(why instanceof Rejection.NotFound)).isPresent()
+          : !options.await() || error.isPresent()) {
         return respond(verdict);
       }
       if (verdict.failed().isEmpty() && sets.of(id).disabled().isEmpty()) {

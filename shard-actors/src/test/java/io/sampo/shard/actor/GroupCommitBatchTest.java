@@ -11,6 +11,7 @@ import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.Replicator;
 import io.sampo.shard.port.WriteCompletionFutures;
@@ -52,7 +53,7 @@ class GroupCommitBatchTest {
 
   @Test
   void whatIsRejectedFailsAtOnceAndTakesNoNumber() {
-    var late = PendingUpdate.of(copied(2), false, () -> false);
+    var late = PendingUpdate.of(copied(2), false, WriteTerms.when(() -> false));
     var dead = ACTIVE.after(2, ReplicaState.DEAD);
     var rejected = update(upsert(2));
     var copy = update(copied(1));
@@ -77,7 +78,7 @@ class GroupCommitBatchTest {
     var first = update(upsert(1));
     var copy = update(copied(1));
     var local = update(new ReplicaWriteRequest.Local(ReplicaFixture.operation(2)));
-    var last = PendingUpdate.of(upsert(2), true, () -> true);
+    var last = PendingUpdate.of(upsert(2), true, WriteTerms.NONE);
     decide(ACTIVE, List.of(first, copy, local, last)).send(ID, copying);
     assertThat(sent).as("one of them waits").containsExactly(true);
     assertThat(first.copies().join())

@@ -12,6 +12,7 @@ import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.SequenceNumberSet;
 import io.sampo.shard.model.VersionToWalOffsetIndex;
 import io.sampo.shard.model.VersionVector;
+import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.EngineFactory;
 import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.WriteCompletionFutures;
@@ -296,8 +297,9 @@ class LocalReplicaManagerTest {
         submit(
             new ReplicaWriteRequest.Conditional(
                 (view, _) ->
-                    new UpdateOperation.DeletePoints(
-                        view.readSync(ALL_IDS, Deadline.in("test", PATIENCE)))));
+                    new ReplicaWriteRequest.Resolved(
+                        new UpdateOperation.DeletePoints(
+                            view.readSync(ALL_IDS, Deadline.in("test", PATIENCE))))));
     var last = submit(upsert(99));
     await(clear.here().applied().toCompletableFuture());
     await(last.here().applied().toCompletableFuture());
@@ -322,7 +324,8 @@ class LocalReplicaManagerTest {
   @Test
   void anUpdateThatMustNotBeginAnyMoreIsRejectedAndNotLogged() {
     want(true);
-    var late = registry.find(ID).orElseThrow().submit(upsert(1), true, () -> false);
+    var late =
+        registry.find(ID).orElseThrow().submit(upsert(1), true, WriteTerms.when(() -> false));
     assertThatThrownBy(() -> await(late.here().logged().toCompletableFuture()))
         .hasRootCauseInstanceOf(RejectedException.class)
         .hasMessageContaining("too late");

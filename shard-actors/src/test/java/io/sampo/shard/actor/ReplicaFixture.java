@@ -5,6 +5,7 @@ import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.RetainedWalReader;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Payload;
@@ -62,7 +63,7 @@ final class ReplicaFixture {
   }
 
   static PendingUpdate update(ReplicaWriteRequest draft) {
-    return PendingUpdate.of(draft, false, () -> true);
+    return PendingUpdate.of(draft, false, WriteTerms.NONE);
   }
 
   /** Returns an update that reports the given size. */
@@ -70,14 +71,16 @@ final class ReplicaFixture {
     return new PendingUpdate(
         upsert(1),
         false,
-        () -> true,
+        WriteTerms.NONE,
         bytes,
+        null,
+        new CompletableFuture<>(),
         new CompletableFuture<>(),
         new CompletableFuture<>(),
         new CompletableFuture<>());
   }
 
-  static ReplicaWriteRequest upsert(long id) {
+  static ReplicaWriteRequest.Resolved upsert(long id) {
     return new ReplicaWriteRequest.Resolved(operation(id));
   }
 

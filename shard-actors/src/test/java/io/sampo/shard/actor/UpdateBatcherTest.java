@@ -17,6 +17,8 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,11 +39,15 @@ class UpdateBatcherTest {
   private long availableBytes = Long.MAX_VALUE;
   private final UpdateBatcher drain =
       new UpdateBatcher(
-          fixture.replica, () -> availableBytes, wakes::incrementAndGet, resolutions::add);
+          fixture.replica,
+          () -> availableBytes,
+          InstantSource.fixed(Instant.EPOCH),
+          wakes::incrementAndGet,
+          resolutions::add);
 
   @Test
   void nothingIsGivenWhileAConditionalUpdateIsResolved() {
-    var conditional = offer(new ReplicaWriteRequest.Conditional((_, _) -> operation(7)));
+    var conditional = offer(new ReplicaWriteRequest.Conditional((_, _) -> upsert(7)));
     var later = offer(upsert(1));
     assertThat(drain.next()).isEmpty();
     assertThat(drain.next()).isEmpty();
@@ -51,12 +57,14 @@ class UpdateBatcherTest {
     var resolved = drain.resolved(resolutions.removeFirst());
     assertThat(resolved).extracting(PendingUpdate::draft).containsExactly(upsert(7));
     assertThat(resolved.getFirst().logged()).isSameAs(conditional.logged());
-    assertThat(drain.next()).containsExactly(later);
+    assertThat(drain.next()).containsExactly(started(later));
   }
 
   @Test
   void aFilterThatMatchesVeryManyPointsIsLoggedInChunksWithNothingBetween() {
-    var whole = offer(new ReplicaWriteRequest.Conditional((_, _) -> MANY));
+    var whole =
+        offer(
+            new ReplicaWriteRequest.Conditional((_, _) -> new ReplicaWriteRequest.Resolved(MANY)));
     var later = offer(upsert(1));
     assertThat(drain.next()).isEmpty();
     fixture.work();
@@ -64,7 +72,7 @@ class UpdateBatcherTest {
     var ids = new ArrayList<PointId>();
     var chunks = new ArrayList<PendingUpdate>();
     for (var group = drain.resolved(resolutions.removeFirst());
-        !group.equals(List.of(later));
+        !group.equals(List.of(started(later)));
         group = drain.next()) {
       var chunk = group.getFirst();
       assertThat(group).hasSize(1);
@@ -99,7 +107,7 @@ class UpdateBatcherTest {
     var first = drain.next().getFirst();
     first.fail(new IllegalStateException("torn"));
     var second = drain.next().getFirst();
-    assertThat(second.mayBegin().getAsBoolean()).isFalse();
+    assertThat(second.terms().mayBegin().getAsBoolean()).isFalse();
 
     drain.abort(new Rejection.Internal("the end"));
     second.fail(new IllegalStateException("too late"));
@@ -141,17 +149,17 @@ class UpdateBatcherTest {
     var later = offer(upsert(1));
     assertThat(drain.next()).isEmpty();
     fixture.work();
-    assertThat(drain.resolved(resolutions.removeFirst())).containsExactly(later);
+    assertThat(drain.resolved(resolutions.removeFirst())).containsExactly(started(later));
     assertThat(bad.logged().exceptionNow()).isSameAs(why);
   }
 
   @Test
   void aNewIncarnationDoesNotWaitForAnEarlierResolution() {
-    offer(new ReplicaWriteRequest.Conditional((_, _) -> operation(7)));
+    offer(new ReplicaWriteRequest.Conditional((_, _) -> upsert(7)));
     var later = offer(upsert(1));
     assertThat(drain.next()).isEmpty();
     drain.begin();
-    assertThat(drain.next()).containsExactly(later);
+    assertThat(drain.next()).containsExactly(started(later));
   }
 
   @Test
@@ -174,7 +182,7 @@ class UpdateBatcherTest {
 
   @Test
   void whatTheDiskHasNoRoomForIsRejectedAndTheRestIsLookedAtAgain() {
-    var first = offer(new ReplicaWriteRequest.Conditional((_, _) -> operation(1)));
+    var first = offer(new ReplicaWriteRequest.Conditional((_, _) -> upsert(1)));
     var second = offer(upsert(2));
     assertThat(drain.next()).isEmpty();
     fixture.work();
@@ -210,7 +218,11 @@ class UpdateBatcherTest {
 
     availableBytes = copy.bytes();
     var next = offer(copied(1));
-    assertThat(drain.next()).isEqualTo(List.of(next));
+    assertThat(drain.next()).isEqualTo(List.of(started(next)));
+  }
+
+  private static PendingUpdate started(PendingUpdate update) {
+    return update.startedAt(Instant.EPOCH.toEpochMilli());
   }
 
   private PendingUpdate offer(ReplicaWriteRequest draft) {

@@ -3,6 +3,7 @@ package io.sampo.shard.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.shard.model.ReplicaCommand;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.storage.model.Stamp;
@@ -47,27 +48,25 @@ class WriteTimestampAssignerTest {
   void onlyLocallyOriginatedWritesAreCheckedAgainstTheStateAndTakeATick() {
     var clock = clock(least -> least);
     clock.begin(ReplicaFsmState.NEW);
-    var fresh = clock.take(ReplicaFsmState.NEW, ReplicaFixture.upsert(1));
-    assertThat(fresh.forced()).isFalse();
+    var fresh = take(clock, ReplicaFixture.upsert(1));
+    assertThat(fresh.admission()).isEqualTo(ReplicaCommand.Admission.NORMAL);
     assertThat(fresh.stamp().tick()).isEqualTo(1);
     assertThat(fresh.stamp().hlt()).isEqualTo(now.toEpochMilli() << 16);
 
     var copied = (ReplicaWriteRequest.Copied) ReplicaFixture.copied(3);
-    assertThat(clock.take(ReplicaFsmState.NEW, copied).stamp()).isEqualTo(copied.stamp());
-    assertThat(clock.take(ReplicaFsmState.NEW, copied).forced()).isTrue();
+    assertThat(take(clock, copied).stamp()).isEqualTo(copied.stamp());
+    assertThat(take(clock, copied).admission()).isEqualTo(ReplicaCommand.Admission.FORCED);
 
-    var local =
-        clock.take(ReplicaFsmState.NEW, new ReplicaWriteRequest.Local(ReplicaFixture.operation(1)));
+    var local = take(clock, new ReplicaWriteRequest.Local(ReplicaFixture.operation(1)));
     assertThat(local.stamp().isLocal()).isTrue();
-    assertThat(local.forced()).isTrue();
+    assertThat(local.admission()).isEqualTo(ReplicaCommand.Admission.FORCED);
   }
 
   @Test
   void nothingIsStampedThatIsNotResolved() {
     var clock = clock(least -> least);
-    var draft = new ReplicaWriteRequest.Conditional((_, _) -> ReplicaFixture.operation(1));
-    assertThatThrownBy(() -> clock.take(ReplicaFsmState.NEW, draft))
-        .isInstanceOf(IllegalStateException.class);
+    var draft = new ReplicaWriteRequest.Conditional((_, _) -> ReplicaFixture.upsert(1));
+    assertThatThrownBy(() -> take(clock, draft)).isInstanceOf(IllegalStateException.class);
   }
 
   @Test
@@ -98,6 +97,11 @@ class WriteTimestampAssignerTest {
   }
 
   private static Stamp stamp(WriteTimestampAssigner clock, ReplicaFsmState state) {
-    return clock.take(state, ReplicaFixture.upsert(1)).stamp();
+    return clock.take(state, ReplicaFixture.upsert(1), clock.millis()).stamp();
+  }
+
+  private static ReplicaCommand.Append take(
+      WriteTimestampAssigner clock, ReplicaWriteRequest draft) {
+    return clock.take(ReplicaFsmState.NEW, draft, clock.millis());
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.ShardLeader;
 import io.sampo.shard.model.WriteOutcome;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
@@ -11,6 +12,7 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.UpdateResult.Status;
 import io.sampo.storage.model.WriteOptions.Ordering;
+import io.sampo.storage.schema.CollectionSettings;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -49,9 +51,24 @@ class ReplicaRoutingAndConsistencyRulesTest {
   void anOrderedWriteHasOneLeaderForAll() {
     var set = set(1, ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.DEAD);
     assertThat(ReplicaRoutingAndConsistencyRules.leaders(set, Ordering.MEDIUM, _ -> false))
-        .containsExactly(TWO);
+        .containsExactly(TWO, ONE);
     assertThat(ReplicaRoutingAndConsistencyRules.leaders(set, Ordering.STRONG, _ -> false))
         .containsExactly(THREE);
+  }
+
+  @Test
+  void orderedWritesStayWithTheElectedLeaderWhileItIsAlive() {
+    var set = elected(ONE, CollectionSettings.DEFAULTS);
+    assertThat(ReplicaRoutingAndConsistencyRules.leaders(set, Ordering.MEDIUM, _ -> true))
+        .containsExactly(ONE, THREE, TWO);
+    assertThat(ReplicaRoutingAndConsistencyRules.leaders(set, Ordering.MEDIUM, TWO::equals))
+        .startsWith(TWO);
+  }
+
+  private static ReplicaSet elected(PeerId leader, CollectionSettings settings) {
+    var set = set(1, ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
+    return new ReplicaSet(
+        set.self(), set.states(), Set.of(), 1, new ShardLeader(leader, 5), settings);
   }
 
   @Test

@@ -38,7 +38,7 @@ class ReplicaDeactivatorTest {
           SystemClockScheduler.INSTANCE);
 
   private void claim() {
-    assertThat(deactivation.deactivate(SHARD, List.of(OTHER))).isNotNull();
+    assertThat(deactivation.deactivate(SHARD, OTHER, "it missed a write")).isNotNull();
   }
 
   @Test

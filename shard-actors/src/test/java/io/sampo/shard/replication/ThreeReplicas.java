@@ -2,10 +2,12 @@ package io.sampo.shard.replication;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.ShardLeader;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.CollectionSettings;
 import io.sampo.storage.schema.VectorsConfig;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +41,17 @@ final class ThreeReplicas implements ReplicaMetadataView {
 
   private static CommittedShardMetadata shard(ReplicaState... states) {
     var replicas = Map.of(SELF, states[0], OTHER, states[1], new PeerId(3), states[2]);
-    return new CommittedShardMetadata(replicas, PARAMS, Map.of(), false, Set.of(), Set.of());
+    return new CommittedShardMetadata(
+        "c",
+        replicas,
+        PARAMS,
+        Map.of(),
+        false,
+        Set.of(),
+        Set.of(),
+        0,
+        ShardLeader.NONE,
+        CollectionSettings.DEFAULTS);
   }
 
   /** Commits the given replica states. */

@@ -3,6 +3,7 @@ package io.sampo.cluster.control.catalog;
 import io.sampo.cluster.control.placement.HashRing;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.ShardLeader;
 import io.sampo.shard.replication.CommittedShardMetadata;
 import io.sampo.shard.replication.ReplicaMetadataView;
 import io.sampo.storage.model.Filter;
@@ -36,6 +37,7 @@ public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMeta
         .map(
             entry ->
                 new CommittedShardMetadata(
+                    entry.name(),
                     replicas(entry.shards().getOrDefault(id.shard().value(), Map.of())),
                     entry.config().params(),
                     entry.indexes(),
@@ -44,7 +46,14 @@ public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMeta
                         .filter(transfer -> transfer.target() == id.shard().value())
                         .map(TransferEntry::number)
                         .collect(Collectors.toUnmodifiableSet()),
-                    entry.fullTransferTargets(id.shard())));
+                    entry.fullTransferTargets(id.shard()),
+                    entry.epochsOf(id.shard()).incarnation(),
+                    leader(entry.epochsOf(id.shard())),
+                    entry.config().settings()));
+  }
+
+  private static ShardLeader leader(ShardEpochs epochs) {
+    return new ShardLeader(new PeerId(epochs.leader()), epochs.epoch());
   }
 
   @Override

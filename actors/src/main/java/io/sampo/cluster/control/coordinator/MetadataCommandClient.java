@@ -109,17 +109,6 @@ public final class MetadataCommandClient {
         limit);
   }
 
-  /**
-   * Commits the replica on {@code peer} as its shard's leader, in a new epoch. Completes with false
-   * if the shard's epoch is no longer {@code epoch}.
-   */
-  public CompletionStage<Boolean> claimLeadership(
-      ReplicaId replica, PeerId peer, long epoch, Duration limit) {
-    return execute(
-        new CatalogCommand.ClaimLeadership(replica.collection(), replica.shard(), peer, epoch),
-        limit);
-  }
-
   /** Returns true if all peers are known to have this protocol version or a later one. */
   public boolean allPeersSupport(int protocol) {
     return readers.unsupportedBy(protocol).isEmpty();

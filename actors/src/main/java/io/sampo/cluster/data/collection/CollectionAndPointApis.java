@@ -97,7 +97,8 @@ public record CollectionAndPointApis(
                 dependencies.replication().sets(),
                 dependencies.peers(),
                 dependencies.inOwnZone(),
-                dependencies.replication().writeCoordinator(),
+                dependencies.replication().writeLeader(),
+                dependencies.replication().verifier(),
                 dependencies.replication().deactivation(),
                 new ReshardingWriteFence(dependencies.catalog()),
                 SystemClockScheduler.INSTANCE));
@@ -114,7 +115,7 @@ public record CollectionAndPointApis(
             dependencies.catalog(),
             new ReplicaPointStreamer(
                 dependencies.replicas(), dependencies.nanoTime(), dependencies.reads()),
-            updates::merge,
+            updates,
             dependencies.nanoTime());
     var collections =
         new CatalogBackedCollectionsApi(

@@ -240,7 +240,7 @@ public final class RestoredPointWriter {
 
   private static CompletableFuture<UpdateResult> update(
       ShardRouter router, long ring, UpdateRequest part) {
-    return router.write(ShardWriteRequest.Points.of(part, ring), WriteOptions.WAIT);
+    return router.write(ShardWriteRequest.Points.of(part, ring, null), WriteOptions.WAIT);
   }
 
   private static Deadline deadline() {

@@ -3,6 +3,7 @@ package io.sampo.cluster.data.transfer;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;
+import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.placement.HashRing;
 import io.sampo.cluster.operations.resharding.MigratedPointVersionAdjuster;
 import io.sampo.cluster.operations.resharding.ReshardingHashRings;
@@ -36,25 +37,36 @@ public final class ReshardingPointMigrator {
 
   private final Catalog catalog;
   private final ReplicaPointStreamer feed;
-  private final ShardMergeClient client;
+  private final Shards client;
   private final LongSupplier nanoTime;
 
   /** The rings used last. Building them for each of many sources would delay the handover. */
   private volatile Optional<ReshardingHashRings> cachedRings = Optional.empty();
 
-  /** Writes to all replicas of a shard. */
-  @FunctionalInterface
-  public interface ShardMergeClient {
+  /** The replicated writes that a migration needs. */
+  public interface Shards {
     /**
      * Merges point states into a shard, and completes when its replicas have accepted them.
      *
      * @param resharding id of the resharding that must still be running; ignored for deletions
      */
     CompletionStage<Void> merge(ReplicaId shard, long resharding, List<ReplicatedPoint> points);
+
+    /** Copies the receipts of a local replica, so that its writes do not run again elsewhere. */
+    CompletionStage<Void> copyReceipts(ReplicaId source, List<ReplicaId> targets);
+
+    /** Completes when no operation of the local replica can be discarded any more. */
+    CompletionStage<Void> awaitCommitted(ReplicaId shard);
+
+    /**
+     * Completes when a linearizable shard's leader has applied catalog entry {@code index}, and all
+     * its earlier writes have ended.
+     */
+    CompletionStage<?> fence(ReplicaId shard, long index);
   }
 
   public ReshardingPointMigrator(
-      Catalog catalog, ReplicaPointStreamer feed, ShardMergeClient client, LongSupplier nanoTime) {
+      Catalog catalog, ReplicaPointStreamer feed, Shards client, LongSupplier nanoTime) {
     this.catalog = catalog;
     this.feed = feed;
     this.client = client;
@@ -75,12 +87,37 @@ public final class ReshardingPointMigrator {
                 () ->
                     new RejectedException(
                         new Rejection.Precondition("the resharding is not running")));
-    return feed.send(
-        source,
-        resharding,
-        division.leaving(source.shard()),
-        division.targetShards().size(),
-        states -> migrate(source, division, states));
+    boolean handsOver = division.change().stage() == ReshardingStage.HANDING_OVER;
+    CompletionStage<?> fenced =
+        handsOver && entry(source).config().settings().isLinearizable()
+            ? client.fence(source, division.change().since())
+            : CompletableFuture.completedFuture(null);
+    return fenced
+        .thenCompose(
+            _ ->
+                feed.send(
+                    source,
+                    resharding,
+                    division.leaving(source.shard()),
+                    division.targetShards().size(),
+                    states ->
+                        client
+                            .awaitCommitted(source)
+                            .thenCompose(_ -> migrate(source, division, states))))
+        .thenCompose(
+            done ->
+                done && handsOver
+                    ? handOver(source, division).thenApply(_ -> true)
+                    : CompletableFuture.completedFuture(done));
+  }
+
+  private CompletionStage<Void> handOver(ReplicaId source, ReshardingHashRings division) {
+    var targets =
+        division.targetShards().stream()
+            .map(shard -> new ReplicaId(source.collection(), shard))
+            .toList();
+    // This also shows that the source was still in sync, and so has not missed a write.
+    return client.awaitCommitted(source).thenCompose(_ -> client.copyReceipts(source, targets));
   }
 
   private Optional<ReshardingHashRings> rings(CollectionEntry entry) {

@@ -6,6 +6,8 @@ import io.sampo.cluster.data.collection.routing.WriteRetryRules.LeaderState;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaSet;
+import io.sampo.shard.replication.LeaderWrite;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -15,21 +17,22 @@ import io.sampo.storage.model.WriteOptions.Ordering;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Routes one write to a leader replica, which applies and replicates it. With weak ordering, any
- * in-sync replica can be the leader; if one is down or not ready, the next is tried. A retry may
- * apply the write twice, which is safe because writes are idempotent. {@link WriteRetryRules}
- * decides what follows a failure.
+ * Routes one write to a leader replica, which applies and replicates it. If a candidate is down or
+ * not ready, the next is tried; {@link WriteRetryRules} decides what follows a failure. Attempts
+ * never overlap, and none starts after this class has reported a failure: each forwarded attempt
+ * has a deadline, which is waited out if its leader does not respond.
  */
 final class LeaderWriteRouter {
+
   /** How long to wait for the response to a write that was forwarded to another peer. */
   private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(60);
 
@@ -38,11 +41,14 @@ final class LeaderWriteRouter {
    * exceeds typical process pauses. It is kept short, because clients wait this long when a peer is
    * down.
    */
-  private static final Duration FORWARD_START_TIMEOUT = Duration.ofMillis(300);
+  private static final Duration START_TIMEOUT = Duration.ofMillis(300);
+
+  /** A busy leader gets this many times as long to start the next attempt. */
+  private static final int START_TIMEOUT_GROWTH = 4;
 
   /**
    * How long a write waits for a leader replica to become available, for example while restarted
-   * replicas are catching up.
+   * replicas are catching up. The last candidate has as long to start it.
    */
   private static final Duration LEADER_WAIT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -55,19 +61,30 @@ final class LeaderWriteRouter {
   private final ShardRouter.Dependencies dependencies;
   private final ShardWriteRequest write;
   private final WriteOptions options;
+  private final LocalWrite localWrite;
   private final int hops;
-  private final Optional<ForwardedWriteDeadline> handover;
+  private final Optional<Handover> handover;
   private final long startNanos;
 
-  /** The error that a remote leader candidate returned in the current routing attempt, if any. */
+  // Attempts run one after another, but on different threads.
+
+  /** The error that a remote leader candidate returned in the current round, if any. */
   private volatile Optional<Rejection> failedElsewhere = Optional.empty();
+
+  /** The shard's epoch when the current candidates were chosen. */
+  private volatile long seenEpoch;
+
+  /** The leader of the last attempt that may have started. */
+  private volatile @Nullable PeerId previous;
+
+  /** The start timeout for a candidate that has missed the usual one. */
+  private volatile Optional<Duration> extendedTimeout = Optional.empty();
 
   /**
    * Prepares a write without starting it.
    *
    * @param hops how many more times the write may be forwarded
-   * @param handover the deadline for starting it here; empty if the sender will not try another
-   *     peer
+   * @param handover the terms of the peer that forwarded it; empty for this peer's own write
    */
   LeaderWriteRouter(
       ReplicaId id,
@@ -75,11 +92,12 @@ final class LeaderWriteRouter {
       ShardWriteRequest write,
       WriteOptions options,
       int hops,
-      Optional<ForwardedWriteDeadline> handover) {
+      Optional<Handover> handover) {
     this.id = id;
     this.dependencies = dependencies;
     this.write = write;
     this.options = options;
+    this.localWrite = new LocalWrite(id, dependencies, write, options);
     this.hops = hops;
     this.handover = handover;
     this.startNanos = dependencies.scheduler().nanoTime();
@@ -93,25 +111,45 @@ final class LeaderWriteRouter {
     if (!dependencies.gate().admits(id, write)) {
       return CompletableFuture.failedFuture(new PointsMovedException());
     }
+    var chosen = handover.orElse(null);
+    if (chosen != null && chosen.epoch() != null) {
+      seenEpoch = chosen.epoch();
+      previous = chosen.previous();
+      return localLeader()
+          .map(this::lead)
+          .orElseGet(
+              () ->
+                  isDamaged() && !dependencies.sets().hasOthers(id)
+                      ? failDamaged()
+                      : reject(notLeading()));
+    }
     var set = dependencies.sets().of(id);
     var order =
         ReplicaRoutingAndConsistencyRules.leaders(
-            set, options.ordering(), dependencies.peers()::isAlive);
+            set, ordering(set), dependencies.peers()::isAlive);
     if (order.isEmpty()) {
       return retryLater(
           new Rejection.Internal(
               "The replica set for shard %s has no active replica".formatted(id.shard())));
     }
+    seenEpoch = set.leader().epoch();
     failedElsewhere = Optional.empty();
     return tryLeader(WriteLeaderCandidateQueue.of(order));
+  }
+
+  /** Returns the ordering by which the leader is chosen. */
+  private Ordering ordering(ReplicaSet set) {
+    if (options.ordering() == Ordering.STRONG && !set.settings().isLinearizable()) {
+      return Ordering.STRONG;
+    }
+    return localWrite.order(set) == LeaderWrite.Order.NONE ? Ordering.WEAK : Ordering.MEDIUM;
   }
 
   private CompletionStage<UpdateResult> tryLeader(WriteLeaderCandidateQueue leaders) {
     if (handover.filter(this::hasExpired).isPresent()) {
       return reject(new Rejection.ShardUnavailable("the write came too late"));
     }
-    var leader = leaders.first();
-    if (leader.equals(dependencies.sets().self())) {
+    if (leaders.first().equals(dependencies.sets().self())) {
       return leadLocally(leaders);
     }
     if (hops == 0 && hasMovedAway()) {
@@ -123,66 +161,153 @@ final class LeaderWriteRouter {
       return retryLater(
           new Rejection.Internal("the peers do not agree on who leads shard " + id.shard()));
     }
-    var next = handover.or(() -> leaders.hasNext() ? Optional.of(handover()) : Optional.empty());
+    return forward(leaders);
+  }
+
+  private CompletionStage<UpdateResult> forward(WriteLeaderCandidateQueue leaders) {
+    var set = dependencies.sets().of(id);
+    var leader = leaders.first();
+    // With no other candidate, waiting for a paused leader is the write's only chance.
+    boolean patient = !leaders.hasNext() && ordering(set) != Ordering.STRONG;
+    var usual = patient ? leaderWaitTimeout() : START_TIMEOUT;
+    var startTimeout = extendedTimeout.orElse(usual);
+    var terms = handover.orElseGet(() -> newHandover(set, startTimeout));
+    // A 0.2.0 peer would send a strongly ordered write back to the highest peer.
+    var sent =
+        options.ordering() == Ordering.STRONG
+                && terms.epoch() == null
+                && !leader.equals(set.states().lastKey())
+            ? new WriteOptions(options.await(), Ordering.MEDIUM, options.timeout())
+            : options;
     return dependencies
         .others()
-        .write(leader, id, write, options, hops - 1, next, FORWARD_TIMEOUT)
+        .write(
+            leader,
+            id,
+            terms.epoch() == null ? localWrite.withoutIdentity() : write,
+            sent,
+            hops - 1,
+            Optional.of(terms),
+            FORWARD_TIMEOUT,
+            patient ? leaderWaitTimeout() : Duration.ZERO)
         .exceptionallyCompose(
-            failure -> onRemoteError(leaders, next, FutureExceptionUnwrapper.cause(failure)));
+            failure ->
+                onRemoteError(
+                    leaders, terms, startTimeout, FutureExceptionUnwrapper.cause(failure)));
+  }
+
+  private Handover newHandover(ReplicaSet set, Duration startTimeout) {
+    var self = dependencies.sets().self();
+    long endMillis = dependencies.peers().now().plus(startTimeout).toEpochMilli();
+    return dependencies.lead().supportsFencing(set)
+        ? new Handover(self, endMillis, seenEpoch, previous)
+        : new Handover(self, endMillis);
+  }
+
+  /**
+   * Returns the local replica if it can lead. The catalog is checked too: a replica that was just
+   * marked Dead may not know it yet, and would evaluate conditional updates on stale points.
+   */
+  private Optional<ReplicaHandle> localLeader() {
+    return dependencies
+        .here()
+        .apply(id)
+        .filter(
+            local -> local.leads() && stateOf(dependencies.sets().self()) == LeaderState.ACTIVE);
+  }
+
+  private CompletionStage<UpdateResult> lead(ReplicaHandle local) {
+    var condition = new StartCondition();
+    return localWrite
+        .run(local, condition, seenEpoch, previous)
+        .whenComplete(
+            (_, failure) -> {
+              if (failure != null && condition.started) {
+                previous = dependencies.sets().self();
+              }
+            });
+  }
+
+  private Rejection notLeading() {
+    return dependencies
+        .here()
+        .apply(id)
+        .flatMap(ReplicaHandle::damage)
+        .<Rejection>map(why -> new Rejection.Internal("Failed to Update Points,  " + why))
+        .orElseGet(
+            () -> new Rejection.ShardUnavailable("the replica of shard " + id.shard() + " starts"));
   }
 
   /** Tries to execute the write with the local replica as its leader. */
   private CompletionStage<UpdateResult> leadLocally(WriteLeaderCandidateQueue leaders) {
-    var local = dependencies.here().apply(id);
-    // Check the catalog too: a replica that was just marked Dead may not know it yet, and would
-    // evaluate conditional updates on stale points.
-    if (local.filter(ReplicaHandle::leads).isPresent()
-        && stateOf(leaders.first()) == LeaderState.ACTIVE) {
-      return dependencies
-          .lead()
-          .write(id, local.get(), write.draft(), options, new StartCondition())
+    var local = localLeader();
+    if (local.isPresent()) {
+      return lead(local.get())
           .exceptionallyCompose(
               failure -> {
                 var error = FutureExceptionUnwrapper.cause(failure);
                 return perform(decide(Failure.ofLocal(error), leaders), leaders, error);
               });
     }
-    var damage = local.flatMap(ReplicaHandle::damage);
-    var action =
-        decide(damage.isEmpty() ? Failure.LOCAL_NOT_READY : Failure.LOCAL_DAMAGED, leaders);
-    if (action == Action.FAIL && write instanceof ShardWriteRequest.Schema) {
-      // A damaged replica must not block changes to the collection's schema.
-      return CompletableFuture.completedFuture(new UpdateResult(0L, UpdateResult.Status.COMPLETED));
-    }
-    var error =
-        damage
-            .<Rejection>map(why -> new Rejection.Internal("Failed to Update Points,  " + why))
-            .orElseGet(
-                () ->
-                    new Rejection.ShardUnavailable(
-                        "the replica of shard " + id.shard() + " starts"));
-    return perform(action, leaders, new RejectedException(error));
+    var action = decide(isDamaged() ? Failure.LOCAL_DAMAGED : Failure.LOCAL_NOT_READY, leaders);
+    return action == Action.FAIL
+        ? failDamaged()
+        : perform(action, leaders, new RejectedException(notLeading()));
+  }
+
+  /** Ends a write whose last candidate is damaged. That must not block a change of the schema. */
+  private CompletionStage<UpdateResult> failDamaged() {
+    return write instanceof ShardWriteRequest.Schema
+        ? CompletableFuture.completedFuture(new UpdateResult(0L, UpdateResult.Status.COMPLETED))
+        : reject(notLeading());
+  }
+
+  private boolean isDamaged() {
+    return dependencies.here().apply(id).flatMap(ReplicaHandle::damage).isPresent();
   }
 
   /** Retries or fails a forwarded write after the remote peer returned an error or timed out. */
   private CompletionStage<UpdateResult> onRemoteError(
-      WriteLeaderCandidateQueue leaders,
-      Optional<ForwardedWriteDeadline> deadline,
-      Throwable error) {
-    var action = decide(Failure.ofRemote(error), leaders);
+      WriteLeaderCandidateQueue leaders, Handover terms, Duration startTimeout, Throwable error) {
+    var failure = Failure.ofRemote(error);
+    if (failure == Failure.REMOTE_NOT_SERVING
+        && handover.isEmpty()
+        && hasExpired(terms)
+        && mayExtend(startTimeout)) {
+      failure = Failure.REMOTE_LATE;
+    }
+    var action = decide(failure, leaders);
+    extendedTimeout =
+        action == Action.REPEAT
+            ? Optional.of(shorter(startTimeout.multipliedBy(START_TIMEOUT_GROWTH), FORWARD_TIMEOUT))
+            : Optional.empty();
     if (action == Action.SKIP && error instanceof RejectedException rejected) {
       failedElsewhere = Optional.of(rejected.rejection());
     }
-    return (action == Action.SKIP || action == Action.DEFER) && deadline.isPresent()
-        ? awaitExpiry(deadline.get()).thenCompose(_ -> perform(action, leaders, error))
+    var lost = error instanceof NoResponseException e ? e : null;
+    if (lost == null || lost.mayHaveArrived()) {
+      previous = leaders.first();
+    }
+    // A peer that routes the write itself may have passed it on to one that does not respond.
+    boolean mayStart =
+        lost == null
+            ? terms.epoch() == null && leaders.hasNext() && failure != Failure.PERMANENT
+            : lost.mayHaveArrived();
+    return mayStart
+        ? awaitExpiry(terms).thenCompose(_ -> perform(action, leaders, error))
         : perform(action, leaders, error);
+  }
+
+  private boolean mayExtend(Duration startTimeout) {
+    return startTimeout.compareTo(FORWARD_TIMEOUT) < 0
+        && !hasWaited(Objects.requireNonNullElse(options.timeout(), FORWARD_TIMEOUT));
   }
 
   private Action decide(Failure failure, WriteLeaderCandidateQueue leaders) {
     return WriteRetryRules.decide(
         failure,
         leaders.hasNext(),
-        options.ordering(),
+        ordering(dependencies.sets().of(id)),
         stateOf(leaders.first()),
         failedElsewhere.isPresent());
   }
@@ -192,23 +317,21 @@ final class LeaderWriteRouter {
     return switch (action) {
       case DEFER -> tryLeader(leaders.defer());
       case SKIP -> tryLeader(leaders.skip());
+      case REPEAT -> tryLeader(leaders);
       case AWAIT_LOCAL -> retryLater(failedElsewhere.orElseThrow(), () -> tryLeader(leaders));
       case RESTART -> retryLater(((RejectedException) error).rejection());
-      case FORWARD_AS_MEDIUM -> {
-        var medium = new WriteOptions(options.await(), Ordering.MEDIUM, options.timeout());
-        yield new LeaderWriteRouter(id, dependencies, write, medium, hops, handover).attempt();
-      }
       case DEACTIVATE_LEADER -> {
-        dependencies.deactivation().deactivate(id, List.of(leaders.first()));
+        var cause =
+            error instanceof RejectedException e
+                ? e.rejection().text()
+                : String.valueOf(error.getMessage());
+        dependencies
+            .deactivation()
+            .deactivate(id, leaders.first(), "it failed to lead a write: " + cause);
         yield reject(
             new Rejection.Internal(
-                "Failed to apply update with %s ordering via leader peer %s: %s"
-                    .formatted(
-                        options.ordering() == Ordering.MEDIUM ? "Medium" : "Strong",
-                        leaders.first(),
-                        error instanceof RejectedException e
-                            ? e.rejection().text()
-                            : error.getMessage())));
+                "Failed to apply update with Strong ordering via leader peer %s: %s"
+                    .formatted(leaders.first(), cause)));
       }
       case FAIL -> CompletableFuture.failedFuture(error);
     };
@@ -237,37 +360,36 @@ final class LeaderWriteRouter {
   }
 
   /**
-   * Decides whether the next chunk of a write may start. Every chunk is checked for a conflict with
-   * resharding. Only the first chunk is checked against the deadline of a forwarded write.
+   * Decides whether the next step of a write may start. Every step is checked for a conflict with
+   * resharding. Only the first is checked against the deadline of a forwarded write, because it
+   * fixes the write's timestamp.
    */
   private final class StartCondition implements BooleanSupplier {
-    private boolean started;
+    private volatile boolean started;
 
     @Override
     public boolean getAsBoolean() {
-      started |= handover.filter(LeaderWriteRouter.this::hasExpired).isEmpty();
+      if (!started && handover.filter(LeaderWriteRouter.this::hasExpired).isEmpty()) {
+        started = true;
+      }
       return started && dependencies.gate().admits(id, write);
     }
   }
 
-  private ForwardedWriteDeadline handover() {
-    return new ForwardedWriteDeadline(
-        dependencies.sets().self(),
-        dependencies.peers().now().plus(FORWARD_START_TIMEOUT).toEpochMilli());
+  private boolean hasExpired(Handover terms) {
+    return dependencies.peers().hasPassed(Instant.ofEpochMilli(terms.endMillis()), terms.giver());
   }
 
-  private boolean hasExpired(ForwardedWriteDeadline of) {
-    return dependencies.peers().hasPassed(Instant.ofEpochMilli(of.endMillis()), of.giver());
-  }
-
-  /**
-   * Waits until a forwarded write's start deadline has passed. After that, the unresponsive peer
-   * cannot start the write, so a retry on another peer is safe.
-   */
-  private CompletionStage<Void> awaitExpiry(ForwardedWriteDeadline of) {
-    return hasExpired(of)
+  /** Waits until the peer that does not respond can no longer start the write. */
+  private CompletionStage<Void> awaitExpiry(Handover terms) {
+    return hasExpired(terms)
         ? CompletableFuture.completedFuture(null)
-        : dependencies.scheduler().pause(RETRY_DELAY).thenCompose(_ -> awaitExpiry(of));
+        : dependencies.scheduler().pause(RETRY_DELAY).thenCompose(_ -> awaitExpiry(terms));
+  }
+
+  private Duration leaderWaitTimeout() {
+    return shorter(
+        LEADER_WAIT_TIMEOUT, Objects.requireNonNullElse(options.timeout(), LEADER_WAIT_TIMEOUT));
   }
 
   private CompletionStage<UpdateResult> retryLater(Rejection orElse) {
@@ -280,11 +402,14 @@ final class LeaderWriteRouter {
    */
   private CompletionStage<UpdateResult> retryLater(
       Rejection orElse, Supplier<CompletionStage<UpdateResult>> attempt) {
-    var timeout = Objects.requireNonNullElse(options.timeout(), LEADER_WAIT_TIMEOUT);
-    if (hasWaited(LEADER_WAIT_TIMEOUT) || hasWaited(timeout)) {
+    if (hasWaited(leaderWaitTimeout())) {
       return reject(orElse);
     }
     return dependencies.scheduler().pause(RETRY_DELAY).thenCompose(_ -> attempt.get());
+  }
+
+  private static Duration shorter(Duration one, Duration other) {
+    return one.compareTo(other) < 0 ? one : other;
   }
 
   private static CompletionStage<UpdateResult> reject(Rejection why) {

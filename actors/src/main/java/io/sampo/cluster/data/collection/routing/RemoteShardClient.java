@@ -47,6 +47,7 @@ public interface RemoteShardClient {
    * @param hops how many more times the write may be forwarded
    * @param handover the deadline by which the peer must start the write
    * @param limit the request timeout
+   * @param maxSilence how long to wait for a silent peer, if longer than the failure detector would
    */
   CompletionStage<UpdateResult> write(
       PeerId peer,
@@ -54,8 +55,9 @@ public interface RemoteShardClient {
       ShardWriteRequest write,
       WriteOptions options,
       int hops,
-      Optional<ForwardedWriteDeadline> handover,
-      Duration limit);
+      Optional<Handover> handover,
+      Duration limit,
+      Duration maxSilence);
 
   /** Returns the implementation for a single node, on which every call fails. */
   static RemoteShardClient none() {
@@ -77,8 +79,9 @@ public interface RemoteShardClient {
           ShardWriteRequest write,
           WriteOptions options,
           int hops,
-          Optional<ForwardedWriteDeadline> handover,
-          Duration limit) {
+          Optional<Handover> handover,
+          Duration limit,
+          Duration maxSilence) {
         return CompletableFuture.failedFuture(elsewhere(peer, replica));
       }
 

@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.collection.routing;
 
 import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.WriteEffect;
 import io.sampo.storage.engine.NestedPayloadEditResolver;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
@@ -18,11 +19,11 @@ import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardReadRequest;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,55 +36,125 @@ final class ReplicaWriteRequestFactory {
 
   private ReplicaWriteRequestFactory() {}
 
-  /** Converts a request, already restricted to one shard's points, to the input for its replica. */
-  static ReplicaWriteRequest of(UpdateRequest request) {
+  /** Returns true if the operation for a request depends on the stored points. */
+  static boolean readsPoints(UpdateRequest request) {
+    return hasCondition(request)
+        || (request instanceof UpdateRequest.SetPayload set && set.key() != null)
+        || (request instanceof UpdateRequest.DeletePayload delete
+            && NestedPayloadEditResolver.isNested(delete.keys()));
+  }
+
+  private static boolean hasCondition(UpdateRequest request) {
     return switch (request) {
-      case UpdateRequest.Upsert(var points, var mode, var filter, _) ->
-          mode == UpdateRequest.UpdateMode.UPSERT && filter == null
-              ? new ReplicaWriteRequest.Resolved(new UpdateOperation.Upsert(points))
-              : new ReplicaWriteRequest.Conditional(
-                  (view, memory) -> upsert(view, points, mode, filter));
-      case UpdateRequest.Delete(var points, _) -> byIds(points, UpdateOperation.DeletePoints::new);
-      case UpdateRequest.UpdateVectors(var points, var filter, _) ->
-          filter == null
-              ? new ReplicaWriteRequest.Resolved(new UpdateOperation.UpdateVectors(points))
-              : new ReplicaWriteRequest.Conditional(
-                  (view, memory) -> updateVectors(view, points, filter));
-      case UpdateRequest.DeleteVectors(var ids, var filter, var names, _) ->
-          filter == null
-              ? new ReplicaWriteRequest.Resolved(
-                  new UpdateOperation.DeleteVectors(ids == null ? List.of() : ids, names))
-              : new ReplicaWriteRequest.Conditional(
-                  (view, memory) -> deleteVectors(view, ids, filter, names, memory));
-      case UpdateRequest.SetPayload(var payload, var points, var key, _) ->
-          key == null
-              ? byIds(points, ids -> new UpdateOperation.SetPayload(ids, payload, null))
-              : new ReplicaWriteRequest.Conditional(
-                  (view, memory) ->
-                      NestedPayloadEditResolver.set(
-                          view, ids(view, points, memory), payload, key, memory));
-      case UpdateRequest.OverwritePayload(var payload, var points, _) ->
-          byIds(points, ids -> new UpdateOperation.OverwritePayload(ids, payload));
-      case UpdateRequest.DeletePayload(var keys, var points, _) ->
-          NestedPayloadEditResolver.isNested(keys)
-              ? new ReplicaWriteRequest.Conditional(
-                  (view, memory) ->
-                      NestedPayloadEditResolver.delete(
-                          view, ids(view, points, memory), keys, memory))
-              : byIds(points, ids -> new UpdateOperation.DeletePayload(ids, keys));
-      case UpdateRequest.ClearPayload(var points, _) ->
-          byIds(points, UpdateOperation.ClearPayload::new);
+      case UpdateRequest.Upsert(_, var mode, var filter, _) ->
+          mode != UpdateRequest.UpdateMode.UPSERT || filter != null;
+      case UpdateRequest.UpdateVectors(_, var filter, _) -> filter != null;
+      case UpdateRequest.Delete _,
+          UpdateRequest.DeleteVectors _,
+          UpdateRequest.SetPayload _,
+          UpdateRequest.OverwritePayload _,
+          UpdateRequest.DeletePayload _,
+          UpdateRequest.ClearPayload _ ->
+          UpdateSelections.ids(request).isEmpty();
     };
   }
 
-  private static ReplicaWriteRequest byIds(
-      PointSelector points, Function<List<PointId>, UpdateOperation> operation) {
-    return switch (points) {
-      case PointSelector.Ids(var ids) -> new ReplicaWriteRequest.Resolved(operation.apply(ids));
-      case PointSelector.Matching _ ->
-          new ReplicaWriteRequest.Conditional(
-              (view, memory) -> operation.apply(ids(view, points, memory)));
+  /**
+   * Converts a request, already restricted to one shard's points, to the input for its replica.
+   *
+   * @param findsMissing whether to look for missing points before the operation is logged, so that
+   *     its receipt holds the whole result
+   */
+  static ReplicaWriteRequest of(UpdateRequest request, boolean findsMissing) {
+    var edited = findsMissing ? editedIds(request) : List.<PointId>of();
+    if (!readsPoints(request) && edited.isEmpty()) {
+      return new ReplicaWriteRequest.Resolved(
+          operation(request, UpdateSelections.ids(request).orElseThrow()));
+    }
+    return new ReplicaWriteRequest.Conditional(
+        (view, memory) -> resolve(request, edited, view, memory));
+  }
+
+  /** Returns the ids that the request names and that must exist. */
+  private static List<PointId> editedIds(UpdateRequest request) {
+    if (request instanceof UpdateRequest.DeleteVectors(var ids, _, _, _) && ids != null) {
+      return ids;
+    }
+    return request instanceof UpdateRequest.Upsert || request instanceof UpdateRequest.Delete
+        ? List.of()
+        : UpdateSelections.ids(request).orElse(List.of());
+  }
+
+  /** Returns the operation on these points, for a request whose content needs no resolving. */
+  private static UpdateOperation operation(UpdateRequest request, List<PointId> ids) {
+    return switch (request) {
+      case UpdateRequest.Upsert upsert -> new UpdateOperation.Upsert(upsert.points());
+      case UpdateRequest.UpdateVectors update -> new UpdateOperation.UpdateVectors(update.points());
+      case UpdateRequest.Delete _ -> new UpdateOperation.DeletePoints(ids);
+      case UpdateRequest.DeleteVectors delete ->
+          new UpdateOperation.DeleteVectors(ids, delete.names());
+      case UpdateRequest.SetPayload set -> new UpdateOperation.SetPayload(ids, set.payload(), null);
+      case UpdateRequest.OverwritePayload overwrite ->
+          new UpdateOperation.OverwritePayload(ids, overwrite.payload());
+      case UpdateRequest.DeletePayload delete ->
+          new UpdateOperation.DeletePayload(ids, delete.keys());
+      case UpdateRequest.ClearPayload _ -> new UpdateOperation.ClearPayload(ids);
     };
+  }
+
+  private static ReplicaWriteRequest.Resolved resolve(
+      UpdateRequest request, List<PointId> edited, LocalShardReader view, Reservation memory) {
+    var selection = select(request, view, memory);
+    var existing = edited.isEmpty() ? Set.<PointId>of() : existing(view, edited);
+    var missing = edited.stream().filter(id -> !existing.contains(id)).findFirst().orElse(null);
+    var changed = selection.changed();
+    return new ReplicaWriteRequest.Resolved(
+        selection.operation(),
+        hasCondition(request)
+            ? new WriteEffect(
+                (long) changed.size(),
+                changed.isEmpty() ? null : changed.iterator().next(),
+                missing)
+            : new WriteEffect(null, null, missing));
+  }
+
+  /** An operation, and the distinct points that have met the request's condition. */
+  private record Selection(UpdateOperation operation, Collection<PointId> changed) {}
+
+  private static Selection select(
+      UpdateRequest request, LocalShardReader view, Reservation memory) {
+    return switch (request) {
+      case UpdateRequest.Upsert(var points, var mode, var filter, _) ->
+          upsert(view, points, mode, filter);
+      case UpdateRequest.UpdateVectors(var points, var filter, _) ->
+          updateVectors(view, points, filter);
+      case UpdateRequest.DeleteVectors(var ids, var filter, var names, _) ->
+          deleteVectors(view, ids == null ? List.of() : ids, filter, names, memory);
+      case UpdateRequest.SetPayload(var payload, var points, var key, _) -> {
+        var ids = ids(view, points, memory);
+        yield new Selection(
+            key == null
+                ? operation(request, ids)
+                : NestedPayloadEditResolver.set(view, ids, payload, key, memory),
+            ids);
+      }
+      case UpdateRequest.DeletePayload(var keys, var points, _) -> {
+        var ids = ids(view, points, memory);
+        yield new Selection(
+            NestedPayloadEditResolver.isNested(keys)
+                ? NestedPayloadEditResolver.delete(view, ids, keys, memory)
+                : operation(request, ids),
+            ids);
+      }
+      case UpdateRequest.Delete(var points, _) -> byIds(request, ids(view, points, memory));
+      case UpdateRequest.OverwritePayload(_, var points, _) ->
+          byIds(request, ids(view, points, memory));
+      case UpdateRequest.ClearPayload(var points, _) -> byIds(request, ids(view, points, memory));
+    };
+  }
+
+  private static Selection byIds(UpdateRequest request, List<PointId> ids) {
+    return new Selection(operation(request, ids), ids);
   }
 
   private static List<PointId> ids(
@@ -95,7 +166,7 @@ final class ReplicaWriteRequestFactory {
     };
   }
 
-  private static UpdateOperation upsert(
+  private static Selection upsert(
       LocalShardReader view,
       List<Point> points,
       UpdateRequest.UpdateMode mode,
@@ -114,36 +185,39 @@ final class ReplicaWriteRequestFactory {
                       case UPDATE_ONLY -> matching.contains(point.id());
                     })
             .toList();
-    return new UpdateOperation.Upsert(taken);
+    return new Selection(
+        new UpdateOperation.Upsert(taken), taken.stream().map(Point::id).distinct().toList());
   }
 
   /**
    * Builds a vector update for the points that match the filter. Ids of nonexistent points are kept
    * in the operation, so that applying it reports them as not found.
    */
-  private static UpdateOperation updateVectors(
-      LocalShardReader view, List<PointVectors> points, Filter filter) {
+  private static Selection updateVectors(
+      LocalShardReader view, List<PointVectors> points, @Nullable Filter filter) {
+    if (filter == null) {
+      return new Selection(new UpdateOperation.UpdateVectors(points), List.of());
+    }
     var existing = existing(view, points.stream().map(PointVectors::id).toList());
     var matching = matching(view, existing, filter);
-    return new UpdateOperation.UpdateVectors(
+    var taken =
         points.stream()
             .filter(point -> !existing.contains(point.id()) || matching.contains(point.id()))
-            .toList());
+            .toList();
+    return new Selection(new UpdateOperation.UpdateVectors(taken), matching);
   }
 
-  private static UpdateOperation deleteVectors(
+  private static Selection deleteVectors(
       LocalShardReader view,
-      @Nullable List<PointId> ids,
-      Filter filter,
+      List<PointId> ids,
+      @Nullable Filter filter,
       List<String> names,
       Reservation memory) {
-    var all =
-        new ArrayList<>(
-            view.readSync(new ShardReadRequest.MatchingIds(filter), deadline().reserving(memory)));
-    if (ids != null) {
-      all.addAll(ids);
-    }
-    return new UpdateOperation.DeleteVectors(all, names);
+    var matching =
+        filter == null ? List.<PointId>of() : ids(view, new PointSelector.Matching(filter), memory);
+    var all = Stream.concat(matching.stream(), ids.stream()).toList();
+    return new Selection(
+        new UpdateOperation.DeleteVectors(all, names), ids.isEmpty() ? all : new HashSet<>(all));
   }
 
   private static Set<PointId> existing(LocalShardReader view, List<PointId> ids) {

@@ -5,14 +5,9 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.operations.resharding.ReshardingHashRings;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.storage.model.Point;
-import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.PointSelector;
-import io.sampo.storage.model.PointVectors;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.UpdateRequest;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,12 +36,13 @@ public final class ReshardingWriteFence {
   boolean admits(ReplicaId shard, ShardWriteRequest write) {
     var divided = known(catalog.state()).get(shard.collection());
     return switch (write) {
-      case ShardWriteRequest.Points(var part, var ring) ->
+      case ShardWriteRequest.Points(var part, var ring, _) ->
           divided == null
               ? ring == null
               : Objects.requireNonNullElse(ring, 0L) == divided.ring()
                   && divided.division().filter(now -> holds(now, shard, part)).isEmpty();
-      case ShardWriteRequest.Schema _ -> true;
+      case ShardWriteRequest.Schema _, ShardWriteRequest.Receipts _ -> true;
+      case ShardWriteRequest.Barrier(var index) -> catalog.state().index() >= index;
       case ShardWriteRequest.Moved(var number, var points) ->
           points.stream().noneMatch(ReshardingWriteFence::isAlive)
               || (divided != null
@@ -57,6 +53,21 @@ public final class ReshardingWriteFence {
                       .filter(change -> change.stage() != ReshardingStage.ABORTING)
                       .isPresent());
     };
+  }
+
+  /**
+   * Returns true while the shard's points are about to be read from, and written to, other shards.
+   */
+  boolean isHandingOver(ReplicaId shard) {
+    var divided = known(catalog.state()).get(shard.collection());
+    return divided != null
+        && divided
+            .division()
+            .filter(
+                now ->
+                    now.change().stage() == ReshardingStage.HANDING_OVER
+                        && now.concerns(shard.shard()))
+            .isPresent();
   }
 
   private Map<UUID, RingState> known(CatalogState state) {
@@ -85,30 +96,6 @@ public final class ReshardingWriteFence {
   private static boolean holds(ReshardingHashRings now, ReplicaId shard, UpdateRequest part) {
     return now.change().stage().blocksWrites()
         && now.concerns(shard.shard())
-        && ids(part).map(ids -> ids.stream().anyMatch(now::moves)).orElse(true);
-  }
-
-  /** Returns the point ids of a request, or empty if it selects points by filter. */
-  private static Optional<List<PointId>> ids(UpdateRequest request) {
-    return switch (request) {
-      case UpdateRequest.Upsert(var points, _, _, _) ->
-          Optional.of(points.stream().map(Point::id).toList());
-      case UpdateRequest.UpdateVectors(var points, _, _) ->
-          Optional.of(points.stream().map(PointVectors::id).toList());
-      case UpdateRequest.DeleteVectors(var ids, var filter, _, _) ->
-          filter == null && ids != null ? Optional.of(ids) : Optional.empty();
-      case UpdateRequest.Delete(var selector, _) -> ids(selector);
-      case UpdateRequest.SetPayload(_, var selector, _, _) -> ids(selector);
-      case UpdateRequest.OverwritePayload(_, var selector, _) -> ids(selector);
-      case UpdateRequest.DeletePayload(_, var selector, _) -> ids(selector);
-      case UpdateRequest.ClearPayload(var selector, _) -> ids(selector);
-    };
-  }
-
-  private static Optional<List<PointId>> ids(PointSelector selector) {
-    return switch (selector) {
-      case PointSelector.Ids(var ids) -> Optional.of(ids);
-      case PointSelector.Matching _ -> Optional.empty();
-    };
+        && UpdateSelections.ids(part).map(ids -> ids.stream().anyMatch(now::moves)).orElse(true);
   }
 }

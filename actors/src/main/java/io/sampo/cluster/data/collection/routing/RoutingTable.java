@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.hash.SipHash;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.HashMap;
@@ -11,10 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Caches the routes of all collections and rebuilds them when the catalog changes. */
 public final class RoutingTable {
   private final Catalog catalog;
+  private final AtomicLong origins = new AtomicLong();
   private final ShardRouter.Dependencies dependencies;
   private final Map<ReplicaId, ShardRouter> routers = new ConcurrentHashMap<>();
   private final Map<String, CachedRoutes> routes = new ConcurrentHashMap<>();
@@ -43,6 +46,15 @@ public final class RoutingTable {
         known != null && known.routes().entry().equals(entry) ? known.routes() : build(entry);
     routes.put(entry.name(), new CachedRoutes(state.index(), built));
     return built;
+  }
+
+  /** Returns a number that no other peer and no other run of this peer will return. */
+  public long newOrigin() {
+    return SipHash.of(
+        dependencies.sets().self().value(),
+        dependencies.peers().now().toEpochMilli(),
+        dependencies.scheduler().nanoTime(),
+        origins.incrementAndGet());
   }
 
   /** Returns a version that changes whenever resharding moves reads to another shard. */

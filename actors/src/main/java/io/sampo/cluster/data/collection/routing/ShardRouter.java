@@ -7,9 +7,10 @@ import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.shard.replication.CommitVerifier;
 import io.sampo.shard.replication.ReplicaDeactivator;
 import io.sampo.shard.replication.ReplicaSetTracker;
-import io.sampo.shard.replication.WriteCoordinator;
+import io.sampo.shard.replication.WriteLeader;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.RejectedException;
@@ -51,7 +52,8 @@ public final class ShardRouter {
       ReplicaSetTracker sets,
       ClusterMembershipView peers,
       Predicate<PeerId> inOwnZone,
-      WriteCoordinator lead,
+      WriteLeader lead,
+      CommitVerifier verifier,
       ReplicaDeactivator deactivation,
       ReshardingWriteFence gate,
       Scheduler scheduler) {}
@@ -141,6 +143,11 @@ public final class ShardRouter {
   public ShardReader retryingView(ReadOptions options) {
     if (options.local() != null) {
       return localView();
+    }
+    if (options.byId()
+        && dependencies.sets().of(id).settings().isLinearizable()
+        && !dependencies.peers().isRemoved()) {
+      return new LinearizableReader(id, this, dependencies);
     }
     var missing = options.missing();
     if (missing == null || dependencies.peers().isRemoved()) {
@@ -234,6 +241,29 @@ public final class ShardRouter {
         : ReplicaSelector.Tier.OTHER_ZONE;
   }
 
+  /** Returns the peers that can serve a read, best first. */
+  List<PeerId> rankedReaders() {
+    var set = dependencies.sets().of(id);
+    return ReplicaRoutingAndConsistencyRules.readers(
+        set, order(set, null), dependencies.peers()::isAlive, true);
+  }
+
+  /** Returns the reader of one peer's replica. Fails if that is local and does not serve. */
+  ShardReader viewOn(PeerId peer) {
+    if (!peer.equals(dependencies.sets().self())) {
+      return selector.view(peer);
+    }
+    return dependencies
+        .here()
+        .apply(id)
+        .flatMap(ReplicaHandle::view)
+        .orElseThrow(
+            () ->
+                new RejectedException(
+                    new Rejection.ShardUnavailable(
+                        "the local replica of shard " + id.shard() + " does not serve")));
+  }
+
   List<PeerReadLatencyReport> latencies() {
     return selector.latencies();
   }
@@ -268,6 +298,24 @@ public final class ShardRouter {
             .orElse(WriteVisibilityWatermark.ALL));
   }
 
+  /** Fails if the catalog shows that {@code sampo_min_in_sync} would reject a write. */
+  public void checkMinInSync() {
+    var set = dependencies.sets().of(id);
+    if (!ReplicaRoutingAndConsistencyRules.hasMinInSync(set, _ -> true)) {
+      throw new RejectedException(ReplicaRoutingAndConsistencyRules.tooFewInSync(id, set));
+    }
+  }
+
+  /**
+   * Completes when all operations of the local replica are committed, at once unless the shard is
+   * linearizable. Fails if that cannot be shown now.
+   */
+  public CompletionStage<Void> awaitCommitted() {
+    return dependencies.sets().of(id).settings().isLinearizable()
+        ? new LinearizableReader(id, this, dependencies).verifyLocal()
+        : CompletableFuture.completedFuture(null);
+  }
+
   /** Routes a write to a leader replica, which replicates it to the others. */
   public CompletableFuture<UpdateResult> write(ShardWriteRequest write, WriteOptions options) {
     return write(write, options, MAX_HOPS, Optional.empty());
@@ -278,10 +326,7 @@ public final class ShardRouter {
    * and must start before the deadline {@code handover}.
    */
   public CompletableFuture<UpdateResult> write(
-      ShardWriteRequest write,
-      WriteOptions options,
-      int hops,
-      Optional<ForwardedWriteDeadline> handover) {
+      ShardWriteRequest write, WriteOptions options, int hops, Optional<Handover> handover) {
     return new LeaderWriteRouter(id, dependencies, write, options, hops, handover)
         .attempt()
         .toCompletableFuture();

@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.collection.routing;
 
-import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.WriteId;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateRequest;
@@ -13,14 +13,21 @@ public sealed interface ShardWriteRequest {
    *
    * @param ring the hash ring version used to split the update, see {@link
    *     io.sampo.cluster.control.catalog.CollectionEntry#ring}; {@code null} means 0
+   * @param id the identity that all attempts share; {@code null} if the sender runs 0.2.0
    */
-  record Points(UpdateRequest part, @Nullable Long ring) implements ShardWriteRequest {
+  record Points(UpdateRequest part, @Nullable Long ring, @Nullable WriteId id)
+      implements ShardWriteRequest {
+
     public Points(UpdateRequest part) {
-      this(part, null);
+      this(part, null, null);
     }
 
-    public static Points of(UpdateRequest part, long ring) {
-      return new Points(part, ring == 0 ? null : ring);
+    public Points(UpdateRequest part, @Nullable Long ring) {
+      this(part, ring, null);
+    }
+
+    public static Points of(UpdateRequest part, long ring, @Nullable WriteId id) {
+      return new Points(part, ring == 0 ? null : ring, id);
     }
   }
 
@@ -33,13 +40,14 @@ public sealed interface ShardWriteRequest {
    */
   record Moved(long resharding, List<ReplicatedPoint> points) implements ShardWriteRequest {}
 
-  /** Converts this write to the update type that is submitted to a local replica. */
-  default ReplicaWriteRequest draft() {
-    return switch (this) {
-      case Points(var part, _) -> ReplicaWriteRequestFactory.of(part);
-      case Schema(var operation) -> new ReplicaWriteRequest.Resolved(operation);
-      case Moved(_, var points) ->
-          new ReplicaWriteRequest.Resolved(new UpdateOperation.MergePoints(points));
-    };
-  }
+  /** Receipts that resharding copies into this shard, encoded by {@code ReceiptCodec}. */
+  record Receipts(byte[] encoded) implements ShardWriteRequest {}
+
+  /**
+   * A no-op. In a linearizable shard, its success shows that all in-sync replicas have all earlier
+   * writes.
+   *
+   * @param index the catalog index that its leader must have applied
+   */
+  record Barrier(long index) implements ShardWriteRequest {}
 }

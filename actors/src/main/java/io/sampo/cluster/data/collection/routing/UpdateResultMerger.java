@@ -32,18 +32,25 @@ public final class UpdateResultMerger {
   private static UpdateResult merge(List<CompletableFuture<UpdateResult>> responses) {
     long operation = 0;
     var status = Status.ACKNOWLEDGED;
+    long changed = 0;
+    boolean counted = true;
     var failures = new ArrayList<Throwable>();
     for (var response : responses) {
       try {
         var result = response.join();
         operation = Math.max(operation, result.operationId() == null ? 0 : result.operationId());
+        if (result.changed() == null) {
+          counted = false;
+        } else {
+          changed += result.changed();
+        }
         status = status.compareTo(result.status()) < 0 ? result.status() : status;
       } catch (CompletionException e) {
         failures.add(FutureExceptionUnwrapper.cause(e));
       }
     }
     if (failures.isEmpty()) {
-      return new UpdateResult(operation, status);
+      return new UpdateResult(operation, status, counted ? changed : null);
     }
     var first = failures.getFirst();
     if (failures.size() < responses.size() && first instanceof RejectedException rejected) {

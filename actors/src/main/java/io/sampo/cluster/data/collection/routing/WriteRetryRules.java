@@ -10,15 +10,14 @@ import io.sampo.storage.model.WriteOptions.Ordering;
 /// | failure | more candidates | condition | action |
 /// |---|---|---|---|
 /// | `PERMANENT` | | | `FAIL` |
+/// | `REMOTE_LATE` | yes | weak ordering | `DEFER` |
+/// | `REMOTE_LATE` | | | `REPEAT` |
 /// | `LOCAL_NOT_READY`, `LOCAL_NOT_SERVING`, `REMOTE_NOT_SERVING` | yes | | `DEFER` |
 /// | `LOCAL_DAMAGED`, `REMOTE_FAILED` | yes | | `SKIP` |
 /// | `LOCAL_NOT_READY`, `LOCAL_DAMAGED` | no | active, another peer failed | `AWAIT_LOCAL` |
-/// | `LOCAL_NOT_READY`, `LOCAL_DAMAGED` | no | inactive, strong ordering | `FORWARD_AS_MEDIUM` |
-/// | `LOCAL_NOT_READY`, `LOCAL_NOT_SERVING` | no | | `RESTART` |
-/// | `LOCAL_DAMAGED` | no | | `FAIL` |
-/// | `REMOTE_NOT_SERVING` | no | weak ordering, or not active | `RESTART` |
-/// | `REMOTE_FAILED` | no | weak ordering | `FAIL` |
-/// | `REMOTE_NOT_SERVING`, `REMOTE_FAILED` | no | | `DEACTIVATE_LEADER` |
+/// | `LOCAL_NOT_READY`, `LOCAL_NOT_SERVING`, `REMOTE_NOT_SERVING` | no | | `RESTART` |
+/// | `REMOTE_FAILED` | no | strong ordering | `DEACTIVATE_LEADER` |
+/// | `LOCAL_DAMAGED`, `REMOTE_FAILED` | no | | `FAIL` |
 final class WriteRetryRules {
   private WriteRetryRules() {}
 
@@ -34,6 +33,8 @@ final class WriteRetryRules {
     LOCAL_NOT_SERVING,
     /** The remote peer responded that its replica does not serve writes. */
     REMOTE_NOT_SERVING,
+    /** The remote peer responded after the deadline that it has not applied the write. */
+    REMOTE_LATE,
     /** The remote peer returned a transient error or did not respond. */
     REMOTE_FAILED;
 
@@ -84,11 +85,8 @@ final class WriteRetryRules {
     AWAIT_LOCAL,
     /** Pauses, then routes the write again with a fresh list of candidate leaders. */
     RESTART,
-    /**
-     * Downgrades a write from strong to medium ordering, and forwards it to another replica. The
-     * order is preserved, because all strongly ordered writes still pass through this peer.
-     */
-    FORWARD_AS_MEDIUM,
+    /** Tries the same candidate again, with more time to start the write. */
+    REPEAT,
     /**
      * Fails the write and requests that the leader replica be marked Dead, so that later writes use
      * a different leader.
@@ -112,34 +110,21 @@ final class WriteRetryRules {
     return switch (failure) {
       case PERMANENT -> Action.FAIL;
       case LOCAL_NOT_READY ->
-          hasNext ? Action.DEFER : lastIsLocal(ordering, leader, failedElsewhere, Action.RESTART);
+          hasNext ? Action.DEFER : lastIsLocal(leader, failedElsewhere, Action.RESTART);
       case LOCAL_DAMAGED ->
-          hasNext ? Action.SKIP : lastIsLocal(ordering, leader, failedElsewhere, Action.FAIL);
-      case LOCAL_NOT_SERVING -> hasNext ? Action.DEFER : Action.RESTART;
-      case REMOTE_NOT_SERVING -> {
-        if (hasNext) {
-          yield Action.DEFER;
-        }
-        yield ordering == Ordering.WEAK || leader != LeaderState.ACTIVE
-            ? Action.RESTART
-            : Action.DEACTIVATE_LEADER;
-      }
+          hasNext ? Action.SKIP : lastIsLocal(leader, failedElsewhere, Action.FAIL);
+      case LOCAL_NOT_SERVING, REMOTE_NOT_SERVING -> hasNext ? Action.DEFER : Action.RESTART;
+      case REMOTE_LATE -> hasNext && ordering == Ordering.WEAK ? Action.DEFER : Action.REPEAT;
       case REMOTE_FAILED -> {
         if (hasNext) {
           yield Action.SKIP;
         }
-        yield ordering == Ordering.WEAK ? Action.FAIL : Action.DEACTIVATE_LEADER;
+        yield ordering == Ordering.STRONG ? Action.DEACTIVATE_LEADER : Action.FAIL;
       }
     };
   }
 
-  private static Action lastIsLocal(
-      Ordering ordering, LeaderState leader, boolean failedElsewhere, Action otherwise) {
-    if (leader == LeaderState.ACTIVE && failedElsewhere) {
-      return Action.AWAIT_LOCAL;
-    }
-    return leader == LeaderState.INACTIVE && ordering == Ordering.STRONG
-        ? Action.FORWARD_AS_MEDIUM
-        : otherwise;
+  private static Action lastIsLocal(LeaderState leader, boolean failedElsewhere, Action otherwise) {
+    return leader == LeaderState.ACTIVE && failedElsewhere ? Action.AWAIT_LOCAL : otherwise;
   }
 }

@@ -1,8 +1,11 @@
 package io.sampo.cluster.data.collection.write;
 
-import io.sampo.cluster.data.collection.routing.ForwardedWriteDeadline;
+import io.sampo.cluster.data.collection.routing.Handover;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
+import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
+import io.sampo.shard.actor.ReceiptCodec;
+import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaWriteRequest;
@@ -14,10 +17,11 @@ import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The entry point for forwarded updates, resharding migration and local schema repair. */
-public final class InternalWriteService {
+public final class InternalWriteService implements ReshardingPointMigrator.Shards {
   private final RoutingTable routes;
   private final ReplicaRegistry replicas;
 
@@ -35,7 +39,7 @@ public final class InternalWriteService {
       ShardWriteRequest write,
       WriteOptions options,
       int hops,
-      Optional<ForwardedWriteDeadline> handover) {
+      Optional<Handover> handover) {
     if (!(write instanceof ShardWriteRequest.Points)) {
       return routes.router(id).write(write, options, hops, handover);
     }
@@ -45,10 +49,7 @@ public final class InternalWriteService {
         .thenCompose(_ -> routes.router(id).write(write, options, hops, handover));
   }
 
-  /**
-   * Merges migrated points into all replicas of a shard. {@code resharding} is the id of the
-   * resharding operation that moves them.
-   */
+  @Override
   public CompletionStage<Void> merge(ReplicaId id, long resharding, List<ReplicatedPoint> points) {
     return routes
         .router(id)
@@ -56,16 +57,50 @@ public final class InternalWriteService {
         .thenApply(_ -> null);
   }
 
+  @Override
+  public CompletionStage<Void> copyReceipts(ReplicaId source, List<ReplicaId> targets) {
+    return local(source)
+        .replica()
+        .thenCompose(
+            state -> {
+              var receipts = state.receipts().toList();
+              if (receipts.isEmpty()) {
+                return CompletableFuture.completedFuture(null);
+              }
+              var write = new ShardWriteRequest.Receipts(ReceiptCodec.write(receipts));
+              return awaitCommitted(source)
+                  .thenCompose(
+                      _ ->
+                          CompletableFuture.allOf(
+                              targets.stream()
+                                  .map(
+                                      target ->
+                                          routes.router(target).write(write, WriteOptions.WAIT))
+                                  .toArray(CompletableFuture[]::new)));
+            });
+  }
+
+  @Override
+  public CompletionStage<Void> awaitCommitted(ReplicaId id) {
+    return routes.router(id).awaitCommitted();
+  }
+
+  @Override
+  public CompletionStage<?> fence(ReplicaId id, long index) {
+    return routes.router(id).write(new ShardWriteRequest.Barrier(index), WriteOptions.WAIT);
+  }
+
   /** Applies a missed schema change to the local replica only. */
   public CompletionStage<Long> repair(ReplicaId id, UpdateOperation operation) {
+    return local(id).submit(new ReplicaWriteRequest.Local(operation), false).here().logged();
+  }
+
+  private ReplicaHandle local(ReplicaId id) {
     return replicas
         .find(id)
         .orElseThrow(
             () ->
                 new RejectedException(
-                    new Rejection.Precondition("no local replica of shard " + id.shard())))
-        .submit(new ReplicaWriteRequest.Local(operation), false)
-        .here()
-        .logged();
+                    new Rejection.Precondition("no local replica of shard " + id.shard())));
   }
 }

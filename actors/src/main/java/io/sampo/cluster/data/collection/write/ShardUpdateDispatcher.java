@@ -6,10 +6,15 @@ import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.collection.routing.ShardKeyHashRing;
 import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.cluster.data.collection.routing.UpdateResultMerger;
+import io.sampo.cluster.data.collection.routing.UpdateSelections;
+import io.sampo.shard.model.RequestId;
+import io.sampo.shard.model.RingSlice;
+import io.sampo.shard.model.WriteId;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
@@ -20,13 +25,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Splits updates by shard and sends the parts. A part that is fenced by resharding is retried, and
- * split again once the hash ring changes. Some points may then be written twice, which is safe
- * because writes are idempotent.
+ * split again once the hash ring changes. All attempts of a part have the same {@link WriteId}.
  */
-public record ShardUpdateDispatcher(RoutingTable routes, Scheduler scheduler) {
+public final class ShardUpdateDispatcher {
   /**
    * How long a write is retried while resharding blocks it. Switching hash rings usually takes
    * under a second, or a few seconds if a peer dies.
@@ -34,6 +39,16 @@ public record ShardUpdateDispatcher(RoutingTable routes, Scheduler scheduler) {
   private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration POLL = Duration.ofMillis(10);
+
+  private final RoutingTable routes;
+  private final Scheduler scheduler;
+  private final RequestIds ids;
+
+  public ShardUpdateDispatcher(RoutingTable routes, Scheduler scheduler) {
+    this.routes = routes;
+    this.scheduler = scheduler;
+    this.ids = new RequestIds(routes.newOrigin());
+  }
 
   /** Writes an update to the shards of the given hash rings. */
   public CompletionStage<UpdateResult> write(
@@ -45,58 +60,71 @@ public record ShardUpdateDispatcher(RoutingTable routes, Scheduler scheduler) {
     long untilNanos =
         scheduler.nanoTime()
             + (limit.compareTo(FENCE_TIMEOUT) < 0 ? limit : FENCE_TIMEOUT).toNanos();
-    return write(target, rings, request, new RetryContext(options, untilNanos));
+    var parts = split(rings, request, List.of());
+    parts.forEach(part -> target.router(part.shard()).checkMinInSync());
+    var key = options.idempotencyKey();
+    if (key != null) {
+      return send(
+          target, parts, new RetryContext(RequestIds.of(key, request), options, untilNanos));
+    }
+    var id = ids.begin();
+    return CompletableFuture.completedFuture(id)
+        .thenCompose(_ -> send(target, parts, new RetryContext(id, options, untilNanos)))
+        .whenComplete((_, _) -> ids.finish(id));
   }
 
-  /** The write options and the retry deadline of one update. */
-  private record RetryContext(WriteOptions options, long untilNanos) {}
+  /** The identity, the write options and the retry deadline of one update. */
+  private record RetryContext(RequestId id, WriteOptions options, long untilNanos) {}
 
-  private CompletionStage<UpdateResult> write(
-      CollectionRoutes target,
-      List<ShardKeyHashRing> rings,
-      UpdateRequest request,
-      RetryContext way) {
-    var responses = new ArrayList<CompletableFuture<UpdateResult>>();
+  /** One shard's part of an update, which covers the points in all slices of {@code scope}. */
+  private record Part(
+      @Nullable ShardKey key, ShardId shard, List<RingSlice> scope, UpdateRequest request) {}
+
+  private static List<Part> split(
+      List<ShardKeyHashRing> rings, UpdateRequest request, List<RingSlice> within) {
+    var parts = new ArrayList<Part>();
     for (var ring : rings) {
       UpdateSplitter.split(ring, request)
           .forEach(
-              (shard, part) ->
-                  responses.add(send(target, ring, shard, part, way).toCompletableFuture()));
+              (shard, part) -> {
+                var scope = new ArrayList<>(within);
+                scope.add(RingSlice.of(shard, ring.shards()));
+                parts.add(new Part(ring.key(), shard, scope, part));
+              });
     }
-    return UpdateResultMerger.gather(responses);
+    return parts;
   }
 
   private CompletionStage<UpdateResult> send(
-      CollectionRoutes target,
-      ShardKeyHashRing ring,
-      ShardId shard,
-      UpdateRequest part,
-      RetryContext way) {
+      CollectionRoutes target, List<Part> parts, RetryContext way) {
+    return UpdateResultMerger.gather(
+        parts.stream().map(part -> send(target, part, way).toCompletableFuture()).toList());
+  }
+
+  private CompletionStage<UpdateResult> send(CollectionRoutes target, Part part, RetryContext way) {
+    var id = new WriteId(way.id(), part.scope(), 0);
     return target
-        .router(shard)
-        .write(ShardWriteRequest.Points.of(part, target.entry().ring()), way.options())
+        .router(part.shard())
+        .write(
+            ShardWriteRequest.Points.of(part.request(), target.entry().ring(), id), way.options())
         .exceptionallyCompose(
             failure ->
                 FutureExceptionUnwrapper.cause(failure) instanceof PointsMovedException
-                    ? later(target, ring, shard, part, way)
+                    ? later(target, part, way)
                     : CompletableFuture.failedFuture(failure));
   }
 
   /**
    * Retries one shard's part of an update after resharding blocked it. The part is split again only
-   * if the hash ring has changed, because splitting resends an update by filter to every shard.
+   * if the hash ring has changed, and a filter then keeps to the points that the shard owned.
    */
   private CompletionStage<UpdateResult> later(
-      CollectionRoutes before,
-      ShardKeyHashRing ring,
-      ShardId shard,
-      UpdateRequest part,
-      RetryContext way) {
+      CollectionRoutes before, Part part, RetryContext way) {
     if (scheduler.nanoTime() - way.untilNanos() > 0) {
       return CompletableFuture.failedFuture(
           new RejectedException(
               new Rejection.ShardUnavailable(
-                  "points of shard " + shard + " are handed over to another one")));
+                  "points of shard " + part.shard() + " are handed over to another one")));
     }
     return scheduler
         .pause(POLL)
@@ -106,9 +134,12 @@ public record ShardUpdateDispatcher(RoutingTable routes, Scheduler scheduler) {
               if (!now.entry().uuid().equals(before.entry().uuid())) {
                 throw new RejectedException(Rejection.NotFound.collection(before.entry().name()));
               }
-              return now.entry().ring() == before.entry().ring()
-                  ? send(now, ring, shard, part, way)
-                  : write(now, List.of(now.writer(ring.key())), part, way);
+              if (now.entry().ring() == before.entry().ring()) {
+                return send(now, part, way);
+              }
+              var own =
+                  UpdateSelections.within(part.request(), UpdateSelections.ranges(part.scope()));
+              return send(now, split(List.of(now.writer(part.key())), own, part.scope()), way);
             });
   }
 }

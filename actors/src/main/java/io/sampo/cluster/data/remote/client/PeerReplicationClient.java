@@ -10,6 +10,7 @@ import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.operations.telemetry.RemoteCallMetricsRecorder;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.shard.actor.VersionVectorCodec;
+import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
@@ -127,12 +128,23 @@ public final class PeerReplicationClient implements ReplicaClient {
         batch == null
             ? new WalDelta.Truncated()
             : new WalDelta.Operations(ReplicationCodec.batch(batch).operations(), offered.more());
-    return new DeltaResponse(missing, Optional.ofNullable(offered.yours()));
+    return new DeltaResponse(missing, Optional.ofNullable(offered.yours()), offered.index());
   }
 
   @Override
   public CompletionStage<ReplicaVersion> version(PeerId peer, ReplicaId replica, Duration limit) {
     return requests.ask(peer, replica, new ReplicationRequest.GetVersions(), "Transfer", limit);
+  }
+
+  @Override
+  public CompletionStage<ReplicaVersion> fence(
+      PeerId peer, ReplicaId replica, long index, Duration limit) {
+    return requests.ask(peer, replica, new ReplicationRequest.Fence(index), "Fencing", limit);
+  }
+
+  @Override
+  public CompletionStage<List<Receipt>> receipts(PeerId peer, ReplicaId replica, Duration limit) {
+    return requests.ask(peer, replica, new ReplicationRequest.GetReceipts(), "Transfer", limit);
   }
 
   @Override

@@ -116,7 +116,8 @@ public final class PeerReshardingClient implements ReshardingClusterClient {
                             WriteOptions.WAIT,
                             1,
                             Optional.empty(),
-                            STEP_TIMEOUT)
+                            STEP_TIMEOUT,
+                            Duration.ZERO)
                         .toCompletableFuture()));
     return CompletableFuture.allOf(made.toArray(CompletableFuture[]::new));
   }

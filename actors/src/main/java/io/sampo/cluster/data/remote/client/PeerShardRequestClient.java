@@ -1,7 +1,8 @@
 package io.sampo.cluster.data.remote.client;
 
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.data.collection.routing.ForwardedWriteDeadline;
+import io.sampo.cluster.data.collection.routing.Handover;
+import io.sampo.cluster.data.collection.routing.NoResponseException;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
 import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
@@ -51,9 +52,6 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
    * timeout error can arrive first.
    */
   private static final Duration NETWORK_MARGIN = Duration.ofMillis(500);
-
-  /** How long the last candidate leader of a write may be silent before the write fails. */
-  private static final Duration LAST_LEADER_MAX_SILENCE = Duration.ofSeconds(5);
 
   private final PeerNetwork network;
   private final ClusterStateHolder metadata;
@@ -105,8 +103,9 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
       ShardWriteRequest write,
       WriteOptions options,
       int hops,
-      Optional<ForwardedWriteDeadline> handover,
-      Duration limit) {
+      Optional<Handover> handover,
+      Duration limit,
+      Duration maxSilence) {
     var timeout = options.timeout();
     var request =
         new ReplicationRequest.Write(
@@ -117,7 +116,18 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
             hops,
             handover.orElse(null));
     var running = calls.update(peer, replica);
-    return send(peer, replica, request, "Update", limit)
+    var body = encode(replica, request, "Update", limit, RemoteReadLimits.NONE);
+    return send(
+            peer,
+            body,
+            RemoteReadLimits.NONE,
+            at ->
+                // The leader of a strongly ordered write is marked Dead if it fails, which a short
+                // stall must not cause.
+                options.ordering() == WriteOptions.Ordering.STRONG && maxSilence.isZero()
+                    ? network.ask(at, PeerRpcService.SHARD, body, limit.plus(NETWORK_MARGIN))
+                    : network.ask(
+                        at, PeerRpcService.SHARD, body, limit.plus(NETWORK_MARGIN), maxSilence))
         .whenComplete((_, failure) -> running.end(failure == null))
         .thenApply(request.responseType()::decode);
   }
@@ -135,6 +145,16 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
       String operation,
       Duration limit,
       RemoteReadLimits limits) {
+    var body = encode(replica, request, operation, limit, limits);
+    return send(peer, body, limits, at -> transmit(at, request, body, limit.plus(NETWORK_MARGIN)));
+  }
+
+  private static byte[] encode(
+      ReplicaId replica,
+      ShardRequest<?> request,
+      String operation,
+      Duration limit,
+      RemoteReadLimits limits) {
     var envelope =
         new RequestEnvelope(
             replica.collection(),
@@ -143,7 +163,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
             limit.toMillis(),
             request,
             limits.contentLimit());
-    return send(peer, request, ShardCodec.write(envelope, RequestEnvelope.class), limit, limits);
+    return ShardCodec.write(envelope, RequestEnvelope.class);
   }
 
   /** Returns a peer's protocol version, or this node's own version if the peer is unknown. */
@@ -157,11 +177,14 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
   }
 
   private CompletionStage<ShardResponse> send(
-      PeerId peer, ShardRequest<?> request, byte[] body, Duration limit, RemoteReadLimits limits) {
+      PeerId peer,
+      byte[] body,
+      RemoteReadLimits limits,
+      Function<PeerAddress, CompletionStage<byte[]>> transmit) {
     var memory = limits.memory();
     memory.grow(body.length);
     // Reserve memory asynchronously, because this code may run on a network event loop.
-    return exchange(peer, request, body, limit)
+    return exchange(peer, body, transmit)
         .thenCompose(
             response ->
                 memory
@@ -179,7 +202,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
 
   /** Sends an encoded request; fails with a {@code RejectedException} that names the peer. */
   private CompletionStage<byte[]> exchange(
-      PeerId peer, ShardRequest<?> request, byte[] body, Duration limit) {
+      PeerId peer, byte[] body, Function<PeerAddress, CompletionStage<byte[]>> transmit) {
     if (body.length > PeerNetwork.MAX_MESSAGE_BYTES) {
       return CompletableFuture.failedFuture(
           new RejectedException(
@@ -187,29 +210,16 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
                   "the request for one shard exceeds %d bytes"
                       .formatted(PeerNetwork.MAX_MESSAGE_BYTES))));
     }
-    return reach(peer, at -> transmit(at, request, body, limit.plus(NETWORK_MARGIN)));
+    return reach(peer, transmit);
   }
 
-  /**
-   * Chooses how a request treats a silent peer. Reads are retried. A weakly ordered write with no
-   * other leader left stays pending instead, because a second copy could overwrite a later write.
-   */
+  /** Sends a request. A read does not wait for a suspected peer, because it can be retried. */
   private CompletionStage<byte[]> transmit(
       PeerAddress to, ShardRequest<?> request, byte[] body, Duration limit) {
     if (request instanceof ReadRequest<?>) {
       return network.askUnlessSuspected(to, PeerRpcService.SHARD, body, limit);
     }
-    if (request
-            instanceof
-            ReplicationRequest.Write(_, _, var ordering, var timeoutMillis, _, var handover)
-        && ordering == WriteOptions.Ordering.WEAK
-        && handover == null) {
-      var maxSilence =
-          timeoutMillis != null && timeoutMillis < LAST_LEADER_MAX_SILENCE.toMillis()
-              ? Duration.ofMillis(timeoutMillis)
-              : LAST_LEADER_MAX_SILENCE;
-      return network.ask(to, PeerRpcService.SHARD, body, limit, maxSilence);
-    }
+
     return network.ask(to, PeerRpcService.SHARD, body, limit);
   }
 
@@ -238,9 +248,10 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
                         why instanceof TimeoutException
                             ? "peer " + peer + " did not answer in time"
                             : "peer " + peer + " cannot answer: " + why.getMessage());
-                throw why instanceof PeerRequestException lost && lost.isSilent()
+                var lost = why instanceof PeerRequestException e ? e : null;
+                throw lost != null && lost.isSilent()
                     ? new SilentPeerException(error)
-                    : new RejectedException(error);
+                    : new NoResponseException(error, lost == null || lost.mayHaveArrived());
               }
               return response;
             });

@@ -63,7 +63,10 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
 
   @Override
   public CompletionStage<StepResult> replayWal(Transfer transfer, PeerId source) {
-    return ask(transfer.to(), transfer, new ReplicationRequest.Pull(source.value()));
+    // The target must know that it is being recovered, to check whether it needs a full copy.
+    return ask(transfer.to(), transfer, new ReplicationRequest.AwaitCatalog(transfer.number()))
+        .thenCompose(
+            _ -> ask(transfer.to(), transfer, new ReplicationRequest.Pull(source.value())));
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.sampo.cluster.data.remote.codec;
 
+import io.sampo.shard.actor.ReceiptCodec;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.WriteTag;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
@@ -20,6 +22,10 @@ import java.util.UUID;
  */
 public final class ReplicationCodec {
   private static final byte VERSION = 1;
+
+  /** The version of a batch in which each operation follows its tag. 0.2.0 cannot read it. */
+  private static final byte TAGGED = 2;
+
   private static final int HEAD_BYTES = 1 + 16 + 4 + 8 + 8 + 1 + 4;
 
   /**
@@ -57,13 +63,18 @@ public final class ReplicationCodec {
   public static long estimateBytes(List<OperationLogged> operations) {
     return HEAD_BYTES
         + operations.stream()
-            .mapToLong(taken -> OperationSizeEstimator.estimateBytes(taken.update()))
+            .mapToLong(
+                taken ->
+                    OperationSizeEstimator.estimateBytes(taken.update())
+                        + (long) ReceiptCodec.RECEIPT_BYTES * taken.tag().receipts().size())
             .sum();
   }
 
   private static void write(Batch batch, ByteBuffer out) {
     var id = batch.replica();
-    out.put(VERSION)
+    boolean tagged =
+        batch.operations().stream().anyMatch(taken -> !taken.tag().equals(WriteTag.NONE));
+    out.put(tagged ? TAGGED : VERSION)
         .putLong(id.collection().getMostSignificantBits())
         .putLong(id.collection().getLeastSignificantBits())
         .putInt(id.shard().value())
@@ -72,6 +83,9 @@ public final class ReplicationCodec {
         .put((byte) (batch.await() ? 1 : 0))
         .putInt(batch.operations().size());
     for (var taken : batch.operations()) {
+      if (tagged) {
+        ReceiptCodec.putTag(out, taken.tag());
+      }
       int at = out.position();
       out.putInt(0);
       OperationCodec.write(taken.update(), taken.stamp(), taken.operation(), out);
@@ -81,17 +95,21 @@ public final class ReplicationCodec {
 
   public static Batch batch(byte[] bytes) {
     var in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    checkVersion(in.get());
+    byte version = in.get();
+    if (version != TAGGED) {
+      checkVersion(version);
+    }
     var id = new ReplicaId(new UUID(in.getLong(), in.getLong()), new ShardId(in.getInt()));
     var leader = new PeerId(in.getLong());
     long index = in.getLong();
     boolean await = in.get() != 0;
     var operations = new ArrayList<OperationLogged>();
     for (int left = in.getInt(); left > 0; left--) {
+      var tag = version == TAGGED ? ReceiptCodec.readTag(in) : WriteTag.NONE;
       int length = in.getInt();
       var logged = OperationCodec.read(in.slice(in.position(), length));
       in.position(in.position() + length);
-      operations.add(new OperationLogged(logged.number(), logged.stamp(), logged.operation()));
+      operations.add(new OperationLogged(logged.number(), logged.stamp(), logged.operation(), tag));
     }
     return new Batch(id, leader, index, await, operations);
   }

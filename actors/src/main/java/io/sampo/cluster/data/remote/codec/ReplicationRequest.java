@@ -1,11 +1,13 @@
 package io.sampo.cluster.data.remote.codec;
 
-import io.sampo.cluster.data.collection.routing.ForwardedWriteDeadline;
+import io.sampo.cluster.data.collection.routing.Handover;
 import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
+import io.sampo.shard.model.Receipt;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.transfer.model.StepResult;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A request that writes to a shard or brings its replicas in sync. */
@@ -15,7 +17,7 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
    *
    * @param timeoutMillis the client's timeout; {@code null} if it set none
    * @param hops how many more times the write may be forwarded
-   * @param handover the deadline for starting it; {@code null} if no other peer will be tried
+   * @param handover the deadline for starting it; {@code null} if it has none
    */
   record Write(
       ShardWriteRequest write,
@@ -23,7 +25,7 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
       WriteOptions.Ordering ordering,
       @Nullable Long timeoutMillis,
       int hops,
-      @Nullable ForwardedWriteDeadline handover)
+      @Nullable Handover handover)
       implements ReplicationRequest<UpdateResult> {
     @Override
     public ShardResponseMapper<UpdateResult> responseType() {
@@ -44,6 +46,24 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
     @Override
     public ShardResponseMapper<ReplicaClient.ReplicaVersion> responseType() {
       return ShardResponseMapper.VERSIONS;
+    }
+  }
+
+  /**
+   * Requests the replica's version vector once the peer has applied catalog entry {@code index}.
+   */
+  record Fence(long index) implements ReplicationRequest<ReplicaClient.ReplicaVersion> {
+    @Override
+    public ShardResponseMapper<ReplicaClient.ReplicaVersion> responseType() {
+      return ShardResponseMapper.VERSIONS;
+    }
+  }
+
+  /** Requests the replica's receipts. */
+  record GetReceipts() implements ReplicationRequest<List<Receipt>> {
+    @Override
+    public ShardResponseMapper<List<Receipt>> responseType() {
+      return ShardResponseMapper.RECEIPTS;
     }
   }
 

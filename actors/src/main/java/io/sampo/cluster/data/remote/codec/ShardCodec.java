@@ -15,11 +15,14 @@ import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
+import io.sampo.cluster.data.collection.routing.Handover;
 import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.SearchParams;
+import io.sampo.storage.model.UpdateResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -56,10 +59,12 @@ public final class ShardCodec {
     for (var type : List.of(Point.class, PointRecord.class, ScoredPoint.class)) {
       mapper.configOverride(type).setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.ARRAY));
     }
-    // Omit a null hash ring version, so that the message is the same as in older releases.
+    // Omit the later fields when they are null, so that the message is as in older releases.
     mapper
         .configOverride(ShardWriteRequest.Points.class)
         .setInclude(JsonInclude.Value.construct(Include.NON_NULL, Include.USE_DEFAULTS));
+    mapper.addMixIn(Handover.class, OptionalFields.class);
+    mapper.addMixIn(UpdateResult.class, OptionalFields.class);
     mapper.setAnnotationIntrospector(
         AnnotationIntrospector.pair(
             new SealedTypeIntrospector(), new JacksonAnnotationIntrospector()));
@@ -123,5 +128,17 @@ public final class ShardCodec {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot decode a shard message", e);
     }
+  }
+
+  /** Fields that 0.2.0 lacks, in records whose other fields are written even if they are null. */
+  private interface OptionalFields {
+    @JsonInclude(Include.NON_NULL)
+    Long epoch();
+
+    @JsonInclude(Include.NON_NULL)
+    PeerId previous();
+
+    @JsonInclude(Include.NON_NULL)
+    Long changed();
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.remote.codec;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.digest.Digest;
@@ -57,8 +58,13 @@ public sealed interface ShardResponse {
    *     them
    * @param more whether the size limit left operations out
    * @param yours the state of the requesting replica, as the responding peer sees it
+   * @param index the catalog index that the responding peer had applied; 0 from 0.2.0
    */
-  record WalDelta(byte @Nullable [] parcel, boolean more, @Nullable ReplicaState yours)
+  record WalDelta(
+      byte @Nullable [] parcel,
+      boolean more,
+      @Nullable ReplicaState yours,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long index)
       implements ShardResponse {}
 
   /**
@@ -73,6 +79,15 @@ public sealed interface ShardResponse {
 
   record Manifest(byte[] manifest) implements ShardResponse {}
 
-  /** A replica's encoded version vector and its latest hybrid logical timestamp. */
-  record Versions(byte[] knowledge, long latestHlt) implements ShardResponse {}
+  /**
+   * A replica's encoded version vector and its latest hybrid logical timestamp.
+   *
+   * @param index the catalog index that its peer had applied; 0 from 0.2.0
+   */
+  record Versions(
+      byte[] knowledge, long latestHlt, @JsonInclude(JsonInclude.Include.NON_DEFAULT) long index)
+      implements ShardResponse {}
+
+  /** A replica's encoded receipts. */
+  record Receipts(byte[] encoded) implements ShardResponse {}
 }

@@ -16,7 +16,9 @@ import io.sampo.cluster.data.remote.codec.ShardResponse.Stats;
 import io.sampo.cluster.data.remote.codec.ShardResponse.Updated;
 import io.sampo.cluster.data.remote.codec.ShardResponse.Versions;
 import io.sampo.cluster.data.remote.codec.ShardResponse.Visible;
+import io.sampo.shard.actor.ReceiptCodec;
 import io.sampo.shard.actor.VersionVectorCodec;
+import io.sampo.shard.model.Receipt;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.FacetHit;
@@ -68,10 +70,18 @@ public final class ShardResponseMapper<R> {
   static final ShardResponseMapper<ReplicaClient.ReplicaVersion> VERSIONS =
       of(
           Versions.class,
-          held -> new Versions(VersionVectorCodec.write(held.versionVector()), held.latestHlt()),
+          held ->
+              new Versions(
+                  VersionVectorCodec.write(held.versionVector()), held.latestHlt(), held.index()),
           wire ->
               new ReplicaClient.ReplicaVersion(
-                  VersionVectorCodec.read(wire.knowledge()), wire.latestHlt()));
+                  VersionVectorCodec.read(wire.knowledge()), wire.latestHlt(), wire.index()));
+
+  static final ShardResponseMapper<List<Receipt>> RECEIPTS =
+      of(
+          ShardResponse.Receipts.class,
+          receipts -> new ShardResponse.Receipts(ReceiptCodec.write(receipts)),
+          wire -> ReceiptCodec.read(wire.encoded()));
   static final ShardResponseMapper<Optional<FileTransferProgress>> PROGRESS =
       of(Downloaded.class, ShardResponseMapper::downloaded, ShardResponseMapper::progress);
 

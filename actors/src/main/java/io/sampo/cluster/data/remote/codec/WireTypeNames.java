@@ -55,6 +55,8 @@ public final class WireTypeNames {
           Map.entry(ReadRequest.Metered.class, "Metered"),
           Map.entry(ReplicationRequest.AwaitCatalog.class, "Know"),
           Map.entry(ReplicationRequest.GetVersions.class, "Hold"),
+          Map.entry(ReplicationRequest.Fence.class, "Fence"),
+          Map.entry(ReplicationRequest.GetReceipts.class, "GetReceipts"),
           Map.entry(PayloadSelector.All.class, "All"),
           Map.entry(PayloadSelector.None.class, "None"),
           Map.entry(PayloadSelector.Include.class, "Include"),
@@ -113,6 +115,8 @@ public final class WireTypeNames {
           Map.entry(ShardWriteRequest.Points.class, "Points"),
           Map.entry(ShardWriteRequest.Schema.class, "Schema"),
           Map.entry(ShardWriteRequest.Moved.class, "Moved"),
+          Map.entry(ShardWriteRequest.Receipts.class, "Receipts"),
+          Map.entry(ShardWriteRequest.Barrier.class, "Barrier"),
           Map.entry(UpdateRequest.Upsert.class, "Upsert"),
           Map.entry(UpdateRequest.Delete.class, "Delete"),
           Map.entry(UpdateRequest.UpdateVectors.class, "UpdateVectors"),
@@ -156,6 +160,7 @@ public final class WireTypeNames {
           Map.entry(ShardResponse.WalDelta.class, "Offered"),
           Map.entry(ShardResponse.Flag.class, "Reached"),
           Map.entry(ShardResponse.Versions.class, "Held"),
+          Map.entry(ShardResponse.Receipts.class, "Receipts"),
           Map.entry(ShardResponse.Manifest.class, "Frozen"),
           Map.entry(ShardResponse.Downloaded.class, "Come"));
 

@@ -2,8 +2,10 @@ package io.sampo.cluster.data.remote.codec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sampo.cluster.data.collection.routing.ForwardedWriteDeadline;
+import io.sampo.cluster.data.collection.routing.Handover;
 import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
+import io.sampo.shard.actor.ReceiptCodec;
+import io.sampo.shard.model.WriteId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
@@ -39,6 +41,12 @@ public final class WriteCodec {
   /** The first byte of a message with points migrated by resharding. The resharding id follows. */
   private static final byte MOVED = 6;
 
+  /** The first byte of a prefix to a request, with the fields that 0.2.0 lacks. */
+  private static final byte FENCED = 7;
+
+  /** The same prefix before migrated points. */
+  private static final byte FENCED_MOVED = 8;
+
   private static final byte NONE = 0;
   private static final byte SOME = 1;
 
@@ -57,12 +65,13 @@ public final class WriteCodec {
 
   /** Returns whether the message is an upsert request. */
   public static boolean isRequest(byte[] bytes) {
-    return bytes.length > 0 && (bytes[0] == REQUEST || bytes[0] == RING_REQUEST);
+    return bytes.length > 0
+        && (bytes[0] == REQUEST || bytes[0] == RING_REQUEST || bytes[0] == FENCED);
   }
 
   /** Returns whether the message carries points that migrate to another shard. */
   public static boolean isMoved(byte[] bytes) {
-    return bytes.length > 0 && bytes[0] == MOVED;
+    return bytes.length > 0 && (bytes[0] == MOVED || bytes[0] == FENCED_MOVED);
   }
 
   /** Returns whether the message is a binary upsert, point migration or write response. */
@@ -76,7 +85,7 @@ public final class WriteCodec {
       case RequestEnvelope request
           when request.ask() instanceof ReplicationRequest.Write ask
               && ask.write()
-                  instanceof ShardWriteRequest.Points(UpdateRequest.Upsert upsert, var ring)
+                  instanceof ShardWriteRequest.Points(UpdateRequest.Upsert upsert, var ring, _)
               && upsert.mode() == UpdateRequest.UpdateMode.UPSERT
               && upsert.filter() == null ->
           request(request, ask, new UpdateOperation.Upsert(upsert.points()), ring);
@@ -98,8 +107,9 @@ public final class WriteCodec {
     try {
       var in = ByteBuffer.wrap(bytes);
       return switch (in.get()) {
-        case REQUEST -> request(in, null);
-        case RING_REQUEST, MOVED -> request(in, in.getLong());
+        case REQUEST -> request(in, null, Fencing.NONE);
+        case RING_REQUEST, MOVED -> request(in, in.getLong(), Fencing.NONE);
+        case FENCED, FENCED_MOVED -> fenced(in);
         default -> updated(in);
       };
     } catch (BufferUnderflowException | IndexOutOfBoundsException | OperationFormatException e) {
@@ -116,6 +126,11 @@ public final class WriteCodec {
     return OperationCodec.bytes(
         HEAD_BYTES + name.length + OperationSizeEstimator.estimateBytes(operation),
         out -> {
+          var fencing = Fencing.of(ask);
+          if (!fencing.equals(Fencing.NONE)) {
+            fencing.put(
+                out.put(operation instanceof UpdateOperation.MergePoints ? FENCED_MOVED : FENCED));
+          }
           if (ring == null) {
             out.put(REQUEST);
           } else {
@@ -137,7 +152,43 @@ public final class WriteCodec {
         });
   }
 
-  private static RequestEnvelope request(ByteBuffer in, @Nullable Long ring) {
+  /** The fields of a request that 0.2.0 lacks. */
+  private record Fencing(@Nullable Long epoch, @Nullable PeerId previous, @Nullable WriteId id) {
+    static final Fencing NONE = new Fencing(null, null, null);
+
+    static Fencing of(ReplicationRequest.Write ask) {
+      var id = ask.write() instanceof ShardWriteRequest.Points points ? points.id() : null;
+      var handover = ask.handover();
+      return handover == null
+          ? new Fencing(null, null, id)
+          : new Fencing(handover.epoch(), handover.previous(), id);
+    }
+
+    void put(ByteBuffer out) {
+      number(out, epoch);
+      number(out, previous == null ? null : previous.value());
+      out.put(id == null ? WriteCodec.NONE : SOME);
+      if (id != null) {
+        ReceiptCodec.putId(out, id);
+      }
+    }
+
+    static Fencing read(ByteBuffer in) {
+      var epoch = number(in);
+      var previous = number(in);
+      return new Fencing(
+          epoch,
+          previous == null ? null : new PeerId(previous),
+          in.get() == SOME ? ReceiptCodec.readId(in) : null);
+    }
+  }
+
+  private static RequestEnvelope fenced(ByteBuffer in) {
+    var fencing = Fencing.read(in);
+    return request(in, in.get() == REQUEST ? null : in.getLong(), fencing);
+  }
+
+  private static RequestEnvelope request(ByteBuffer in, @Nullable Long ring, Fencing fencing) {
     var collection = new UUID(in.getLong(), in.getLong());
     int shard = in.getInt();
     long limitMillis = in.getLong();
@@ -148,8 +199,8 @@ public final class WriteCodec {
     var ordering = ORDERINGS.get(in.get());
     var timeoutMillis = number(in);
     int hops = in.getInt();
-    var handover = handover(in);
-    var write = shardWrite(OperationCodec.read(in).operation(), ring);
+    var handover = handover(in, fencing);
+    var write = shardWrite(OperationCodec.read(in).operation(), ring, fencing.id());
     return new RequestEnvelope(
         collection,
         shard,
@@ -158,10 +209,11 @@ public final class WriteCodec {
         new ReplicationRequest.Write(write, await, ordering, timeoutMillis, hops, handover));
   }
 
-  private static ShardWriteRequest shardWrite(UpdateOperation operation, @Nullable Long ring) {
+  private static ShardWriteRequest shardWrite(
+      UpdateOperation operation, @Nullable Long ring, @Nullable WriteId id) {
     if (operation instanceof UpdateOperation.Upsert(var points)) {
       return new ShardWriteRequest.Points(
-          new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null), ring);
+          new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null), ring, id);
     }
     if (operation instanceof UpdateOperation.MergePoints(var points) && ring != null) {
       return new ShardWriteRequest.Moved(ring, points);
@@ -170,15 +222,20 @@ public final class WriteCodec {
   }
 
   private static byte[] updated(UpdateResult result) {
-    var out = ByteBuffer.allocate(2 + 1 + Long.BYTES);
+    var changed = result.changed();
+    var out = ByteBuffer.allocate(2 + 1 + Long.BYTES + (changed == null ? 0 : Long.BYTES));
     out.put(UPDATED).put((byte) STATUSES.indexOf(result.status()));
     number(out, result.operationId());
+    if (changed != null) {
+      out.putLong(changed);
+    }
     return out.array();
   }
 
   private static ShardResponse.Updated updated(ByteBuffer in) {
     var status = STATUSES.get(in.get());
-    return new ShardResponse.Updated(new UpdateResult(number(in), status));
+    return new ShardResponse.Updated(
+        new UpdateResult(number(in), status, in.hasRemaining() ? in.getLong() : null));
   }
 
   private static void number(ByteBuffer out, @Nullable Long number) {
@@ -191,16 +248,16 @@ public final class WriteCodec {
     return some ? number : null;
   }
 
-  private static void handover(ByteBuffer out, @Nullable ForwardedWriteDeadline handover) {
+  private static void handover(ByteBuffer out, @Nullable Handover handover) {
     out.put(handover == null ? NONE : SOME);
     if (handover != null) {
       out.putLong(handover.giver().value()).putLong(handover.endMillis());
     }
   }
 
-  private static @Nullable ForwardedWriteDeadline handover(ByteBuffer in) {
+  private static @Nullable Handover handover(ByteBuffer in, Fencing fencing) {
     return in.get() == NONE
         ? null
-        : new ForwardedWriteDeadline(new PeerId(in.getLong()), in.getLong());
+        : new Handover(new PeerId(in.getLong()), in.getLong(), fencing.epoch(), fencing.previous());
   }
 }

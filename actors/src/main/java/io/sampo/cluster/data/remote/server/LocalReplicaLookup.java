@@ -37,6 +37,11 @@ record LocalReplicaLookup(ReplicaRegistry registry, Scheduler scheduler, Executo
     return opened(id, OPEN_TIMEOUT.dividedBy(POLL));
   }
 
+  /** Waits for the replica to open, but only as long as a client's write would. */
+  CompletionStage<Void> openedSoon(ReplicaId id) {
+    return opened(id, ReplicationServer.OPEN_TIMEOUT.dividedBy(POLL));
+  }
+
   /** Waits until the replica is open or a timeout passes; returns at once if it is damaged. */
   CompletionStage<Void> openedOrDamaged(ReplicaId id) {
     return registry.find(id).flatMap(ReplicaHandle::damage).isPresent()

@@ -6,7 +6,6 @@ import io.sampo.cluster.data.remote.codec.ReplicationCodec;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.ShardResponseMapper;
-import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.VersionVectorCodec;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -36,7 +35,15 @@ record ReplicationHandler(
       case ReplicationRequest.AwaitCatalog r ->
           r.respond(
               catalog.await(r.index(), timeout).thenCompose(_ -> replicas.openedOrDamaged(id)));
-      case ReplicationRequest.GetVersions r -> r.respond(versions(replicas.get(id)));
+      case ReplicationRequest.GetVersions r -> r.respond(versions(id));
+      case ReplicationRequest.Fence r ->
+          r.respond(
+              catalog
+                  .await(r.index(), timeout)
+                  .thenCompose(_ -> replicas.openedSoon(id))
+                  .thenCompose(_ -> versions(id)));
+      case ReplicationRequest.GetReceipts r ->
+          r.respond(replicas.get(id).replica().thenApply(state -> state.receipts().toList()));
       case ReplicationRequest.ReadWal r -> r.respond(readWal(id, r));
       case ReplicationRequest.Pull r ->
           r.respond(
@@ -72,12 +79,8 @@ record ReplicationHandler(
         id, request.write(), options, request.hops(), Optional.ofNullable(request.handover()));
   }
 
-  private static CompletionStage<ReplicaClient.ReplicaVersion> versions(ReplicaHandle replica) {
-    return replica
-        .replica()
-        .thenCombine(
-            replica.settled(),
-            (now, _) -> new ReplicaClient.ReplicaVersion(now.versionVector(), now.latestHlt()));
+  private CompletionStage<ReplicaClient.ReplicaVersion> versions(ReplicaId id) {
+    return replication.verifier().version(replicas.get(id));
   }
 
   private static StepResult pullResult(WalCatchUp.Result result) {
@@ -94,6 +97,8 @@ record ReplicationHandler(
    */
   private CompletionStage<ShardResponse.WalDelta> readWal(
       ReplicaId id, ReplicationRequest.ReadWal request) {
+    // Read before the replica is looked up, which a later incarnation replaces.
+    long index = catalog.state().index();
     var replica = replicas.get(id);
     var sender = new PeerId(request.asker());
     // The sender's replica may have been removed while its peer was down.
@@ -104,16 +109,14 @@ record ReplicationHandler(
         .thenApply(
             missing ->
                 switch (missing) {
-                  case WalDelta.Truncated() -> new ShardResponse.WalDelta(null, false, state);
+                  case WalDelta.Truncated() ->
+                      new ShardResponse.WalDelta(null, false, state, index);
                   case WalDelta.Operations(var operations, var more) -> {
                     var batch =
                         new ReplicationCodec.Batch(
-                            id,
-                            replication.sets().self(),
-                            catalog.state().index(),
-                            false,
-                            operations);
-                    yield new ShardResponse.WalDelta(ReplicationCodec.write(batch), more, state);
+                            id, replication.sets().self(), index, false, operations);
+                    yield new ShardResponse.WalDelta(
+                        ReplicationCodec.write(batch), more, state, index);
                   }
                 });
   }

@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.remote.server;
 
-import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.data.remote.codec.ReplicationBatchResults;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec.Result;
@@ -10,11 +9,16 @@ import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.shard.core.ReplicaStateMachine;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.port.StaleLeaderException;
 import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.shard.replication.ReplicaSetTracker;
+import io.sampo.shard.replication.ReplicationComponents;
+import io.sampo.shard.replication.WalCatchUp;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
@@ -25,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /** Receives replicated operations from other peers and submits them to this peer's replicas. */
@@ -33,7 +38,7 @@ public final class ReplicationServer {
    * How long a replicated write waits for the local replica to open. The wait is short because a
    * client is waiting. A replica that opens too late misses the write and is recovered later.
    */
-  private static final Duration OPEN_TIMEOUT = Duration.ofMillis(800);
+  static final Duration OPEN_TIMEOUT = Duration.ofMillis(800);
 
   private static final Duration POLL = Duration.ofMillis(20);
 
@@ -42,7 +47,7 @@ public final class ReplicationServer {
 
   private final ReplicaRegistry replicas;
   private final ReplicaSetTracker sets;
-  private final Catalog catalog;
+  private final WalCatchUp catchUp;
   private final Scheduler scheduler;
   private final Executor executor;
 
@@ -50,23 +55,21 @@ public final class ReplicationServer {
   public static void start(
       PeerNetwork network,
       ReplicaRegistry replicas,
-      ReplicaSetTracker sets,
-      Catalog catalog,
+      ReplicationComponents replication,
       Executor executor) {
     var server =
-        new ReplicationServer(replicas, sets, catalog, SystemClockScheduler.INSTANCE, executor);
+        new ReplicationServer(replicas, replication, SystemClockScheduler.INSTANCE, executor);
     network.onTwoPhaseRequest(PeerRpcService.COPY, server::take);
   }
 
   ReplicationServer(
       ReplicaRegistry replicas,
-      ReplicaSetTracker sets,
-      Catalog catalog,
+      ReplicationComponents replication,
       Scheduler scheduler,
       Executor executor) {
     this.replicas = replicas;
-    this.sets = sets;
-    this.catalog = catalog;
+    this.sets = replication.sets();
+    this.catchUp = replication.catchUp();
     this.scheduler = scheduler;
     this.executor = executor;
   }
@@ -117,32 +120,75 @@ public final class ReplicationServer {
     return paused.thenCompose(_ -> submit(batch, pollsLeft - 1));
   }
 
-  /**
-   * Submits a replicated batch to the local replica, regardless of that replica's state. Rejects
-   * the batch if its sender may not act as leader.
-   */
+  /** Submits a replicated batch to the local replica, regardless of that replica's state. */
   private List<WriteCompletionFutures> submit(ReplicaHandle replica, ReplicationCodec.Batch batch) {
-    var leader = sets.of(batch.replica()).states().get(batch.leader());
-    if (catalog.state().index() >= batch.index() && (leader == null || !leader.mayLeadWrites())) {
-      CompletionStage<Long> rejected =
-          CompletableFuture.failedFuture(
-              new StaleLeaderException(
-                  new Rejection.ShardUnavailable(
-                      "the replica of shard %s on peer %s is not allowed to lead writes"
-                          .formatted(batch.replica().shard(), batch.leader()))));
-      return batch.operations().stream()
-          .map(_ -> new WriteCompletionFutures(rejected, rejected))
-          .toList();
-    }
+    boolean inOrder = sets.of(batch.replica()).settings().isLinearizable();
     return batch.operations().stream()
         .map(
             taken ->
-                replica
-                    .submit(
-                        new ReplicaWriteRequest.Copied(taken.stamp(), taken.update()),
-                        batch.await())
-                    .here())
+                inOrder
+                    ? submitInOrder(replica, batch, taken)
+                    : submit(replica, batch, taken, false))
         .toList();
+  }
+
+  /**
+   * Submits an operation that may depend on the leader's earlier ones. If it has overtaken one, the
+   * replica fetches that from the leader first.
+   */
+  private WriteCompletionFutures submitInOrder(
+      ReplicaHandle replica, ReplicationCodec.Batch batch, OperationLogged taken) {
+    var first = submit(replica, batch, taken, true);
+    var last =
+        first
+            .logged()
+            .handle((_, failure) -> failure != null && isOutOfOrder(failure))
+            .thenCompose(
+                overtook ->
+                    overtook
+                        ? catchUp
+                            .from(batch.leader(), batch.replica())
+                            .handle((_, _) -> submit(replica, batch, taken, true))
+                        : CompletableFuture.completedFuture(first));
+    return new WriteCompletionFutures(
+        last.thenCompose(WriteCompletionFutures::logged),
+        last.thenCompose(WriteCompletionFutures::applied));
+  }
+
+  private static boolean isOutOfOrder(Throwable failure) {
+    return FutureExceptionUnwrapper.cause(failure) instanceof RejectedException rejected
+        && rejected.rejection().equals(ReplicaStateMachine.OUT_OF_ORDER);
+  }
+
+  /**
+   * Submits an operation, which fails if its sender may not act as leader. That is checked when it
+   * is logged, so that none follows the response to a new leader's fence.
+   */
+  private WriteCompletionFutures submit(
+      ReplicaHandle replica, ReplicationCodec.Batch batch, OperationLogged taken, boolean inOrder) {
+    var fenced = new AtomicBoolean();
+    var terms =
+        WriteTerms.when(
+            () -> {
+              fenced.set(
+                  !sets.acceptsWrite(
+                      batch.replica(), batch.leader(), batch.index(), taken.tag().epoch()));
+              return !fenced.get();
+            });
+    var copy = new ReplicaWriteRequest.Copied(taken.stamp(), taken.update(), inOrder);
+    var progress = replica.submit(copy, batch.await(), terms.withTag(taken.tag())).here();
+    Function<Throwable, CompletionStage<Long>> explain =
+        failure -> CompletableFuture.failedFuture(fenced.get() ? staleLeader(batch) : failure);
+    return new WriteCompletionFutures(
+        progress.logged().exceptionallyCompose(explain),
+        progress.applied().exceptionallyCompose(explain));
+  }
+
+  private static StaleLeaderException staleLeader(ReplicationCodec.Batch batch) {
+    return new StaleLeaderException(
+        new Rejection.ShardUnavailable(
+            "the replica of shard %s on peer %s is not allowed to lead writes"
+                .formatted(batch.replica().shard(), batch.leader())));
   }
 
   private static CompletionStage<List<Result>> results(

@@ -5,17 +5,14 @@ import static io.sampo.cluster.control.catalog.ThreeReplicas.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.cluster.data.collection.routing.ReshardingWriteFence;
 import io.sampo.cluster.data.collection.routing.ShardReadTarget;
 import io.sampo.cluster.data.collection.routing.ShardRouter;
+import io.sampo.cluster.data.collection.routing.StubReplication;
 import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
-import io.sampo.shard.replication.ReplicaDeactivator;
-import io.sampo.shard.replication.ReplicaSetTracker;
-import io.sampo.shard.replication.WriteCoordinator;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.shard.Deadline;
@@ -60,26 +57,20 @@ class ScatterGatherTest {
   /** Returns a placeholder router that the test never routes through. */
   private static ShardRouter router() {
     var catalog = new Catalog(CatalogState.EMPTY);
-    var sets = new ReplicaSetTracker(new CatalogReplicaMetadataView(catalog), SELF);
+
     var peers = ClusterMembershipView.alone(SELF);
-    var deactivation =
-        new ReplicaDeactivator(
-            sets,
-            new CatalogReplicaMetadataView(catalog),
-            (_, _, _, _, _) -> new CompletableFuture<>(),
-            peers,
-            System::nanoTime,
-            SystemClockScheduler.INSTANCE);
+    var replication = StubReplication.of(catalog, SELF, peers);
     return new ShardRouter(
         SHARD,
         new ShardRouter.Dependencies(
             _ -> Optional.empty(),
             RemoteShardClient.none(),
-            sets,
+            replication.sets(),
             peers,
             _ -> false,
-            new WriteCoordinator(sets, deactivation, SystemClockScheduler.INSTANCE),
-            deactivation,
+            replication.writeLeader(),
+            replication.verifier(),
+            replication.deactivation(),
             new ReshardingWriteFence(catalog),
             SystemClockScheduler.INSTANCE));
   }

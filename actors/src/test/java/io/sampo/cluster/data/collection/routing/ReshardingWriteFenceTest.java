@@ -57,7 +57,7 @@ class ReshardingWriteFenceTest {
 
   private boolean admits(PointSelector points, long ring) {
     return gate.admits(
-        SHARD, ShardWriteRequest.Points.of(new UpdateRequest.Delete(points, null), ring));
+        SHARD, ShardWriteRequest.Points.of(new UpdateRequest.Delete(points, null), ring, null));
   }
 
   private PointSelector point(boolean moves) {

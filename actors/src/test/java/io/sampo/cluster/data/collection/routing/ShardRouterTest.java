@@ -10,13 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
 import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.ClusterMembershipView;
-import io.sampo.shard.replication.ReplicaDeactivator;
-import io.sampo.shard.replication.ReplicaSetTracker;
-import io.sampo.shard.replication.WriteCoordinator;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.MissingShards;
 import io.sampo.storage.model.PeerId;
@@ -80,8 +76,7 @@ class ShardRouterTest {
   private volatile ShardReader there = StubLocalReplica.unread("there");
   private final StubLocalReplica own = new StubLocalReplica(here);
   private final Catalog catalog = new Catalog(state(1, ACTIVE, ACTIVE, ACTIVE));
-  private final ReplicaSetTracker sets =
-      new ReplicaSetTracker(new CatalogReplicaMetadataView(catalog), SELF);
+
   private final List<PeerId> handedTo = new ArrayList<>();
   private final List<PeerId> viewed = new CopyOnWriteArrayList<>();
   private final Set<Object> cold = new HashSet<>();
@@ -102,25 +97,18 @@ class ShardRouterTest {
                       case "isAlive" -> alive.contains(arguments[0]);
                       default -> method.invoke(alone, arguments);
                     });
-    var deactivation =
-        new ReplicaDeactivator(
-            sets,
-            new CatalogReplicaMetadataView(catalog),
-            (_, _, _, _, _) ->
-                CompletableFuture.failedFuture(new IllegalStateException("no claims here")),
-            peers,
-            System::nanoTime,
-            SystemClockScheduler.INSTANCE);
+    var replication = StubReplication.of(catalog, SELF, peers);
     return new ShardRouter(
         SHARD,
         new ShardRouter.Dependencies(
             _ -> own.handle(),
             new StubRemoteReplicas(),
-            sets,
+            replication.sets(),
             peers,
             ownZone::contains,
-            new WriteCoordinator(sets, deactivation, SystemClockScheduler.INSTANCE),
-            deactivation,
+            replication.writeLeader(),
+            replication.verifier(),
+            replication.deactivation(),
             new ReshardingWriteFence(catalog),
             SystemClockScheduler.INSTANCE));
   }
@@ -145,8 +133,9 @@ class ShardRouterTest {
         ShardWriteRequest write,
         WriteOptions options,
         int hops,
-        Optional<ForwardedWriteDeadline> handover,
-        Duration limit) {
+        Optional<Handover> handover,
+        Duration limit,
+        Duration maxSilence) {
       handedTo.add(peer);
       return CompletableFuture.completedFuture(new UpdateResult(7L, UpdateResult.Status.COMPLETED));
     }

@@ -3,6 +3,7 @@ package io.sampo.cluster.data.collection.routing;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicatedWriteFutures;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.WriteEffect;
 import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.shard.LocalShardReader;
 import java.lang.reflect.Proxy;
@@ -59,7 +60,9 @@ final class StubLocalReplica {
     operations++;
     var done = CompletableFuture.completedFuture(operations);
     return new ReplicatedWriteFutures(
-        new WriteCompletionFutures(done, done), CompletableFuture.completedFuture(List.of()));
+        new WriteCompletionFutures(done, done),
+        CompletableFuture.completedFuture(List.of()),
+        CompletableFuture.completedFuture(WriteEffect.NONE));
   }
 
   Optional<ReplicaHandle> handle() {

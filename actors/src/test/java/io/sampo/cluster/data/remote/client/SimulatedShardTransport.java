@@ -2,7 +2,8 @@ package io.sampo.cluster.data.remote.client;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
-import io.sampo.cluster.data.collection.routing.ForwardedWriteDeadline;
+import io.sampo.cluster.data.collection.routing.Handover;
+import io.sampo.cluster.data.collection.routing.NoResponseException;
 import io.sampo.cluster.data.collection.routing.PointsMovedException;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
@@ -106,8 +107,9 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
           ShardWriteRequest write,
           WriteOptions options,
           int hops,
-          Optional<ForwardedWriteDeadline> handover,
-          Duration limit) {
+          Optional<Handover> handover,
+          Duration limit,
+          Duration maxSilence) {
         return network
             .<UpdateResult>ask(
                 peer, 1, end -> List.of(end.write(replica, write, options, hops, handover)), limit)
@@ -147,8 +149,8 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
     }
     return why instanceof RejectedException rejected
         ? new RejectedException(rejected.rejection())
-        : new RejectedException(
-            new Rejection.Internal("peer " + peer + " cannot answer: " + why.getMessage()));
+        : new NoResponseException(
+            new Rejection.Internal("peer " + peer + " cannot answer: " + why.getMessage()), true);
   }
 
   @Override

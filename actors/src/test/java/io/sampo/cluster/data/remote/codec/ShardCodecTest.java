@@ -3,7 +3,7 @@ package io.sampo.cluster.data.remote.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.data.collection.routing.ForwardedWriteDeadline;
+import io.sampo.cluster.data.collection.routing.Handover;
 import io.sampo.cluster.data.collection.routing.ReplicaStatusAndCounts;
 import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.cluster.data.remote.server.ManagementRequestClassifier;
@@ -109,7 +109,7 @@ class ShardCodecTest {
             WriteOptions.Ordering.STRONG,
             1500L,
             2,
-            new ForwardedWriteDeadline(new PeerId(5), 1_700_000_000_000L)),
+            new Handover(new PeerId(5), 1_700_000_000_000L)),
         new ReplicationRequest.Write(
             new ShardWriteRequest.Points(
                 new UpdateRequest.Delete(new PointSelector.Matching(FILTER), null)),
@@ -169,21 +169,12 @@ class ShardCodecTest {
             1,
             null),
         upsert(true, WriteOptions.Ordering.MEDIUM, null, null),
-        upsert(
-            false,
-            WriteOptions.Ordering.WEAK,
-            1500L,
-            new ForwardedWriteDeadline(new PeerId(5), -1)));
+        upsert(false, WriteOptions.Ordering.WEAK, 1500L, new Handover(new PeerId(5), -1)));
   }
 
   @Test
   void aWriteThatEndsTooSoonIsRejected() {
-    var ask =
-        upsert(
-            false,
-            WriteOptions.Ordering.WEAK,
-            1500L,
-            new ForwardedWriteDeadline(new PeerId(5), -1));
+    var ask = upsert(false, WriteOptions.Ordering.WEAK, 1500L, new Handover(new PeerId(5), -1));
     var bytes =
         ShardCodec.write(
             new RequestEnvelope(new UUID(1, 2), 3, "Update", 4_000, ask), RequestEnvelope.class);
@@ -198,7 +189,7 @@ class ShardCodecTest {
       boolean await,
       WriteOptions.Ordering ordering,
       @Nullable Long timeoutMillis,
-      @Nullable ForwardedWriteDeadline handover) {
+      @Nullable Handover handover) {
     var points = List.of(new Point(NAME, VECTORS, PAYLOAD), new Point(NUMBER, Map.of(), PAYLOAD));
     return new ReplicationRequest.Write(
         new ShardWriteRequest.Points(

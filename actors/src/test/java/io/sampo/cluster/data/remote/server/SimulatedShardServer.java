@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.remote.server;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.data.collection.routing.ForwardedWriteDeadline;
+import io.sampo.cluster.data.collection.routing.Handover;
 import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
@@ -63,7 +63,7 @@ public final class SimulatedShardServer {
     this.mover = mover;
     this.served = new LocalReplicaLookup(replicas, process, process);
     this.replicationHandler = new ReplicationHandler(served, catalog, replication, updates);
-    this.copies = new ReplicationServer(replicas, replication.sets(), catalog, process, process);
+    this.copies = new ReplicationServer(replicas, replication, process, process);
     this.replicas = replicas;
     this.process = process;
     this.files = files;
@@ -118,7 +118,7 @@ public final class SimulatedShardServer {
       ShardWriteRequest write,
       WriteOptions options,
       int hops,
-      Optional<ForwardedWriteDeadline> handover) {
+      Optional<Handover> handover) {
     return CompletableFuture.completedFuture(write)
         .thenComposeAsync(it -> updates.write(id, it, options, hops, handover), process);
   }

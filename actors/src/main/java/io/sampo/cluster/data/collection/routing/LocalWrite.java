@@ -1,0 +1,108 @@
+package io.sampo.cluster.data.collection.routing;
+
+import io.sampo.shard.actor.ReceiptCodec;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaSet;
+import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.WriteId;
+import io.sampo.shard.model.WriteTag;
+import io.sampo.shard.model.WriteTerms;
+import io.sampo.shard.replication.LeaderWrite;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.model.WriteOptions.Ordering;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a routed write with the local replica as its leader. */
+record LocalWrite(
+    ReplicaId id,
+    ShardRouter.Dependencies dependencies,
+    ShardWriteRequest write,
+    WriteOptions options) {
+
+  /** Returns the write without what a 0.2.0 peer cannot read. */
+  ShardWriteRequest withoutIdentity() {
+    return write instanceof ShardWriteRequest.Points(var part, var ring, _)
+        ? new ShardWriteRequest.Points(part, ring)
+        : write;
+  }
+
+  /** Returns how the write is ordered against the others of its shard. */
+  LeaderWrite.Order order(ReplicaSet set) {
+    if (set.settings().isLinearizable() || options.ordering() == Ordering.STRONG) {
+      return LeaderWrite.Order.EXCLUSIVE;
+    }
+    // Repetitions of a key may arrive at the same time through different peers.
+    boolean needsOneLeader =
+        write instanceof ShardWriteRequest.Points(var part, _, var writeId)
+            && (ReplicaWriteRequestFactory.readsPoints(part)
+                || (writeId != null && writeId.request().hasKey()));
+    return needsOneLeader || options.ordering() == Ordering.MEDIUM
+        ? LeaderWrite.Order.SERIAL
+        : LeaderWrite.Order.NONE;
+  }
+
+  /**
+   * Starts the write.
+   *
+   * @param seenEpoch the shard's epoch on the peer that chose this replica
+   * @param previous the leader of an earlier attempt that may have started, or {@code null}
+   */
+  CompletionStage<UpdateResult> run(
+      ReplicaHandle local, BooleanSupplier mayBegin, long seenEpoch, @Nullable PeerId previous) {
+    var set = dependencies.sets().of(id);
+    var terms = WriteTerms.when(mayBegin);
+    BiFunction<ReplicaWriteRequest, WriteTerms, CompletionStage<UpdateResult>> lead =
+        (draft, given) ->
+            dependencies
+                .lead()
+                .write(
+                    id,
+                    local,
+                    new LeaderWrite(draft, given, order(set), seenEpoch, previous),
+                    options);
+    var noOp = new ReplicaWriteRequest.Resolved(ReplicaWriteRequest.NO_OP);
+    return switch (write) {
+      case ShardWriteRequest.Points points -> {
+        var writeId = identity(points, set);
+        var left =
+            writeId == null || points.ring() == null
+                ? new RemainingUpdate(points.part(), List.of())
+                : RemainingUpdate.of(points.part(), writeId, local.receipts(writeId.request()));
+        boolean linearizable = set.settings().isLinearizable();
+        var draft =
+            ReplicaWriteRequestFactory.of(
+                left.part(), linearizable || (writeId != null && writeId.request().hasKey()));
+        yield lead.apply(draft, new WriteTerms(mayBegin, WriteTag.NONE, writeId, 0))
+            .thenApply(result -> left.complete(result, options.await() || linearizable));
+      }
+      case ShardWriteRequest.Schema(var operation) ->
+          lead.apply(new ReplicaWriteRequest.Resolved(operation), terms);
+      case ShardWriteRequest.Moved(_, var points) ->
+          lead.apply(
+              new ReplicaWriteRequest.Resolved(new UpdateOperation.MergePoints(points)), terms);
+      case ShardWriteRequest.Receipts(var encoded) ->
+          lead.apply(noOp, terms.withTag(new WriteTag(0, ReceiptCodec.read(encoded))));
+      case ShardWriteRequest.Barrier _ -> lead.apply(noOp, terms);
+    };
+  }
+
+  /** Returns the identity to log, or {@code null} if no repetition can reach another replica. */
+  private @Nullable WriteId identity(ShardWriteRequest.Points points, ReplicaSet set) {
+    var writeId = points.id();
+    return writeId != null
+            && (writeId.request().hasKey()
+                || set.states().size() > 1
+                || set.settings().isLinearizable())
+            && dependencies.lead().supportsFencing(set)
+        ? writeId
+        : null;
+  }
+}

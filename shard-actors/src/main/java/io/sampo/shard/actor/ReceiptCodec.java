@@ -1,0 +1,125 @@
+package io.sampo.shard.actor;
+
+import io.sampo.shard.model.Receipt;
+import io.sampo.shard.model.RequestId;
+import io.sampo.shard.model.RingSlice;
+import io.sampo.shard.model.WriteEffect;
+import io.sampo.shard.model.WriteId;
+import io.sampo.shard.model.WriteTag;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.operation.OperationCodec;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Binary codec for receipts and the tags that carry them, used on disk and between peers. */
+public final class ReceiptCodec {
+
+  /** An upper estimate of a receipt's size, unless its hash ring has many gaps. */
+  public static final int RECEIPT_BYTES = 128;
+
+  private static final byte ABSENT = 0;
+  private static final byte NUMBER = 1;
+  private static final byte UUID_ID = 2;
+
+  private ReceiptCodec() {}
+
+  public static byte[] write(List<Receipt> receipts) {
+    return OperationCodec.bytes(
+        (long) RECEIPT_BYTES * receipts.size(),
+        out -> putAll(out.order(ByteOrder.LITTLE_ENDIAN), receipts));
+  }
+
+  public static List<Receipt> read(byte[] bytes) {
+    return readAll(ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN));
+  }
+
+  public static void putTag(ByteBuffer out, WriteTag tag) {
+    putAll(out.putLong(tag.epoch()), tag.receipts());
+  }
+
+  public static WriteTag readTag(ByteBuffer in) {
+    return new WriteTag(in.getLong(), readAll(in));
+  }
+
+  private static void putAll(ByteBuffer out, List<Receipt> receipts) {
+    out.putInt(receipts.size());
+    for (var receipt : receipts) {
+      putId(out, receipt.id());
+      putNumber(out, receipt.effect().changed());
+      putPoint(out, receipt.effect().firstChanged());
+      putPoint(out, receipt.effect().missing());
+      out.putLong(receipt.millis());
+    }
+  }
+
+  static List<Receipt> readAll(ByteBuffer in) {
+    var receipts = new ArrayList<Receipt>();
+    for (int left = in.getInt(); left > 0; left--) {
+      receipts.add(
+          new Receipt(
+              readId(in),
+              new WriteEffect(readNumber(in), readPoint(in), readPoint(in)),
+              in.getLong()));
+    }
+    return receipts;
+  }
+
+  public static void putId(ByteBuffer out, WriteId id) {
+    var request = id.request();
+    out.putLong(request.origin()).putLong(request.number()).putLong(request.finishedBelow());
+    putNumber(out, request.fingerprint());
+    out.putInt(id.chunk()).putInt(id.scope().size());
+    for (var slice : id.scope()) {
+      out.putInt(slice.shard()).putInt(slice.runs().size());
+      slice.runs().forEach(out::putInt);
+    }
+  }
+
+  public static WriteId readId(ByteBuffer in) {
+    var request = new RequestId(in.getLong(), in.getLong(), in.getLong(), readNumber(in));
+    int chunk = in.getInt();
+    var scope = new ArrayList<RingSlice>(1);
+    for (int slices = in.getInt(); slices > 0; slices--) {
+      int shard = in.getInt();
+      var runs = new ArrayList<Integer>(2);
+      for (int left = in.getInt(); left > 0; left--) {
+        runs.add(in.getInt());
+      }
+      scope.add(new RingSlice(shard, runs));
+    }
+    return new WriteId(request, scope, chunk);
+  }
+
+  private static void putNumber(ByteBuffer out, @Nullable Long number) {
+    if (number == null) {
+      out.put(ABSENT);
+    } else {
+      out.put(NUMBER).putLong(number);
+    }
+  }
+
+  private static @Nullable Long readNumber(ByteBuffer in) {
+    return in.get() == ABSENT ? null : in.getLong();
+  }
+
+  private static void putPoint(ByteBuffer out, @Nullable PointId id) {
+    switch (id) {
+      case null -> out.put(ABSENT);
+      case PointId.Num(var value) -> out.put(NUMBER).putLong(value);
+      case PointId.Uuid(var high, var low) -> out.put(UUID_ID).putLong(high).putLong(low);
+    }
+  }
+
+  private static @Nullable PointId readPoint(ByteBuffer in) {
+    byte kind = in.get();
+    if (kind == ABSENT) {
+      return null;
+    }
+    return kind == NUMBER
+        ? PointId.num(in.getLong())
+        : new PointId.Uuid(in.getLong(), in.getLong());
+  }
+}

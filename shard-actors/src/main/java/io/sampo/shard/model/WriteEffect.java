@@ -1,0 +1,18 @@
+package io.sampo.shard.model;
+
+import io.sampo.storage.model.PointId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the leader found when it evaluated an update against the stored points.
+ *
+ * @param changed how many points met the update's condition; {@code null} if it has none
+ * @param firstChanged one of them; after a resharding, its shard reports the count
+ * @param missing a point that the update names and that does not exist
+ */
+public record WriteEffect(
+    @Nullable Long changed, @Nullable PointId firstChanged, @Nullable PointId missing) {
+
+  /** The effect of an update that reads no points. */
+  public static final WriteEffect NONE = new WriteEffect(null, null, null);
+}

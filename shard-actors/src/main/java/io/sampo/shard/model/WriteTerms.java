@@ -1,0 +1,33 @@
+package io.sampo.shard.model;
+
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The terms on which a replica takes an update.
+ *
+ * @param mayBegin checked when the update gets its timestamp; if false, the update fails with
+ *     {@code ShardUnavailable} and no replica has it
+ * @param tag the tag to log; the replica adds the receipt for {@code id}
+ * @param id the identity of a new update that must not run twice, or {@code null}
+ * @param notBeforeMillis the lower bound of its timestamp
+ */
+public record WriteTerms(
+    BooleanSupplier mayBegin, WriteTag tag, @Nullable WriteId id, long notBeforeMillis) {
+
+  public static final WriteTerms NONE = when(() -> true);
+
+  public static WriteTerms when(BooleanSupplier mayBegin) {
+    return new WriteTerms(mayBegin, WriteTag.NONE, null, 0);
+  }
+
+  public WriteTerms withTag(WriteTag other) {
+    return new WriteTerms(mayBegin, other, id, notBeforeMillis);
+  }
+
+  /** Returns terms that also require {@code condition}. */
+  public WriteTerms and(BooleanSupplier condition) {
+    return new WriteTerms(
+        () -> condition.getAsBoolean() && mayBegin.getAsBoolean(), tag, id, notBeforeMillis);
+  }
+}

@@ -1,0 +1,30 @@
+package io.sampo.shard.replication;
+
+import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.WriteTerms;
+import io.sampo.storage.model.PeerId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A write that the local replica is to lead.
+ *
+ * @param seenEpoch the shard's epoch on the peer that chose this replica
+ * @param previous the leader of an earlier attempt that may have started, or {@code null}
+ */
+public record LeaderWrite(
+    ReplicaWriteRequest draft,
+    WriteTerms terms,
+    Order order,
+    long seenEpoch,
+    @Nullable PeerId previous) {
+
+  /** How a write is ordered against the others of its shard. */
+  public enum Order {
+    /** By its timestamp alone. Any in-sync replica may lead it. */
+    NONE,
+    /** By the elected leader; if none can be elected, by the replica that was chosen. */
+    SERIAL,
+    /** Only by the elected leader, and acknowledged only when every in-sync replica has it. */
+    EXCLUSIVE
+  }
+}

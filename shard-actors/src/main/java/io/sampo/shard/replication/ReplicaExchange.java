@@ -1,0 +1,125 @@
+package io.sampo.shard.replication;
+
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaSet;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.shard.port.StaleLeaderException;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Gives the local replica and some others the same operations, in both directions. Thread-safe. */
+record ReplicaExchange(
+    ReplicaSetTracker sets,
+    WalCatchUp catchUp,
+    ReplicaClient client,
+    ReplicaDeactivator deactivation) {
+
+  /** The failure detector ends a request to a silent peer much sooner. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /**
+   * Fences the peers' replicas with this peer's metadata, fetches what the in-sync ones have, and
+   * then has them fetch what they lack. A replica that fails is marked Dead.
+   *
+   * @return true if none failed; fails if such a replica cannot be marked Dead
+   */
+  CompletionStage<Boolean> run(ReplicaId id, ReplicaHandle local, List<PeerId> peers) {
+    var set = sets.of(id);
+    long index = sets.index();
+    var versions = new ConcurrentHashMap<PeerId, VersionVector>();
+    return forEach(
+            id,
+            peers,
+            peer ->
+                client
+                    .fence(peer, id, index, TIMEOUT)
+                    .thenCompose(
+                        version -> {
+                          versions.put(peer, version.versionVector());
+                          return !set.isInSync(peer)
+                                  || local.versionVector().covers(version.versionVector())
+                              ? CompletableFuture.completedFuture(true)
+                              : pull(peer, id);
+                        }))
+        .thenCompose(
+            pulled ->
+                !pulled
+                    ? CompletableFuture.completedFuture(false)
+                    : local
+                        .replica()
+                        .thenCompose(
+                            own ->
+                                forEach(
+                                    id,
+                                    peers,
+                                    peer ->
+                                        push(
+                                            set,
+                                            peer,
+                                            id,
+                                            own.versionVector(),
+                                            versions.getOrDefault(peer, VersionVector.NONE)))));
+  }
+
+  private CompletionStage<Boolean> pull(PeerId peer, ReplicaId id) {
+    return catchUp
+        .from(peer, id)
+        .thenApply(
+            result ->
+                switch (result) {
+                  case WalCatchUp.Result.CaughtUp _ -> true;
+                  case WalCatchUp.Result.WalTruncated _ -> false;
+                  case WalCatchUp.Result.LogFailed(var why) ->
+                      throw new StaleLeaderException(new Rejection.ShardUnavailable(why.text()));
+                });
+  }
+
+  /** A replica that is still being filled gets its operations from its transfer instead. */
+  private CompletionStage<Boolean> push(
+      ReplicaSet set, PeerId peer, ReplicaId id, VersionVector own, VersionVector theirs) {
+    if (!set.isInSync(peer)) {
+      return CompletableFuture.completedFuture(own.covers(theirs));
+    }
+    return theirs.covers(own)
+        ? CompletableFuture.completedFuture(true)
+        : client.requestCatchUp(peer, id, TIMEOUT);
+  }
+
+  private CompletionStage<Boolean> forEach(
+      ReplicaId id, List<PeerId> peers, Function<PeerId, CompletionStage<Boolean>> step) {
+    CompletionStage<Boolean> all = CompletableFuture.completedFuture(true);
+    for (var peer : peers) {
+      var done =
+          step.apply(peer)
+              .handle((succeeded, failure) -> conclude(id, peer, succeeded, failure))
+              .thenCompose(end -> end);
+      all = all.thenCombine(done, Boolean::logicalAnd);
+    }
+    return all;
+  }
+
+  private CompletionStage<Boolean> conclude(
+      ReplicaId id, PeerId peer, @Nullable Boolean succeeded, @Nullable Throwable failure) {
+    if (Boolean.TRUE.equals(succeeded)) {
+      return CompletableFuture.completedFuture(true);
+    }
+    var cause = failure == null ? null : FutureExceptionUnwrapper.cause(failure);
+    if (cause instanceof StaleLeaderException) {
+      return CompletableFuture.failedFuture(cause); // the local replica is at fault
+    }
+    var reason =
+        cause == null
+            ? "its WAL and the leader's cannot be reconciled"
+            : "the leader cannot reconcile with it: " + cause.getMessage();
+    return deactivation.deactivate(id, peer, reason).thenApply(_ -> false);
+  }
+}

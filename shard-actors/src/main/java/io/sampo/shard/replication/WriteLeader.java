@@ -1,0 +1,148 @@
+package io.sampo.shard.replication;
+
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaSet;
+import io.sampo.shard.model.WriteTag;
+import io.sampo.shard.model.WriteTerms;
+import io.sampo.shard.port.StaleLeaderException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BinaryOperator;
+
+/**
+ * Prepares the local replica to lead a write, and hands the write to the {@link WriteCoordinator}.
+ * An ordered write needs an epoch. A retry must find its earlier attempt on any replica that has
+ * it, and override that attempt if it stays out of reach. Thread-safe.
+ */
+public final class WriteLeader {
+
+  /** Covers the error of the estimates of other peers' clocks. */
+  private static final Duration CLOCK_MARGIN = Duration.ofMillis(50);
+
+  /** Each peer keeps its timestamps within ten seconds of the median clock. */
+  private static final Duration MAX_CLOCK_LEAD = Duration.ofSeconds(20);
+
+  private final ReplicaSetTracker sets;
+  private final ShardLeadership leadership;
+  private final ReplicaExchange exchange;
+  private final WriteCoordinator coordinator;
+  private final ClusterMembershipView peers;
+
+  WriteLeader(
+      ReplicaSetTracker sets,
+      ShardLeadership leadership,
+      ReplicaExchange exchange,
+      WriteCoordinator coordinator,
+      ClusterMembershipView peers) {
+    this.sets = sets;
+    this.leadership = leadership;
+    this.exchange = exchange;
+    this.coordinator = coordinator;
+    this.peers = peers;
+  }
+
+  /** Returns false while a peer's release knows neither epochs nor receipts. */
+  public boolean supportsFencing(ReplicaSet set) {
+    return leadership.isAvailable(set);
+  }
+
+  /** Writes the update to all replicas. The local replica must be in sync. */
+  public CompletionStage<UpdateResult> write(
+      ReplicaId id, ReplicaHandle local, LeaderWrite write, WriteOptions options) {
+    var set = sets.of(id);
+    if (!ReplicaRoutingAndConsistencyRules.hasMinInSync(set, peers::isAlive)) {
+      return reject(ReplicaRoutingAndConsistencyRules.tooFewInSync(id, set));
+    }
+    if (set.settings().isLinearizable() && sets.fences() && !peers.hasQuorum()) {
+      return reject(ShardLeadership.noQuorum(id));
+    }
+    return findEarlierAttempt(id, local, write)
+        .thenCompose(_ -> epoch(id, local, write))
+        .thenCompose(
+            epoch ->
+                coordinator.write(
+                    id,
+                    local,
+                    write.draft(),
+                    options,
+                    terms(id, local, write, epoch),
+                    write.order() == LeaderWrite.Order.EXCLUSIVE && supportsFencing(set)));
+  }
+
+  private CompletionStage<?> findEarlierAttempt(
+      ReplicaId id, ReplicaHandle local, LeaderWrite write) {
+    if (write.previous() == null || write.terms().id() == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    var set = sets.of(id);
+    var others =
+        ReplicaRoutingAndConsistencyRules.targets(set).stream()
+            .filter(peer -> set.isInSync(peer) && !peer.equals(write.previous()))
+            .toList();
+    // Without a majority, a replica that fails stays disabled, and the write's rules decide.
+    return exchange.run(id, local, others).exceptionally(_ -> false);
+  }
+
+  /** Returns the epoch in which to lead the write, or 0 if it needs none. */
+  private CompletionStage<Long> epoch(ReplicaId id, ReplicaHandle local, LeaderWrite write) {
+    if (write.order() == LeaderWrite.Order.NONE
+        || !sets.hasOthers(id)
+        || !supportsFencing(sets.of(id))) {
+      return CompletableFuture.completedFuture(0L);
+    }
+    return leadership
+        .acquire(id, local, write.seenEpoch())
+        .exceptionallyCompose(
+            failure -> {
+              var cause = FutureExceptionUnwrapper.cause(failure);
+              if (cause instanceof StaleLeaderException) {
+                return CompletableFuture.failedFuture(cause);
+              }
+              return write.order() == LeaderWrite.Order.SERIAL
+                  ? CompletableFuture.completedFuture(0L)
+                  : reject(
+                      new Rejection.ShardUnavailable(
+                          "shard %s cannot elect a leader: %s"
+                              .formatted(id.shard(), cause.getMessage())));
+            });
+  }
+
+  private WriteTerms terms(ReplicaId id, ReplicaHandle local, LeaderWrite write, long epoch) {
+    var given = write.terms();
+    var terms =
+        new WriteTerms(
+            given.mayBegin(),
+            new WriteTag(epoch, given.tag().receipts()),
+            given.id(),
+            write.previous() == null ? 0 : latestClockMillis());
+    if (epoch > 0) {
+      return terms.and(() -> leadership.holds(id, local, epoch));
+    }
+    // The shard may get a second replica or become linearizable while the write is queued.
+    return terms.and(() -> !sets.of(id).settings().isLinearizable() || !sets.hasOthers(id));
+  }
+
+  /** Returns a time that is later than the timestamp of any earlier attempt. */
+  private long latestClockMillis() {
+    var now = peers.bounded(peers.now());
+    var latest =
+        peers.known().stream()
+            .map(peers::clockOf)
+            .reduce(now, BinaryOperator.maxBy(Comparator.naturalOrder()));
+    return Math.min(
+        latest.plus(CLOCK_MARGIN).toEpochMilli(), now.plus(MAX_CLOCK_LEAD).toEpochMilli());
+  }
+
+  private static <T> CompletionStage<T> reject(Rejection why) {
+    return CompletableFuture.failedFuture(new RejectedException(why));
+  }
+}
