@@ -2,32 +2,76 @@ package io.sampo.storage.engine;
 
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /** Creates a hard-linked, point-in-time copy of a shard, unaffected by flushes and merges. */
 final class HardLinkSnapshot {
+  /**
+   * The most bytes of index files that are verified per snapshot, because callers wait only briefly
+   * for it. The largest files of a shard with more are left to the scrub.
+   */
+  private static final long MAX_VERIFIED_BYTES = 1L << 30;
+
   private HardLinkSnapshot() {}
 
-  /** Hard-links the manifest's files into {@code into} and writes the manifest there. */
-  static ShardSnapshotFiles link(Path shard, Manifest manifest, Path into) {
-    var lengths = new TreeMap<String, Long>();
+  /** Hard-links the manifest's files into {@code into}. An index file may be missing. */
+  static void link(Path shard, Manifest manifest, Path into) {
     for (var segment : manifest.allSegments()) {
       var from = SegmentFiles.folder(shard, segment.number());
       var to = SegmentFiles.folder(into, segment.number());
       LocalDisk.INSTANCE.createFolder(to);
+      for (var name : segment.files().extents().keySet()) {
+        try {
+          ImmutableFileOperations.link(from.resolve(name), to.resolve(name));
+        } catch (StorageException e) {
+          if (!SegmentFiles.isDerived(name) || LocalDisk.INSTANCE.exists(from.resolve(name))) {
+            throw e;
+          }
+        }
+      }
+    }
+  }
+
+  /**
+   * Verifies the linked index files and writes the manifest. Damaged index files are left out,
+   * since they would make the whole copy invalid. Blocks.
+   *
+   * @param damaged receives each such file's path within the shard directory, and its error
+   */
+  static ShardSnapshotFiles complete(
+      Manifest manifest, Path into, BiConsumer<Path, StorageException> damaged) {
+    var indexes = new DamagedIndexFiles(LocalDisk.INSTANCE, into);
+    var intact = manifest;
+    long verifiedBytes = 0;
+    for (var file : indexes.listedIn(manifest)) {
+      verifiedBytes += file.extent().lengthBytes();
+      try {
+        if (verifiedBytes <= MAX_VERIFIED_BYTES || indexes.isMissing(file.path())) {
+          file.verifyAll();
+        }
+      } catch (StorageException e) {
+        intact = indexes.remove(intact, indexes.causeOf(e.failure()).orElseThrow(() -> e));
+        damaged.accept(into.relativize(file.path()), e);
+      }
+    }
+    return writeManifest(intact, into);
+  }
+
+  private static ShardSnapshotFiles writeManifest(Manifest manifest, Path into) {
+    var lengths = new TreeMap<String, Long>();
+    for (var segment : manifest.allSegments()) {
+      var folder = SegmentFiles.folder(into, segment.number()).getFileName();
       segment
           .files()
           .extents()
-          .forEach(
-              (name, extent) -> {
-                ImmutableFileOperations.link(from.resolve(name), to.resolve(name));
-                lengths.put(to.getFileName() + "/" + name, extent.lengthBytes());
-              });
+          .forEach((name, extent) -> lengths.put(folder + "/" + name, extent.lengthBytes()));
     }
     var bytes = ManifestCodec.encode(manifest);
     LocalDisk.INSTANCE.replace(into.resolve(Manifest.NAME), bytes);

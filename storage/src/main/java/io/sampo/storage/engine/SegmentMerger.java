@@ -140,7 +140,8 @@ final class SegmentMerger {
 
   private boolean rewritePayloads(BooleanSupplier cancelled) {
     var input = inputs.getFirst();
-    if (!ShardIntegrityChecker.verify(input.segment, SegmentFiles.ROWS::equals, cancelled)) {
+    var verified = Set.of(SegmentFiles.ROWS, SegmentFiles.IDS);
+    if (!ShardIntegrityChecker.verify(input.segment, verified::contains, cancelled)) {
       return false;
     }
     merged = PayloadCompaction.run(input.payloads, input.operation, merged, cancelled, tally);

@@ -18,6 +18,7 @@ import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
+import io.sampo.storage.segment.SegmentIndexFiles;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.VectorField;
 import io.sampo.storage.segment.VectorIndexPolicy;
@@ -58,6 +59,7 @@ public final class SegmentedShard implements ShardEngine {
   private final OperationApplier applier;
   private final ShardFlusher flush;
   private final ShardIntegrityChecker integrity;
+  private final DamagedIndexFiles damagedIndexes;
   private final ShardOptimizer optimizer;
   private final BackgroundIndexFileMaintainer maintenance;
   private final ShardSpiller spiller;
@@ -76,6 +78,7 @@ public final class SegmentedShard implements ShardEngine {
     this.writer = writer;
     this.flush = flush;
     integrity = new ShardIntegrityChecker(settings.disk(), writer.folder());
+    damagedIndexes = new DamagedIndexFiles(settings.disk(), writer.folder());
     writer.onReadFailure(this::reportIfDamaged);
     this.settings = settings;
     applier = new OperationApplier(writer);
@@ -177,7 +180,7 @@ public final class SegmentedShard implements ShardEngine {
    *
    * @param config the collection's configuration; an existing shard retains its own vector schema
    * @throws StorageException {@code Corrupt} if a growing file differs from what was flushed, or a
-   *     sealed one is too short or known to be damaged
+   *     sealed one is too short or known to be damaged; index files are rebuilt instead
    */
   public static SegmentedShard open(Path folder, CollectionConfig config, EngineSettings settings) {
     var disk = settings.disk();
@@ -186,14 +189,9 @@ public final class SegmentedShard implements ShardEngine {
     if (disk.exists(file)) {
       var manifest = ManifestCodec.decode(file, disk.read(file));
       ShardFlusher.deleteOrphans(disk, folder, manifest);
-      var writer = openWriter(folder, settings, manifest, config);
-      var shard =
-          new SegmentedShard(
-              writer,
-              new ShardFlusher(folder, settings, manifest),
-              manifest.operation(),
-              config,
-              settings);
+      var flush = new ShardFlusher(folder, settings, manifest);
+      var writer = openWithoutDamagedIndexes(folder, settings, flush, config);
+      var shard = new SegmentedShard(writer, flush, manifest.operation(), config, settings);
       shard.placeFiles(true);
       shard.retryIndexes();
       shard.configure(config);
@@ -213,6 +211,39 @@ public final class SegmentedShard implements ShardEngine {
     var flush = new ShardFlusher(folder, settings, manifest);
     flush.writeNow(manifest, writer.segments());
     return new SegmentedShard(writer, flush, 0, config, settings);
+  }
+
+  private static ShardWriter openWithoutDamagedIndexes(
+      Path folder, EngineSettings settings, ShardFlusher flush, CollectionConfig config) {
+    var indexes = new DamagedIndexFiles(settings.disk(), folder);
+    var stored = flush.durable();
+    var intact = stored;
+    for (var file : indexes.listedIn(stored)) {
+      if (indexes.isMissing(file.path())) {
+        SegmentIndexFiles.logRebuild(new StorageFailure.Lost(file.path(), "the file is missing"));
+        intact = indexes.remove(intact, file.path());
+      }
+    }
+    ShardWriter writer = null;
+    while (writer == null) {
+      try {
+        writer = openWriter(folder, settings, intact, config);
+      } catch (StorageException e) {
+        intact = indexes.remove(intact, e);
+        SegmentIndexFiles.logRebuild(e.failure());
+      }
+    }
+    if (!intact.equals(stored)) {
+      // New index files may get the names of the deleted ones, so the old checksums must go first.
+      try {
+        flush.writeNow(
+            writer.manifest(stored.operation(), stored.replicaState()), writer.segments());
+      } catch (RuntimeException e) {
+        writer.close();
+        throw e;
+      }
+    }
+    return writer;
   }
 
   private static ShardWriter openWriter(
@@ -343,7 +374,34 @@ public final class SegmentedShard implements ShardEngine {
     }
   }
 
+  /** Rebuilds a damaged index, and takes the shard out of service for any other damage. */
   private void reportIfDamaged(StorageException failure) {
+    damagedIndexes
+        .causeOf(failure.failure())
+        .ifPresentOrElse(file -> discardIndex(file, failure), () -> failIfCorrupt(failure));
+  }
+
+  private void discardIndex(Path file, StorageException damage) {
+    var owner = segments().filter(one -> one.place().folder().equals(file.getParent())).findAny();
+    if (owner.isEmpty()) {
+      return;
+    }
+    try {
+      owner.get().indexFiles().discard(DamagedIndexFiles.name(file), damage);
+    } catch (StorageException e) {
+      failIfCorrupt(e);
+      return;
+    }
+    writing.lock();
+    try {
+      optimizer.indexDiscarded(owner.get());
+    } finally {
+      writing.unlock();
+    }
+    retryIndexes();
+  }
+
+  private void failIfCorrupt(StorageException failure) {
     writing.lock();
     try {
       if (failure.failure() instanceof StorageFailure.Corrupt damage && isServing()) {
@@ -361,18 +419,22 @@ public final class SegmentedShard implements ShardEngine {
   }
 
   /**
-   * Verifies all sealed files, and reports damage to the {@linkplain #onDamage listener}. Blocks.
+   * Verifies all sealed files. Rebuilds damaged indexes, and reports other damage to the
+   * {@linkplain #onDamage listener}. Blocks.
    *
    * @param pace receives the size of each verified block, and returns false to stop
-   * @throws StorageException if a file is damaged or cannot be opened
+   * @throws StorageException if points are damaged or a file cannot be opened
    */
   void scrub(IntPredicate pace) {
-    try {
-      ShardIntegrityChecker.scrub(this::segments, pace);
-    } catch (StorageException e) {
-      reportIfDamaged(e);
-      throw e;
-    }
+    ShardIntegrityChecker.scrub(
+        this::segments,
+        pace,
+        failure -> {
+          reportIfDamaged(failure);
+          if (damagedIndexes.causeOf(failure.failure()).isEmpty()) {
+            throw failure;
+          }
+        });
   }
 
   /** Returns the current segments, or none if the shard has failed or is closed. */
@@ -583,9 +645,20 @@ public final class SegmentedShard implements ShardEngine {
     writing.lock();
     try {
       var before = failed;
-      return before != null
-          ? CompletableFuture.failedFuture(new StorageException(before.failure(), before))
-          : flush.freeze(writer.manifest(current.operation(), replicaState).frozen(), folder);
+      if (before != null) {
+        return CompletableFuture.failedFuture(new StorageException(before.failure(), before));
+      }
+      var manifest = writer.manifest(current.operation(), replicaState).frozen();
+      // Verify on a thread of its own, because flushes of all shards share few threads.
+      return flush
+          .link(manifest, folder)
+          .thenApplyAsync(
+              _ ->
+                  HardLinkSnapshot.complete(
+                      manifest,
+                      folder,
+                      (file, damage) -> discardIndex(writer.folder().resolve(file), damage)),
+              Thread.ofVirtual()::start);
     } finally {
       writing.unlock();
     }

@@ -8,8 +8,6 @@ import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
-import io.sampo.storage.segment.SegmentIndexFiles;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -96,11 +94,15 @@ final class ShardFlusher {
    * Hard-links a manifest's files into an empty directory before a later flush can delete any. Call
    * under the shard's lock.
    */
-  CompletableFuture<ShardSnapshotFiles> freeze(Manifest manifest, Path into) {
-    var frozen =
-        last.handleAsync((_, _) -> HardLinkSnapshot.link(folder, manifest, into), settings.flush());
-    last = frozen.thenApply(_ -> durable.logged());
-    return frozen;
+  CompletableFuture<Long> link(Manifest manifest, Path into) {
+    last =
+        last.handleAsync(
+            (_, _) -> {
+              HardLinkSnapshot.link(folder, manifest, into);
+              return durable.logged();
+            },
+            settings.flush());
+    return last;
   }
 
   /** Callbacks to the shard about the outcome of a flush. */
@@ -174,7 +176,7 @@ final class ShardFlusher {
   private static void deleteOrphanIndexes(Disk disk, Path shard, Manifest.SegmentEntry entry) {
     var folder = SegmentFiles.folder(shard, entry.number());
     for (var name : disk.list(folder)) {
-      if (SegmentIndexFiles.isIndexFile(name) && !entry.files().extents().containsKey(name)) {
+      if (SegmentFiles.isDerived(name) && !entry.files().extents().containsKey(name)) {
         disk.delete(folder.resolve(name));
       }
     }

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds and records damage to the sealed files of a shard. A marker file names the damaged file,
  * and the shard does not open again until that file matches its checksums or is no longer part of
- * the shard.
+ * the shard. Damaged index files need no marker, because they are deleted and rebuilt.
  */
 record ShardIntegrityChecker(Disk disk, Path folder) {
   static final String MARKER = "damaged";
@@ -52,14 +53,18 @@ record ShardIntegrityChecker(Disk disk, Path folder) {
    *
    * @param segments returns the shard's current segments
    * @param proceed receives the size of each verified block, and returns false to stop
+   * @param failures receives each error, and throws to stop
    */
-  static void scrub(Supplier<Stream<Segment>> segments, IntPredicate proceed) {
+  static void scrub(
+      Supplier<Stream<Segment>> segments,
+      IntPredicate proceed,
+      Consumer<StorageException> failures) {
     Supplier<Stream<SealedFileVerifier>> current =
         () -> segments.get().flatMap(segment -> verifiers(segment, _ -> true).stream());
     for (var extent : current.get().map(SealedFileVerifier::extent).distinct().toList()) {
       for (int block = 0; block < extent.blockCrcs().size(); block++) {
         for (var file : current.get().filter(one -> one.extent().equals(extent)).toList()) {
-          if (!proceed.test(verifyUnlessRemoved(file, block, current))) {
+          if (!proceed.test(verifyUnlessRemoved(file, block, current, failures))) {
             return;
           }
         }
@@ -68,12 +73,15 @@ record ShardIntegrityChecker(Disk disk, Path folder) {
   }
 
   private static int verifyUnlessRemoved(
-      SealedFileVerifier file, int block, Supplier<Stream<SealedFileVerifier>> current) {
+      SealedFileVerifier file,
+      int block,
+      Supplier<Stream<SealedFileVerifier>> current,
+      Consumer<StorageException> failures) {
     try {
       return file.verifyUncached(block);
     } catch (StorageException e) {
       if (current.get().anyMatch(file::equals)) {
-        throw e;
+        failures.accept(e);
       }
       return 0;
     }

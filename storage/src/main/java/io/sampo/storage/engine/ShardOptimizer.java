@@ -206,6 +206,19 @@ final class ShardOptimizer {
     wake();
   }
 
+  /**
+   * Plans again after a segment has lost a damaged index. A running merge of that segment is
+   * cancelled, because it may have copied the damage. Requires the lock.
+   */
+  void indexDiscarded(Segment segment) {
+    var now = running;
+    if (now != null && now.merge.sources().contains(segment)) {
+      now.cancelled = "an index file is damaged";
+      error = null;
+    }
+    resume();
+  }
+
   /** Returns true if a merge that was denied memory should be tried again. Thread-safe. */
   boolean isRetryDue() {
     return lacksMemory && running == null && memoryDelay.hasElapsed();

@@ -24,6 +24,10 @@ public final class SealedFileVerifier {
     verified = new AtomicIntegerArray(extent.blockCrcs().size());
   }
 
+  public Path path() {
+    return path;
+  }
+
   public FileLengthAndChecksums extent() {
     return extent;
   }
@@ -39,6 +43,13 @@ public final class SealedFileVerifier {
       if (verified.get(block) == 0) {
         verify(block);
       }
+    }
+  }
+
+  /** Verifies every block through the page cache, even those that were verified before. */
+  public void verifyAll() {
+    for (int block = 0; block < blocks(); block++) {
+      verify(block);
     }
   }
 

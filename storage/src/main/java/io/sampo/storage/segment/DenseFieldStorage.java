@@ -114,6 +114,11 @@ public final class DenseFieldStorage extends GraphIndexedFieldStorage {
   }
 
   @Override
+  void dropIndex() {
+    graphs.drop();
+  }
+
+  @Override
   void openIndex(SegmentIo place, SegmentFiles files) {
     graphs.open(place, files, sealed());
   }

@@ -3,6 +3,7 @@ package io.sampo.storage.segment;
 import io.sampo.storage.operation.LoggedOperation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * The commit point of a shard: lists its files as of a flush. Unlisted files are garbage.
@@ -45,6 +46,25 @@ public record Manifest(
   public Manifest frozen() {
     return new Manifest(
         operation, 0, replicaState, nextSegment, schema, indexes, segments, tombstones);
+  }
+
+  /** Returns a copy in which one segment lists other files. */
+  public Manifest withFiles(int segment, SegmentFiles files) {
+    UnaryOperator<SegmentEntry> change =
+        entry ->
+            entry.number == segment
+                ? new SegmentEntry(
+                    segment, entry.sealed, entry.sorted, entry.vectors, files, entry.counts)
+                : entry;
+    return new Manifest(
+        operation,
+        shift,
+        replicaState,
+        nextSegment,
+        schema,
+        indexes,
+        segments.stream().map(change).toList(),
+        tombstones.stream().map(change).toList());
   }
 
   /** Returns the point segments followed by the tombstone segments. */

@@ -145,6 +145,13 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
   }
 
   @Override
+  void dropIndex() {
+    graphs.drop();
+    quantized = null;
+    means = null;
+  }
+
+  @Override
   void openIndex(SegmentIo place, SegmentFiles files) {
     var name = SegmentFiles.means(field());
     if (files.extents().containsKey(name)) {

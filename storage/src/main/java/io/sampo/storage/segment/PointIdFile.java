@@ -12,6 +12,8 @@ import io.sampo.storage.io.StorageFailure;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -21,16 +23,25 @@ import java.util.stream.IntStream;
  * @param slots a hash table, two thirds full; a slot holds an id's hash and its newest row plus one
  * @param olderRows per row, the previous row of its id plus one; empty if all ids are distinct
  * @param byId the rows in id order; empty if that is the row order
+ * @param repair called when a lookup finds malformed content; returns the index that has replaced
+ *     this one, if any
  */
-record PointIdFile(Path path, RowMetadataFile rows, Longs slots, Ints olderRows, MemorySegment byId)
+record PointIdFile(
+    Path path,
+    RowMetadataFile rows,
+    Longs slots,
+    Ints olderRows,
+    MemorySegment byId,
+    Supplier<Optional<PointIdIndex>> repair)
     implements PointIdIndex {
   /** The magic number of an id index file: "SID1" in little-endian order. */
   private static final int FORMAT = 0x31444953;
 
   /** Opens an id index file, reading only the section directory at its end. */
-  static PointIdFile open(AppendFile file, RowMetadataFile rows) {
+  static PointIdFile open(
+      AppendFile file, RowMetadataFile rows, Supplier<Optional<PointIdIndex>> repair) {
     var in = new IndexFileSectionReader(file.whole(), FORMAT);
-    var ids = new PointIdFile(file.path(), rows, in.nextLongs(), in.nextInts(), in.next());
+    var ids = new PointIdFile(file.path(), rows, in.nextLongs(), in.nextInts(), in.next(), repair);
     int count = rows.rows();
     require(
         ids.slots.size() == capacity(count)
@@ -95,7 +106,10 @@ record PointIdFile(Path path, RowMetadataFile rows, Longs slots, Ints olderRows,
     try {
       return row(slots.get(findSlot(slots, rows, high, low, uuid)));
     } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
-      throw SegmentIndexFiles.corrupt(path, e);
+      return repair
+          .get()
+          .orElseThrow(() -> SegmentIndexFiles.corrupt(path, e))
+          .newest(high, low, uuid);
     }
   }
 
@@ -103,8 +117,8 @@ record PointIdFile(Path path, RowMetadataFile rows, Longs slots, Ints olderRows,
   public int older(int row) {
     int older = olderRows.size() == 0 ? -1 : olderRows.get(row) - 1;
     if (older < -1 || older >= row) {
-      throw new StorageException(
-          new StorageFailure.Corrupt(path, 0, "the rows of an id are out of order"));
+      var damage = new StorageFailure.Corrupt(path, 0, "the rows of an id are out of order");
+      return repair.get().orElseThrow(() -> new StorageException(damage)).older(row);
     }
     return older;
   }

@@ -4,6 +4,7 @@ import io.sampo.storage.index.field.SegmentPayloadIndexes;
 import io.sampo.storage.index.graph.GraphBuildParallelLoop;
 import io.sampo.storage.index.graph.SegmentMergeInputGraph;
 import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.memory.PageCacheControl;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
@@ -17,10 +18,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A set of point rows with their own files and indexes. Rows are immutable: one operation appends a
@@ -41,7 +44,11 @@ public final class Segment {
   private final List<VectorFieldStorage> vectors;
   private final DeletedRows deleted;
   private final PayloadUpdateStore updates = new PayloadUpdateStore(this);
-  private volatile PointIdIndex ids;
+
+  /** The id index; {@code null} only while {@link #rebuildIds} holds {@link #rebuildingIds}. */
+  private volatile @Nullable PointIdIndex ids;
+
+  private final Object rebuildingIds = new Object();
   private final RowsSortedByPointId order;
   private final ReshardingRowFilterCache ranges;
   private volatile SegmentPayloadIndexes indexes;
@@ -137,18 +144,28 @@ public final class Segment {
             entry.sealed());
 
     opened.isDirectorySynced = true;
-    opened.openIds(files);
-    opened.updates.open(files);
-    for (int slot = 0; slot < layout.slots().size(); slot++) {
+    try {
+      opened.load(entry);
+    } catch (RuntimeException e) {
+      opened.close();
+      throw e;
+    }
+    return opened;
+  }
+
+  private void load(Manifest.SegmentEntry entry) {
+    var files = entry.files();
+    openIds(files);
+    updates.open(files);
+    for (int slot = 0; slot < vectors.size(); slot++) {
       if (entry.counts().isEmpty()) {
-        opened.vectors(slot).countIn(rows, slot);
+        vectors(slot).countIn(rows, slot);
       } else {
         var count = entry.counts().get(slot);
-        opened.vectors(slot).added(count.rows(), count.firstMissing());
+        vectors(slot).added(count.rows(), count.firstMissing());
       }
     }
-    opened.vectors.forEach(slot -> slot.openIndexWithoutReadAhead(place, files));
-    return opened;
+    vectors.forEach(slot -> slot.openIndexWithoutReadAhead(place, files));
   }
 
   /** Maps the id index, or builds it in memory if the segment has no file for it. */
@@ -157,9 +174,44 @@ public final class Segment {
     if (stored != null) {
       useIds(stored);
     } else {
-      ids = new PointIdToRowTable(rows, rowCount);
-      IntStream.range(0, rowCount).forEach(this::indexId);
+      ids = buildIds();
     }
+  }
+
+  private PointIdIndex buildIds() {
+    var table = new PointIdToRowTable(rows, rowCount);
+    IntStream.range(0, rowCount).forEach(table::put);
+    return table;
+  }
+
+  /** Replaces a sealed segment's damaged id index with one in memory. Lookups wait meanwhile. */
+  void rebuildIds() {
+    synchronized (rebuildingIds) {
+      var usable = ids;
+      ids = null;
+      try {
+        order.use(new RowsSortedByPointId.Sorted(0, null));
+        rows.file().verify();
+        usable = buildIds();
+      } finally {
+        ids = usable;
+      }
+    }
+    reserveIdTable();
+  }
+
+  /** Stops using the vector index that this file belongs to, and returns its file names. */
+  List<String> dropVectorIndex(String name) {
+    for (var slot : vectors) {
+      var files = slot.indexFiles();
+      if (files.containsKey(name)) {
+        slot.dropIndex();
+        files.values().forEach(file -> PageCacheControl.reset(file.whole()));
+        files.values().forEach(AppendFile::close);
+        return List.copyOf(files.keySet());
+      }
+    }
+    return List.of();
   }
 
   void useIds(PointIdFile stored) {
@@ -173,7 +225,7 @@ public final class Segment {
    * the JVM limits such memory to the heap's size too. Writer thread only.
    */
   void reserveIdTable() {
-    long missingBytes = ids.anonymousBytes() - idTableBytes.get();
+    long missingBytes = ids().anonymousBytes() - idTableBytes.get();
     if (missingBytes >= ID_TABLE_STEP_BYTES) {
       idTableBytes.addAndGet(missingBytes);
       memory.force(missingBytes);
@@ -186,7 +238,7 @@ public final class Segment {
 
   /** Indexes an appended row by its id. Returns the id's previous row, or -1. */
   int indexId(int row) {
-    return ((PointIdToRowTable) ids).put(row);
+    return ((PointIdToRowTable) ids()).put(row);
   }
 
   /** Sets the memory reservation that accounts for this segment's heap. Call before first use. */
@@ -248,7 +300,13 @@ public final class Segment {
   }
 
   public PointIdIndex ids() {
-    return ids;
+    var index = ids;
+    if (index != null) {
+      return index;
+    }
+    synchronized (rebuildingIds) {
+      return Objects.requireNonNull(ids);
+    }
   }
 
   public RowsSortedByPointId order() {
@@ -388,9 +446,10 @@ public final class Segment {
 
   /** Returns the id's newest row below {@code bound}, live or deleted, or -1. */
   int find(PointId id, int bound) {
-    var row = ids.newest(id);
+    var index = ids();
+    var row = index.newest(id);
     while (row >= bound) {
-      row = ids.older(row);
+      row = index.older(row);
     }
     return row;
   }

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The files of a segment by name, each with its valid length and checksums. */
@@ -27,6 +28,10 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
   public static final String INDEXES = "indexes";
 
   private static final String FOLDER = "segment-";
+
+  /** Matches the name of a vector index file, and captures the number of its vector field. */
+  private static final Pattern VECTOR_INDEX =
+      Pattern.compile("(?:graph|groups|means|quantized|postings)-(\\d+).*");
 
   public SegmentFiles {
     extents = Map.copyOf(extents);
@@ -83,6 +88,31 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
   /** Returns true for a file that holds payload indexes. */
   public static boolean isPayloadIndex(String name) {
     return name.startsWith("index");
+  }
+
+  /** Returns true for an index file, whose content can be computed from the segment's points. */
+  public static boolean isDerived(String name) {
+    return SegmentIndexFiles.isIndexFile(name) || VECTOR_INDEX.matcher(name).matches();
+  }
+
+  /**
+   * Returns the listed files that are rebuilt together with a derived file. The index files of one
+   * vector field depend on each other; any other index file stands alone.
+   */
+  public List<String> rebuiltWith(String name) {
+    return extents.keySet().stream().filter(other -> unit(other).equals(unit(name))).toList();
+  }
+
+  private static String unit(String name) {
+    var vectorIndex = VECTOR_INDEX.matcher(name);
+    return vectorIndex.matches() ? vectorIndex.group(1) : name;
+  }
+
+  /** Returns a copy that does not list these files. */
+  public SegmentFiles without(List<String> names) {
+    var rest = new LinkedHashMap<>(extents);
+    names.forEach(rest::remove);
+    return new SegmentFiles(rest);
   }
 
   /** Returns a segment's directory within the shard directory. */

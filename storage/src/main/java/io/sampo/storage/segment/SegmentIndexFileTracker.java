@@ -75,6 +75,12 @@ final class SegmentIndexFileTracker {
     }
   }
 
+  /** Excludes a file from future manifests, and leaves its deletion to the caller. */
+  void forget(String name) {
+    resetMode(name);
+    files.remove(name);
+  }
+
   Set<String> obsolete() {
     return Set.copyOf(obsolete);
   }

@@ -4,6 +4,7 @@ import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.index.field.FieldIndexFormat;
 import io.sampo.storage.index.field.SegmentPayloadIndexes;
 import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.SealedFileVerifier;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.memory.MemoryBudget;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -79,7 +81,19 @@ public final class SegmentIndexFiles {
               }
             });
     var ids = files.get(SegmentFiles.IDS);
-    return ids == null ? null : parse(ids, () -> PointIdFile.open(ids, segment.rows()));
+    return ids == null ? null : parse(ids, () -> openIds(ids));
+  }
+
+  private PointIdFile openIds(AppendFile file) {
+    return PointIdFile.open(
+        file,
+        segment.rows(),
+        () -> {
+          discardIfDamaged(SegmentFiles.IDS);
+          return file.equals(files.get(SegmentFiles.IDS))
+              ? Optional.empty()
+              : Optional.of(segment.ids());
+        });
   }
 
   /**
@@ -113,7 +127,16 @@ public final class SegmentIndexFiles {
   }
 
   private void serve(JsonPath field, FieldSchema schema, String name, AppendFile file) {
-    segment.indexes().map(field, schema, file.whole(), cause -> corrupt(file.path(), cause));
+    segment
+        .indexes()
+        .map(
+            field,
+            schema,
+            file.whole(),
+            cause -> {
+              discardIfDamaged(name);
+              return corrupt(file.path(), cause);
+            });
     files.add(name, file);
     var replaced = names.put(field, name);
     if (replaced != null && !replaced.equals(name)) {
@@ -242,8 +265,9 @@ public final class SegmentIndexFiles {
     rows.file().verify();
     var order = segment.order().upTo(segment.rowCount());
     var file = writer.write(SegmentFiles.IDS, out -> PointIdFile.write(rows, order, out));
-    segment.useIds(PointIdFile.open(file, rows));
+    var ids = openIds(file);
     files.add(SegmentFiles.IDS, file);
+    segment.useIds(ids);
   }
 
   /**
@@ -339,22 +363,94 @@ public final class SegmentIndexFiles {
     return modes;
   }
 
-  /** Verifies the checksums of the payload indexes of these fields, once per block. */
+  /**
+   * Verifies the checksums of the id index and of the payload indexes of these fields, once per
+   * block. A damaged index is rebuilt before this returns.
+   */
   public void verify(Predicate<JsonPath> fields) {
-    for (var field : names.keySet()) {
-      var file = file(field);
-      if (file == null || !fields.test(field)) {
-        continue;
+    verifyOrDiscard(SegmentFiles.IDS, AppendFile::verify);
+    names.forEach(
+        (field, name) -> {
+          if (fields.test(field)) {
+            verifyOrDiscard(name, AppendFile::verify);
+          }
+        });
+  }
+
+  /** Verifies a whole index file again after a lookup in it has failed. */
+  private void discardIfDamaged(String name) {
+    verifyOrDiscard(name, file -> file.verifier().ifPresent(SealedFileVerifier::verifyAll));
+  }
+
+  private void verifyOrDiscard(String name, Consumer<AppendFile> verification) {
+    var file = files.get(name);
+    if (file == null) {
+      return;
+    }
+    try {
+      verification.accept(file);
+    } catch (StorageException e) {
+      // A merge may have replaced the segment, whose files then exist only as mappings.
+      if (!segment.place().disk().exists(file.path())) {
+        return;
       }
-      try {
-        file.verify();
-      } catch (StorageException e) {
-        // A merge may have replaced the segment, whose files then exist only as mappings.
-        if (segment.place().disk().exists(file.path())) {
-          throw e;
-        }
+      if (e.failure() instanceof StorageFailure.Corrupt) {
+        discard(name, e);
+      }
+      if (file.equals(files.get(name))) {
+        throw e;
       }
     }
+  }
+
+  /**
+   * Stops using a damaged {@linkplain SegmentFiles#isDerived derived} file and deletes it, so that
+   * a restart cannot use it either. An id or payload index is rebuilt in memory at once, and gets a
+   * new file from {@link #complete}. A vector index is left to the next merge. Does nothing if the
+   * segment is closed or no longer has the file.
+   *
+   * @throws StorageException {@code Corrupt} if the points are damaged too
+   */
+  public void discard(String name, StorageException damage) {
+    change(
+        tally -> {
+          if (!segment.files().containsKey(name)) {
+            return;
+          }
+          logRebuild(damage.failure());
+          if (!isIndexFile(name)) {
+            segment.dropVectorIndex(name).forEach(this::delete);
+            return;
+          }
+          if (name.equals(SegmentFiles.IDS)) {
+            segment.rebuildIds();
+          }
+          segment
+              .indexes()
+              .schemas()
+              .forEach(
+                  (field, schema) -> {
+                    if (name.equals(names.get(field))) {
+                      segment
+                          .indexes()
+                          .unload(field, schema, new SegmentPayloadIndexes.Failure(damage, 0));
+                      names.remove(field);
+                      segment.rows().file().verify();
+                      PayloadIndexBuilder.create(segment, field, schema, tally);
+                    }
+                  });
+          files.forget(name);
+          delete(name);
+        });
+  }
+
+  /** Tells the operator about a damaged index file. */
+  public static void logRebuild(StorageFailure damage) {
+    LOG.warn("Rebuilding an index from the points: {}", damage.describe());
+  }
+
+  private void delete(String name) {
+    segment.place().disk().delete(segment.place().file(name));
   }
 
   /** Returns the file of a payload index, or {@code null} if the index is not mapped. */

@@ -207,6 +207,11 @@ public final class SparseFieldStorage extends VectorFieldStorage {
   }
 
   @Override
+  void dropIndex() {
+    file = null;
+  }
+
+  @Override
   void openIndex(SegmentIo place, SegmentFiles files) {
     var encoding = files.postingsEncoding(field());
     if (encoding.isPresent()) {

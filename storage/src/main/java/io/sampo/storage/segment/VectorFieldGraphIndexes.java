@@ -50,6 +50,11 @@ public final class VectorFieldGraphIndexes {
     return files;
   }
 
+  void drop() {
+    groups = null;
+    main = null;
+  }
+
   void open(SegmentIo place, SegmentFiles files, VectorRows rows) {
     main = open(place, files, SegmentFiles.graph(field), rows);
     groups = open(place, files, SegmentFiles.groups(field), rows);

@@ -172,6 +172,9 @@ public abstract sealed class VectorFieldStorage
     vectors.forEach(PageCacheControl::reset);
   }
 
+  /** Stops using the index files. Searches then work as they do before the index is built. */
+  abstract void dropIndex();
+
   /** Opens the index if it exists on disk. */
   abstract void openIndex(SegmentIo place, SegmentFiles files);
 

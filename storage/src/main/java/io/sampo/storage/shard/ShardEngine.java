@@ -86,7 +86,7 @@ public interface ShardEngine extends AutoCloseable {
   /**
    * Sets the listener that is called when a scrub, a merge or a transfer finds a corrupt file. The
    * shard then rejects operations, and does not reopen while the file is corrupt. The listener must
-   * not block.
+   * not block. It is not called for index files, which the engine rebuilds.
    */
   default void onDamage(Consumer<StorageFailure> listener) {}
 

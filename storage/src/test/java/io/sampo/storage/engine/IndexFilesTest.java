@@ -220,9 +220,9 @@ class IndexFilesTest {
       assertThatThrownBy(() -> IndexSample.results(sealed(rig).indexes(), KEYWORD, POINTS))
           .isInstanceOf(StorageException.class)
           .hasMessageContaining("index-0");
-      assertThatThrownBy(() -> sealed(rig).ids().newest(PointId.num(1)))
-          .isInstanceOf(StorageException.class)
-          .hasMessageContaining("ids");
+      assertThat(sealed(rig).ids().newest(PointId.num(1)))
+          .as("from the rebuilt index")
+          .isEqualTo(1);
     }
   }
 

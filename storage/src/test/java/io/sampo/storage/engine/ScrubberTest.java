@@ -169,9 +169,9 @@ class ScrubberTest {
     assertOutOfService("vectors-0");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"index-0", "rows"})
-  void aWriteDoesNotSelectItsPointsThroughADamagedFile(String name) throws IOException {
+  @Test
+  void aWriteDoesNotSelectItsPointsFromDamagedRows() throws IOException {
+    var name = "rows";
     rig.apply(
         new UpdateOperation.CreateFieldIndex(
             JsonPath.of("n"), FieldSchema.of(FieldSchema.FieldType.INTEGER)));

@@ -10,6 +10,7 @@ import io.sampo.storage.model.Stamp;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -57,7 +58,7 @@ class PointIdToRowTableTest {
     var file =
         new IndexFileWriter(place, () -> false)
             .write(name, out -> PointIdFile.write(rows, order, out));
-    return PointIdFile.open(file, rows);
+    return PointIdFile.open(file, rows, Optional::empty);
   }
 
   @Test
