@@ -96,12 +96,14 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   private final Dependencies dependencies;
   private final ShardReadinessWaiter shards;
   private final ShardKeyManager keys;
+  private final CatalogPropagation propagation;
 
   public CatalogBackedCollectionsApi(Dependencies dependencies) {
     this.dependencies = dependencies;
     this.shards =
         new ShardReadinessWaiter(
             dependencies.catalog(), dependencies.peers(), dependencies.host(), dependencies.self());
+    this.propagation = new CatalogPropagation(dependencies.catalog(), dependencies.peers());
     this.keys =
         new ShardKeyManager(
             dependencies.catalog(),
@@ -238,20 +240,23 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   @Override
   public CompletionStage<Boolean> update(
       String collection, CollectionDiff diff, @Nullable Duration timeout) {
-    return dependencies
-        .gateway()
-        .execute(new CatalogCommand.UpdateCollection(collection, diff), timeout);
+    return executeEverywhere(new CatalogCommand.UpdateCollection(collection, diff), timeout);
   }
 
   @Override
   public CompletionStage<Boolean> delete(String collection, @Nullable Duration timeout) {
-    return dependencies.gateway().execute(new CatalogCommand.DeleteCollection(collection), timeout);
+    return executeEverywhere(new CatalogCommand.DeleteCollection(collection), timeout);
   }
 
   @Override
   public CompletionStage<Boolean> changeAliases(
       List<AliasAction> actions, @Nullable Duration timeout) {
-    return dependencies.gateway().execute(new CatalogCommand.ChangeAliases(actions), timeout);
+    return executeEverywhere(new CatalogCommand.ChangeAliases(actions), timeout);
+  }
+
+  private CompletionStage<Boolean> executeEverywhere(
+      CatalogCommand command, @Nullable Duration timeout) {
+    return propagation.after(dependencies.gateway().execute(command, timeout), timeout);
   }
 
   @Override
@@ -288,7 +293,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   @Override
   public CompletionStage<Boolean> deleteShardKey(
       String collection, ShardKey key, @Nullable Duration timeout) {
-    return keys.delete(collection, key, timeout);
+    return propagation.after(keys.delete(collection, key, timeout), timeout);
   }
 
   @Override
@@ -390,7 +395,8 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
               for (var router : dependencies.routes().of(collection).all()) {
                 responses.add(router.write(new ShardWriteRequest.Schema(operation), options));
               }
-              return UpdateResultMerger.gather(responses);
+              return UpdateResultMerger.gather(responses)
+                  .thenCombine(propagation.await(options.timeout()), (result, _) -> result);
             });
   }
 }
