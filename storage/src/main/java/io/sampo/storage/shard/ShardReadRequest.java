@@ -1,6 +1,7 @@
 package io.sampo.storage.shard;
 
 import io.sampo.storage.digest.Digest;
+import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.FacetPage;
@@ -14,7 +15,9 @@ import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorSelector;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,12 +67,21 @@ public sealed interface ShardReadRequest<A> {
    * tombstones. The page starts after the id {@code after}. Another replica can catch up by merging
    * all pages.
    *
-   * @param among a filter on ids only
+   * @param among a filter on ids only; a remote replica supports only that of {@link #of}
    */
   record ReadPointStates(@Nullable PointId after, int limit, Filter among)
       implements SingleThreaded<List<ReplicatedPoint>> {
     public ReadPointStates(@Nullable PointId after, int limit) {
       this(after, limit, Filter.ALL);
+    }
+
+    /**
+     * Returns a read for the write timestamps of these points. A remote replica omits their
+     * content, and the read fails as not implemented if its peer runs 0.2.0.
+     */
+    public static ReadPointStates of(Collection<PointId> ids) {
+      return new ReadPointStates(
+          null, ids.size(), Filter.must(new Condition.HasId(Set.copyOf(ids))));
     }
   }
 

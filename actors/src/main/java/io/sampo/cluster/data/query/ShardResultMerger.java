@@ -20,11 +20,12 @@ public final class ShardResultMerger {
 
   /**
    * Merges the shards' hits and returns the best {@code limit}, best first. On equal scores, the
-   * larger id wins if {@code largerIsBetter} is true, and the smaller id otherwise.
+   * larger id wins if {@code largerIsBetter} is true, and the smaller id otherwise. The hits of a
+   * shard whose replicas differed may be in any order.
    */
   public static List<ScoredPoint> best(
       List<List<ScoredPoint>> shards, boolean largerIsBetter, int limit) {
-    if (shards.size() == 1) {
+    if (shards.size() == 1 && isBestFirst(shards.getFirst(), largerIsBetter)) {
       return first(shards.getFirst(), limit);
     }
     Comparator<ScoredPoint> order =
@@ -32,6 +33,16 @@ public final class ShardResultMerger {
             ? byScore(true).thenComparing(ScoredPoint::id, Comparator.reverseOrder())
             : byScore(false).thenComparing(ScoredPoint::id);
     return distinct(shards, order, ScoredPoint::id, limit);
+  }
+
+  private static boolean isBestFirst(List<ScoredPoint> hits, boolean largerIsBetter) {
+    var order = byScore(largerIsBetter);
+    for (int i = 1; i < hits.size(); i++) {
+      if (order.compare(hits.get(i - 1), hits.get(i)) > 0) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns the best-first comparator. In an unordered query, all hits compare equal. */
@@ -81,16 +92,17 @@ public final class ShardResultMerger {
     if (shards.size() == 1) {
       return first(shards.getFirst(), limit);
     }
+    return shards.stream().flatMap(List::stream).sorted(byValue(direction)).limit(limit).toList();
+  }
+
+  /** Returns the order of a scroll with {@code order_by}: by value, and then by id. */
+  public static Comparator<PointRecord> byValue(OrderBy.Direction direction) {
     Comparator<PointRecord> ascending =
         Comparator.comparing(
                 (PointRecord point) -> Objects.requireNonNull(point.orderValue()),
                 ShardResultMerger::compare)
             .thenComparing(PointRecord::id);
-    return shards.stream()
-        .flatMap(List::stream)
-        .sorted(direction == OrderBy.Direction.ASC ? ascending : ascending.reversed())
-        .limit(limit)
-        .toList();
+    return direction == OrderBy.Direction.ASC ? ascending : ascending.reversed();
   }
 
   private static int compare(OrderValue a, OrderValue b) {

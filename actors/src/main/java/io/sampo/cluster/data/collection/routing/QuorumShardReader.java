@@ -8,6 +8,7 @@ import io.sampo.storage.shard.ShardReader;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -23,14 +24,32 @@ record QuorumShardReader(List<ShardReader> replicas, ReadQuorum need, ReadFanOut
 
   @Override
   public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
+    var points = need.responses() > 1 ? PointListRead.of(request).orElse(null) : null;
+    if (points != null) {
+      return new ReconcilingRead(this, deadline)
+          .run(points)
+          .thenApply(hits -> request.respond(points.toResponse(hits)));
+    }
+    return ask(replica -> replica.read(request, deadline), deadline)
+        .thenApply(
+            responses ->
+                request instanceof ShardReadRequest.Count
+                    ? request.respond(
+                        ReadConsistencyResolver.count(
+                            responses.stream().map(Long.class::cast).toList(), need))
+                    : responses.getFirst());
+  }
+
+  /** Runs a call on as many replicas as the consistency level requires. */
+  <T> CompletionStage<List<T>> ask(
+      Function<ShardReader, CompletionStage<T>> call, Deadline deadline) {
     return HedgedRead.ask(
             replicas.stream()
-                .<Supplier<CompletionStage<A>>>map(view -> () -> view.read(request, deadline))
+                .<Supplier<CompletionStage<T>>>map(view -> () -> call.apply(view))
                 .toList(),
             need.responses(),
             spread)
-        .exceptionallyCompose(failure -> failed(failure, deadline))
-        .thenApply(responses -> ReadConsistencyResolver.of(request, responses, need));
+        .exceptionallyCompose(failure -> failed(failure, deadline));
   }
 
   /** Reports a timeout instead of a replica failure if the deadline has passed. */

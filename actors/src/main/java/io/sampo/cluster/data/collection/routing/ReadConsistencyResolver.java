@@ -3,181 +3,214 @@ package io.sampo.cluster.data.collection.routing;
 import io.sampo.storage.digest.ContentHash;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.PointWriteTimestamps;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.shard.ShardReadRequest;
-import java.util.ArrayDeque;
+import io.sampo.storage.segment.PointConflictResolver;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiPredicate;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Implements read consistency by keeping the results that enough replicas agree on. */
+/**
+ * Compares the responses of replicas to one read, and picks the newest version of the points on
+ * which they differ. A version is a list of items, because a scroll with {@code order_by} returns a
+ * point once for each value. It is empty if the replica did not return the point.
+ */
 final class ReadConsistencyResolver {
   private ReadConsistencyResolver() {}
 
-  /** Merges the replicas' responses to one request. */
-  static <A> A of(ShardReadRequest<A> request, List<A> responses, ReadQuorum need) {
-    if (responses.size() == 1) {
-      return responses.getFirst();
-    }
-    return request.respond(
-        switch (request) {
-          case ShardReadRequest.Retrieve _,
-              ShardReadRequest.Scroll _,
-              ShardReadRequest.OrderedScrollRead _ ->
-              records(as(responses), need);
-          case ShardReadRequest.Search _,
-              ShardReadRequest.ByExamples _,
-              ShardReadRequest.SearchText _,
-              ShardReadRequest.EvaluateFormula _,
-              ShardReadRequest.LoadContent _,
-              ShardReadRequest.Sample _ ->
-              hits(as(responses), need);
-          case ShardReadRequest.Count _ -> count(as(responses), need);
-          case ShardReadRequest.MatchingIds _,
-              ShardReadRequest.Facet _,
-              ShardReadRequest.ReadPointStates _,
-              ShardReadRequest.ComputeDigest _ ->
-              responses.getFirst();
-        });
-  }
-
-  @SuppressWarnings("unchecked") // the request type determines the response type
-  private static <T> List<T> as(List<?> responses) {
-    return (List<T>) responses;
-  }
-
-  private static List<PointRecord> records(List<List<PointRecord>> responses, ReadQuorum need) {
-    return items(
-        stripUnloaded(
-            responses,
-            PointRecord::id,
-            point -> point.payload() == null && point.vectors() == null,
-            point -> new PointRecord(point.id(), null, null, point.shardKey(), point.orderValue())),
-        PointRecord::id,
-        ReadConsistencyResolver::same,
-        need);
-  }
-
-  private static List<ScoredPoint> hits(List<List<ScoredPoint>> responses, ReadQuorum need) {
-    return items(
-        stripUnloaded(
-            responses,
-            ScoredPoint::id,
-            hit -> hit.payload() == null && hit.vectors() == null,
-            ScoredPoint::bare),
-        ScoredPoint::id,
-        ReadConsistencyResolver::same,
-        need);
-  }
+  /**
+   * The outcome of comparing responses.
+   *
+   * @param agreed the items that all replicas returned alike
+   * @param disputed the ids of all other points that any replica returned
+   */
+  record Comparison(List<ScoredPoint> agreed, Set<PointId> disputed) {}
 
   /**
-   * Makes replica responses comparable. If any replica omitted a point's payload and vectors
-   * because of the response byte limit, removes them from all responses. Otherwise the omission
-   * would count as a mismatch. The removed data is compared later, when it is loaded.
+   * One replica's response for disputed points.
+   *
+   * @param stamps their write timestamps, read before the items so that the items are at least as
+   *     new; {@code null} if the replica's peer runs 0.2.0
    */
-  private static <T> List<List<T>> stripUnloaded(
-      List<List<T>> responses,
-      Function<T, PointId> id,
-      Predicate<T> isBare,
-      UnaryOperator<T> strip) {
-    var unloaded = new HashSet<PointId>();
-    responses.forEach(response -> response.stream().filter(isBare).map(id).forEach(unloaded::add));
-    return responses.stream()
-        .map(
-            reply ->
-                reply.stream()
-                    .map(item -> unloaded.contains(id.apply(item)) ? strip.apply(item) : item)
-                    .toList())
-        .toList();
-  }
+  record StampedResponse(
+      @Nullable Map<PointId, PointWriteTimestamps> stamps, List<ScoredPoint> items) {}
 
-  private static long count(List<Long> responses, ReadQuorum need) {
+  private record Version(PointWriteTimestamps stamps, List<ScoredPoint> items) {}
+
+  static long count(List<Long> responses, ReadQuorum need) {
     var sorted = responses.stream().sorted().toList();
     return need.majority() ? sorted.get(sorted.size() / 2) : sorted.getFirst();
   }
 
-  private static <T> List<T> items(
-      List<List<T>> responses, Function<T, PointId> id, BiPredicate<T, T> same, ReadQuorum need) {
-    var byId = new HashMap<PointId, List<T>>();
-    responses.forEach(
-        response ->
-            response.forEach(
-                item -> byId.computeIfAbsent(id.apply(item), _ -> new ArrayList<>()).add(item)));
-    int threshold = need.threshold(responses.size());
-    var kept = new HashMap<PointId, T>();
-    byId.forEach(
-        (point, items) ->
-            items.stream()
-                .filter(item -> items.stream().filter(o -> same.test(item, o)).count() >= threshold)
-                .findFirst()
-                .ifPresent(item -> kept.put(point, item)));
-    return order(responses, id, kept.keySet()).stream()
-        .map(kept::get)
-        .filter(Objects::nonNull)
-        .toList();
+  static Comparison compare(List<List<ScoredPoint>> responses) {
+    var agreed = new ArrayList<ScoredPoint>();
+    var disputed = new LinkedHashSet<PointId>();
+    versionsById(responses)
+        .forEach(
+            (id, versions) -> {
+              var comparable = stripUnloaded(versions);
+              if (votes(comparable.getFirst(), comparable) == comparable.size()) {
+                agreed.addAll(comparable.getFirst());
+              } else {
+                disputed.add(id);
+              }
+            });
+    return new Comparison(agreed, disputed);
   }
 
-  private static <T> List<PointId> order(
-      List<List<T>> responses, Function<T, PointId> id, Set<PointId> kept) {
-    var first = responses.getFirst().stream().map(id).toList();
-    if (first.size() == kept.size() && kept.containsAll(first)) {
-      return first;
+  /**
+   * Returns the newest version of each point, unless that is deleted or does not match the read.
+   */
+  static List<ScoredPoint> newest(List<StampedResponse> responses, ReadQuorum need) {
+    var stamps = responses.stream().map(StampedResponse::stamps).filter(Objects::nonNull).toList();
+    var resolved = new ArrayList<ScoredPoint>();
+    versionsById(responses.stream().map(StampedResponse::items).toList())
+        .forEach(
+            (id, items) -> {
+              if (stamps.size() < responses.size()) {
+                resolved.addAll(mostCommon(stripUnloaded(items), need));
+                return;
+              }
+              var versions = new ArrayList<Version>();
+              for (int i = 0; i < items.size(); i++) {
+                var stamp = stamps.get(i).getOrDefault(id, PointWriteTimestamps.UNKNOWN);
+                versions.add(new Version(stamp, items.get(i)));
+              }
+              resolved.addAll(newest(versions));
+            });
+    return resolved;
+  }
+
+  /**
+   * Merges the versions that no other one supersedes. There are several if each replica has a write
+   * to a payload key or vector that the other lacks.
+   */
+  private static List<ScoredPoint> newest(List<Version> versions) {
+    var all =
+        versions.stream().map(Version::stamps).reduce(PointWriteTimestamps::joined).orElseThrow();
+    return versions.stream()
+        .filter(version -> !version.items().isEmpty())
+        .filter(version -> !all.existence().isAfter(version.stamps().existence()))
+        .filter(version -> versions.stream().noneMatch(other -> supersedes(other, version)))
+        .reduce(ReadConsistencyResolver::merge)
+        .map(Version::items)
+        .orElse(List.of());
+  }
+
+  private static boolean supersedes(Version one, Version other) {
+    return hasLaterWrite(one.stamps(), other.stamps())
+        && !hasLaterWrite(other.stamps(), one.stamps());
+  }
+
+  private static boolean hasLaterWrite(PointWriteTimestamps one, PointWriteTimestamps other) {
+    return one.existence().isAfter(other.existence())
+        || one.ofPayload().isAfter(other.ofPayload())
+        || one.keys().keySet().stream().anyMatch(key -> one.ofKey(key).isAfter(other.ofKey(key)))
+        || one.vectors().keySet().stream()
+            .anyMatch(name -> one.ofVector(name).isAfter(other.ofVector(name)));
+  }
+
+  /** Merges two versions as their replicas will. The score is that of the later write. */
+  private static Version merge(Version one, Version other) {
+    var stamps = one.stamps().joined(other.stamps());
+    var later = other.stamps().latest().isAfter(one.stamps().latest()) ? other : one;
+    if (isBare(one.items()) || isBare(other.items())) {
+      return new Version(stamps, bare(later.items()));
     }
-    List<Deque<PointId>> left = new ArrayList<>();
-    for (var response : responses) {
-      left.add(new ArrayDeque<>(response.stream().map(id).filter(kept::contains).toList()));
-    }
-    var ordered = new ArrayList<PointId>();
-    var done = new HashSet<PointId>();
-    while (left.stream().anyMatch(queue -> !queue.isEmpty())) {
-      var heads = new HashMap<PointId, Integer>();
-      left.stream()
-          .filter(queue -> !queue.isEmpty())
-          .forEach(queue -> heads.merge(queue.getFirst(), 1, Integer::sum));
-      var next = heads.entrySet().stream().max(Map.Entry.comparingByValue()).orElseThrow().getKey();
-      if (done.add(next)) {
-        ordered.add(next);
+    var merged = PointConflictResolver.joined(state(one), state(other), stamps);
+    return new Version(
+        stamps,
+        later.items().stream()
+            .map(
+                item ->
+                    item.withContent(
+                        item.payload() == null ? null : merged.payload(),
+                        item.vectors() == null ? null : merged.vectors()))
+            .toList());
+  }
+
+  private static ReplicatedPoint state(Version version) {
+    var item = version.items().getFirst();
+    return new ReplicatedPoint(item.id(), version.stamps(), payload(item), vectors(item));
+  }
+
+  /** Without timestamps, a point counts if enough replicas have any version of it. */
+  private static List<ScoredPoint> mostCommon(List<List<ScoredPoint>> versions, ReadQuorum need) {
+    var present = versions.stream().filter(version -> !version.isEmpty()).toList();
+    return present.size() < need.threshold(versions.size())
+        ? List.of()
+        : present.stream().max(Comparator.comparingLong(one -> votes(one, present))).orElseThrow();
+  }
+
+  /** Returns each point's version in each response, in the order in which points first appear. */
+  private static Map<PointId, List<List<ScoredPoint>>> versionsById(
+      List<List<ScoredPoint>> responses) {
+    var byId = new LinkedHashMap<PointId, List<List<ScoredPoint>>>();
+    for (int i = 0; i < responses.size(); i++) {
+      for (var item : responses.get(i)) {
+        byId.computeIfAbsent(
+                item.id(),
+                _ ->
+                    Stream.<List<ScoredPoint>>generate(ArrayList::new)
+                        .limit(responses.size())
+                        .toList())
+            .get(i)
+            .add(item);
       }
-      left.forEach(queue -> queue.remove(next));
     }
-    return ordered;
+    return byId;
   }
 
-  private static boolean same(PointRecord one, PointRecord other) {
-    return Objects.equals(one.orderValue(), other.orderValue())
-        && samePayload(one.payload(), other.payload())
-        && sameVectors(one.vectors(), other.vectors());
+  /**
+   * Makes versions comparable. If a replica omitted the payload and vectors because of the response
+   * byte limit, removes them from all versions. They are compared later, when they are loaded.
+   */
+  private static List<List<ScoredPoint>> stripUnloaded(List<List<ScoredPoint>> versions) {
+    return versions.stream().anyMatch(ReadConsistencyResolver::isBare)
+        ? versions.stream().map(ReadConsistencyResolver::bare).toList()
+        : versions;
+  }
+
+  private static boolean isBare(List<ScoredPoint> version) {
+    return version.stream().anyMatch(item -> item.payload() == null && item.vectors() == null);
+  }
+
+  private static List<ScoredPoint> bare(List<ScoredPoint> version) {
+    return version.stream().map(ScoredPoint::bare).toList();
+  }
+
+  private static long votes(List<ScoredPoint> version, List<List<ScoredPoint>> versions) {
+    return versions.stream().filter(other -> same(version, other)).count();
+  }
+
+  private static boolean same(List<ScoredPoint> one, List<ScoredPoint> other) {
+    return one.size() == other.size()
+        && IntStream.range(0, one.size()).allMatch(i -> same(one.get(i), other.get(i)));
   }
 
   private static boolean same(ScoredPoint one, ScoredPoint other) {
     return one.score() == other.score()
         && Objects.equals(one.orderValue(), other.orderValue())
-        && samePayload(one.payload(), other.payload())
-        && sameVectors(one.vectors(), other.vectors());
+        && (payload(one).equals(payload(other))
+            || ContentHash.payload(payload(one)) == ContentHash.payload(payload(other)))
+        && vectors(one).equals(vectors(other));
   }
 
-  private static boolean samePayload(@Nullable Payload one, @Nullable Payload other) {
-    var left = one == null ? Payload.EMPTY : one;
-    var right = other == null ? Payload.EMPTY : other;
-    return left.equals(right) || ContentHash.payload(left) == ContentHash.payload(right);
+  private static Payload payload(ScoredPoint item) {
+    return Objects.requireNonNullElse(item.payload(), Payload.EMPTY);
   }
 
-  private static boolean sameVectors(
-      @Nullable Map<String, VectorValue> one, @Nullable Map<String, VectorValue> other) {
-    var left = one == null ? Map.<String, VectorValue>of() : one;
-    var right = other == null ? Map.<String, VectorValue>of() : other;
-    return left.equals(right);
+  private static Map<String, VectorValue> vectors(ScoredPoint item) {
+    return Objects.requireNonNullElse(item.vectors(), Map.of());
   }
 }

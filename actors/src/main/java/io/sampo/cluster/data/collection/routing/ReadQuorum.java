@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The replica responses that a read consistency level requires.
  *
  * @param responses the number of responses to wait for
- * @param majority true if a majority of the responses must match; false if all must
+ * @param majority true if a count is the median of the responses; false if it is the lowest
  */
 public record ReadQuorum(int responses, boolean majority) {
   /** The default: a single response. */
@@ -28,7 +28,7 @@ public record ReadQuorum(int responses, boolean majority) {
     };
   }
 
-  /** Returns how many responses must agree, given that {@code came} responses arrived. */
+  /** Returns how many of {@code came} responses must have a point whose timestamps are unknown. */
   public int threshold(int came) {
     return majority ? came / 2 + 1 : came;
   }

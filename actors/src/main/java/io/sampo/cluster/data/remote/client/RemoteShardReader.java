@@ -2,12 +2,15 @@ package io.sampo.cluster.data.remote.client;
 
 import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
+import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardReader;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -52,7 +55,30 @@ record RemoteShardReader(Sender sender) implements ShardReader {
                     return result.answer();
                   });
     }
-    return response.thenApply(wire -> request.respond(call.responseType().decode(wire)));
+    return response.thenApply(wire -> request.respond(decode(call, wire)));
+  }
+
+  private static Object decode(ReadRequest<?> call, ShardResponse wire) {
+    if (call instanceof ReadRequest.States states
+        && states.stampsOf() != null
+        && states.responseType().decode(wire).isEmpty()) {
+      throw new RejectedException(new Rejection.NotImplemented("reading timestamps by id"));
+    }
+    return call.responseType().decode(wire);
+  }
+
+  private static ReadRequest.States states(ShardReadRequest.ReadPointStates read) {
+    if (read.among().equals(Filter.ALL)) {
+      return new ReadRequest.States(read.after(), read.limit());
+    }
+    var must = read.among().must();
+    if (must != null
+        && !must.isEmpty()
+        && must.getFirst() instanceof Condition.HasId(var ids)
+        && read.equals(ShardReadRequest.ReadPointStates.of(ids))) {
+      return new ReadRequest.States(null, 0, List.copyOf(ids));
+    }
+    throw new IllegalArgumentException("point states of a remote shard cannot be filtered");
   }
 
   @Override
@@ -88,12 +114,7 @@ record RemoteShardReader(Sender sender) implements ShardReader {
           new ReadRequest.Facet(key, filter, limit, page);
       case ShardReadRequest.Count(var filter, var exact) -> new ReadRequest.Count(filter, exact);
       case ShardReadRequest.MatchingIds(var filter) -> new ReadRequest.Matching(filter);
-      case ShardReadRequest.ReadPointStates(var after, var limit, var among) -> {
-        if (!among.equals(Filter.ALL)) {
-          throw new IllegalArgumentException("point states of a remote shard cannot be filtered");
-        }
-        yield new ReadRequest.States(after, limit);
-      }
+      case ShardReadRequest.ReadPointStates states -> states(states);
       case ShardReadRequest.ComputeDigest() -> new ReadRequest.GetDigest();
       case ShardReadRequest.LoadContent(var hits, var payload, var vectors) ->
           new ReadRequest.Complete(hits, payload, vectors);

@@ -108,8 +108,21 @@ public sealed interface ReadRequest<R> extends ShardRequest<R> {
     }
   }
 
-  /** Requests a page of points with their version stamps, including tombstones. */
-  record States(@Nullable PointId after, int limit) implements ReadRequest<List<ReplicatedPoint>> {
+  /**
+   * Requests a page of points with their version stamps, including tombstones.
+   *
+   * @param stampsOf if set, requests one state without content for each of these ids instead. A
+   *     peer of 0.2.0 ignores it, and returns no state for a limit of 0.
+   */
+  record States(
+      @Nullable PointId after,
+      int limit,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<PointId> stampsOf)
+      implements ReadRequest<List<ReplicatedPoint>> {
+    public States(@Nullable PointId after, int limit) {
+      this(after, limit, null);
+    }
+
     @Override
     public ShardResponseMapper<List<ReplicatedPoint>> responseType() {
       return ShardResponseMapper.STATES;

@@ -6,10 +6,15 @@ import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.RequestEnvelope;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointWriteTimestamps;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.InMemoryHardwareUsageCounter;
 import io.sampo.storage.shard.ShardReadRequest;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -94,6 +99,8 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
           r.respond(read(replica, new ShardReadRequest.Count(r.filter(), r.exact()), deadline));
       case ReadRequest.Matching r ->
           r.respond(read(replica, new ShardReadRequest.MatchingIds(r.filter()), deadline));
+      case ReadRequest.States r when r.stampsOf() != null ->
+          r.respond(stamps(replica, Objects.requireNonNull(r.stampsOf()), deadline));
       case ReadRequest.States r -> {
         // Bypass the request memory budget, so that memory pressure cannot fail a shard transfer.
         var unreserved = deadline.reserving(Reservation.UNLIMITED);
@@ -113,6 +120,23 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
                 .thenApply(response -> new ShardResponse.Metered(response, usage.sums())));
       }
     };
+  }
+
+  /** Returns a state without content for each id, even for those that the replica never saw. */
+  private CompletionStage<List<ReplicatedPoint>> stamps(
+      ReplicaHandle replica, List<PointId> ids, Deadline deadline) {
+    return read(replica, ShardReadRequest.ReadPointStates.of(ids), deadline)
+        .thenApply(
+            states -> {
+              var stamps = new HashMap<PointId, PointWriteTimestamps>();
+              states.forEach(state -> stamps.put(state.id(), state.stamps()));
+              return ids.stream()
+                  .map(
+                      id ->
+                          ReplicatedPoint.of(
+                              id, stamps.getOrDefault(id, PointWriteTimestamps.UNKNOWN)))
+                  .toList();
+            });
   }
 
   /** Runs a client's read, which only an in-sync replica may serve. */

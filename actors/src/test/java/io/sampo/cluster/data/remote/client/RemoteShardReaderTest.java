@@ -3,11 +3,15 @@ package io.sampo.cluster.data.remote.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.data.remote.codec.ReadRequest;
+import io.sampo.cluster.data.remote.codec.ShardCodec;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
@@ -44,6 +48,35 @@ class RemoteShardReaderTest {
     assertThat(points.join()).extracting(PointRecord::id).isEqualTo(IDS);
     assertThat(limits).singleElement().matches(limit -> limit.compareTo(allowed) <= 0);
     assertThat(limits.getFirst()).isGreaterThan(allowed.dividedBy(2));
+  }
+
+  @Test
+  void timestampsAreRequestedByIdWithALimitThatAnOlderPeerFillsWithNothing() {
+    var states = List.of(ReplicatedPoint.of(IDS.getFirst(), PointWriteTimestamps.UNKNOWN));
+
+    assertThat(readTimestamps(states).join())
+        .extracting(ReplicatedPoint::stamps)
+        .containsExactly(PointWriteTimestamps.UNKNOWN);
+    assertThat(readTimestamps(List.of()))
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .havingCause()
+        .isInstanceOfSatisfying(
+            RejectedException.class,
+            e -> assertThat(e.rejection()).isInstanceOf(Rejection.NotImplemented.class));
+  }
+
+  private static CompletableFuture<List<ReplicatedPoint>> readTimestamps(
+      List<ReplicatedPoint> response) {
+    return new RemoteShardReader(
+            (request, _, _, _) -> {
+              assertThat(request).isEqualTo(new ReadRequest.States(null, 0, IDS));
+              var bytes = ShardCodec.write(new ShardResponse.States(response), ShardResponse.class);
+              return CompletableFuture.completedFuture(ShardCodec.read(bytes, ShardResponse.class));
+            })
+        .read(
+            ShardReadRequest.ReadPointStates.of(IDS), Deadline.in("Retrieve", Duration.ofHours(1)))
+        .toCompletableFuture();
   }
 
   @Test
