@@ -144,12 +144,13 @@ public final class DistributedClusterApi implements ClusterApi {
     return dependencies
         .balancer()
         .drain(peer, timeout)
-        .thenCompose(removed -> awaitVoterRemoval(peer, removed));
+        .thenCompose(
+            removed -> removed ? voterRemoval.await(peer) : CompletableFuture.completedStage(false));
   }
 
   private CompletionStage<Boolean> awaitVoterRemoval(PeerId peer, boolean removed) {
     return removed
-        ? voterRemoval.await(peer).thenApply(_ -> true)
+        ? voterRemoval.require(peer)
         : CompletableFuture.completedStage(false);
   }
 

@@ -1,5 +1,7 @@
 package io.sampo.cluster.control.membership;
 
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.cluster.control.consensus.RaftGroup;
 import io.sampo.cluster.control.consensus.RaftMemberStatus;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
@@ -29,17 +31,28 @@ record VoterRemovalWaiter(
         || view.voters().stream().anyMatch(voter -> voter.peer().equals(peer));
   }
 
-  /** Completes when the peer has no vote, or after ten seconds. Never fails. */
-  CompletionStage<Void> await(PeerId peer) {
+  /** Completes with true when the peer has no vote, or with false after ten seconds. */
+  CompletionStage<Boolean> await(PeerId peer) {
     return poll(peer, 0, scheduler.nanoTime() + TIMEOUT.toNanos());
   }
 
-  private CompletionStage<Void> poll(PeerId peer, int attempt, long deadlineNanos) {
+  /** Like {@link #await}, but fails with a timeout error instead of completing with false. */
+  CompletionStage<Boolean> require(PeerId peer) {
+    var timeout = new Rejection.Timeout("remove the vote of peer " + peer, TIMEOUT);
+    return await(peer)
+        .thenCompose(
+            removed ->
+                removed
+                    ? CompletableFuture.completedStage(true)
+                    : CompletableFuture.failedStage(new RejectedException(timeout)));
+  }
+
+  private CompletionStage<Boolean> poll(PeerId peer, int attempt, long deadlineNanos) {
     return isRemoved(peer, attempt)
         .thenCompose(
             removed ->
                 removed || scheduler.nanoTime() - deadlineNanos >= 0
-                    ? CompletableFuture.completedStage(null)
+                    ? CompletableFuture.completedStage(removed)
                     : scheduler
                         .pause(POLL_INTERVAL)
                         .thenCompose(_ -> poll(peer, attempt + 1, deadlineNanos)));

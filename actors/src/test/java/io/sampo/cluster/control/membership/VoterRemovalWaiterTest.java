@@ -60,24 +60,27 @@ class VoterRemovalWaiterTest {
     while (!done.isDone()) {
       scheduler.step();
     }
-    assertThat(done).isCompleted();
+    assertThat(done).isCompletedWithValue(true);
     assertThat(Duration.ofNanos(scheduler.nanoTime())).isLessThan(Duration.ofSeconds(10));
   }
 
   @Test
-  void givesUpAfterTenSeconds() {
+  void failsIfThePeerStillVotesAfterTenSeconds() {
     var done = await(leader);
 
     while (!done.isDone()) {
       scheduler.step();
     }
 
-    assertThat(done).isCompleted();
+    assertThat(done)
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withMessageContaining("'remove the vote of peer 2' timed out");
     assertThat(Duration.ofNanos(scheduler.nanoTime())).hasSeconds(10);
   }
 
-  private CompletableFuture<Void> await(StatusTestPeer on) {
-    var done = on.voterRemoval(scheduler).await(LEAVES.peer()).toCompletableFuture();
+  private CompletableFuture<Boolean> await(StatusTestPeer on) {
+    var done = on.voterRemoval(scheduler).require(LEAVES.peer()).toCompletableFuture();
     done.whenComplete((_, _) -> scheduler.idle.release());
     scheduler.idle.acquireUninterruptibly();
     return done;
