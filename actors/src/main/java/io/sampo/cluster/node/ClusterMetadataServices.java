@@ -1,5 +1,7 @@
 package io.sampo.cluster.node;
 
+import java.util.List;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.cluster.control.consensus.ConsensusException;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.RaftGroup;
@@ -248,8 +250,16 @@ final class ClusterMetadataServices implements MetadataServices {
   public Optional<RemoteFileDownloader> files() {
     var files =
         new PatientFileClient(
-            new PeerFileClient(remote), peers::isAlive, SystemClockScheduler.INSTANCE);
+            new PeerFileClient(remote), this::activePeers, peers::isAlive, SystemClockScheduler.INSTANCE);
     return Optional.of(new RemoteFileDownloader(files, throttle));
+  }
+
+  private List<PeerId> activePeers(ReplicaId shard) {
+    return metadata.catalog().state().collection(shard.collection()).stream()
+        .flatMap(entry -> entry.shards().getOrDefault(shard.shard().value(), Map.of()).entrySet().stream())
+        .filter(replica -> replica.getValue().isActive())
+        .map(replica -> new PeerId(replica.getKey()))
+        .toList();
   }
 
   @Override

@@ -1,5 +1,8 @@
 package io.sampo.cluster.data.remote.client;
 
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.BooleanSupplier;
 import io.sampo.cluster.data.collection.routing.SilentPeerException;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.Scheduler;
@@ -19,22 +22,29 @@ import java.util.function.Supplier;
 /**
  * Repeats a request for files if its silent peer returns within the timeout. Backups and snapshots
  * use it, because unlike transfers they are not retried. A refused connection still fails at once.
+ *
+ * @param activePeers returns the peers that have an Active replica of a shard
  */
 public record PatientFileClient(
-    ReplicaFileClient files, Predicate<PeerId> isAlive, Scheduler scheduler)
+    ReplicaFileClient files, Function<ReplicaId, List<PeerId>> activePeers, Predicate<PeerId> isAlive, Scheduler scheduler)
     implements ReplicaFileClient {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
+  /** Waits only while no other replica is reachable, since the caller would try that one next. */
   @Override
   public CompletionStage<byte[]> freeze(
       PeerId peer, ReplicaId replica, long transfer, Duration limit) {
-    return retry(peer, () -> files.freeze(peer, replica, transfer, limit), deadline(limit));
+    var inTime = inTime(limit);
+    return retry(
+        peer,
+        () -> files.freeze(peer, replica, transfer, limit),
+        () -> inTime.getAsBoolean() && isLastReplica(peer, replica));
   }
 
   @Override
   public CompletionStage<ByteBuffer> read(
       PeerId peer, long transfer, Chunk chunk, ByteBuffer place, Duration limit) {
-    return retry(peer, () -> files.read(peer, transfer, chunk, place, limit), deadline(limit));
+    return retry(peer, () -> files.read(peer, transfer, chunk, place, limit), inTime(limit));
   }
 
   @Override
@@ -49,25 +59,30 @@ public record PatientFileClient(
     return files.progress(peer, replica, limit);
   }
 
-  private long deadline(Duration limit) {
-    return scheduler.nanoTime() + limit.toNanos();
+  private boolean isLastReplica(PeerId peer, ReplicaId replica) {
+    return activePeers.apply(replica).stream().filter(isAlive).allMatch(peer::equals);
+  }
+
+  private BooleanSupplier inTime(Duration limit) {
+    long deadlineNanos = scheduler.nanoTime() + limit.toNanos();
+    return () -> scheduler.nanoTime() - deadlineNanos < 0;
   }
 
   private <T> CompletionStage<T> retry(
-      PeerId peer, Supplier<CompletionStage<T>> request, long deadlineNanos) {
+      PeerId peer, Supplier<CompletionStage<T>> request, BooleanSupplier mayWait) {
     return request
         .get()
         .exceptionallyCompose(
             failure ->
                 FutureExceptionUnwrapper.cause(failure) instanceof SilentPeerException
-                    ? awaitHeartbeat(peer, deadlineNanos, failure)
-                        .thenCompose(_ -> retry(peer, request, deadlineNanos))
+                    ? awaitHeartbeat(peer, mayWait, failure)
+                        .thenCompose(_ -> retry(peer, request, mayWait))
                     : CompletableFuture.failedStage(failure));
   }
 
   /** Nothing is sent meanwhile, because a paused peer would find every attempt when it resumes. */
-  private CompletionStage<Void> awaitHeartbeat(PeerId peer, long deadlineNanos, Throwable failure) {
-    if (scheduler.nanoTime() - deadlineNanos >= 0) {
+  private CompletionStage<Void> awaitHeartbeat(PeerId peer, BooleanSupplier mayWait, Throwable failure) {
+    if (!mayWait.getAsBoolean()) {
       return CompletableFuture.failedStage(failure);
     }
     return scheduler
@@ -76,6 +91,6 @@ public record PatientFileClient(
             _ ->
                 isAlive.test(peer)
                     ? CompletableFuture.completedStage(null)
-                    : awaitHeartbeat(peer, deadlineNanos, failure));
+                    : awaitHeartbeat(peer, mayWait, failure));
   }
 }
