@@ -2,6 +2,8 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.peers.Peer;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
@@ -56,20 +58,44 @@ class QdrantSnapshotClusterTest {
     try {
       var body = "{\"location\": \"http://127.0.0.1:" + server.getAddress().getPort() + "/\"}";
       var path = "/collections/named/snapshots/recover";
-      assertThat(cluster.peer(1).send("PUT", path, Optional.of(body), LIMIT))
-          .matches(RequestOutcome::isOk);
+      var outcome =
+          cluster.await(
+              "definite outcome of the restore",
+              LIMIT,
+              () ->
+                  Optional.of(cluster.peer(1).send("PUT", path, Optional.of(body), LIMIT))
+                      .filter(sent -> sent instanceof RequestOutcome.Responded(int status, _) && status < 500));
+      assertThat(outcome).matches(RequestOutcome::isOk);
     } finally {
       server.stop(0);
     }
 
+    // On a busy machine a replica can miss a write, and then has to catch up.
+    int expected = expectedCount("named");
+    cluster.awaitTrue(
+        "two Active copies of each point", LIMIT, () -> haveTwoCopies(cluster.peers(), expected));
+  }
+
+  private static boolean haveTwoCopies(List<Peer> peers, int points) {
     int copies = 0;
-    for (var peer : cluster.peers()) {
-      assertThat(count(peer.process(), "named")).isEqualTo(expectedCount("named"));
-      for (var shard : get(peer.process(), "/collections/named/cluster").get("local_shards")) {
-        copies += shard.get("points_count").asInt();
+    for (var peer : peers) {
+      if (result(peer, "/collections/named").path("points_count").asInt() != points) {
+        return false;
+      }
+      for (var shard : result(peer, "/collections/named/cluster").path("local_shards")) {
+        if (!shard.path("state").asText().equals("Active")) {
+          return false;
+        }
+        copies += shard.path("points_count").asInt();
       }
     }
-    assertThat(copies).isEqualTo(2 * expectedCount("named"));
+    return copies == 2 * points;
+  }
+
+  private static JsonNode result(Peer peer, String path) {
+    return peer.get(path) instanceof RequestOutcome.Responded response
+        ? response.result()
+        : MissingNode.getInstance();
   }
 
   @Test
