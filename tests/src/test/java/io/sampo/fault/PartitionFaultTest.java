@@ -105,7 +105,7 @@ class PartitionFaultTest {
     assertThat(cluster.awaitSameCollections()).contains("meanwhile");
   }
 
-  /** A starved machine can cause an election, so {@code SlowNetworkSimTest} checks for those. */
+  /** A starved machine can cause an election, so {@code RaftTimingSimTest} checks for those. */
   @Test
   @Tag("long")
   void aSlowNetworkIsNoFault() {

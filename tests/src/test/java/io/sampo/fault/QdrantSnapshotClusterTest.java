@@ -2,13 +2,13 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Peer;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.sun.net.httpserver.HttpServer;
 import io.sampo.contract.SampoProcess;
 import io.sampo.peers.Clusters;
+import io.sampo.peers.Peer;
 import io.sampo.peers.RequestOutcome;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -64,7 +64,10 @@ class QdrantSnapshotClusterTest {
               LIMIT,
               () ->
                   Optional.of(cluster.peer(1).send("PUT", path, Optional.of(body), LIMIT))
-                      .filter(sent -> sent instanceof RequestOutcome.Responded(int status, _) && status < 500));
+                      .filter(
+                          sent ->
+                              sent instanceof RequestOutcome.Responded(int status, _)
+                                  && status < 500));
       assertThat(outcome).matches(RequestOutcome::isOk);
     } finally {
       server.stop(0);

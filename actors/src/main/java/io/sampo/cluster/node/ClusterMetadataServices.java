@@ -1,7 +1,5 @@
 package io.sampo.cluster.node;
 
-import java.util.List;
-import io.sampo.shard.model.ReplicaId;
 import io.sampo.cluster.control.consensus.ConsensusException;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.RaftGroup;
@@ -48,6 +46,7 @@ import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.shard.replication.ReplicationComponents;
@@ -56,6 +55,7 @@ import io.sampo.transfer.files.LocalReplicaFileStore;
 import io.sampo.transfer.files.RemoteFileDownloader;
 import io.sampo.transfer.files.TransferRateLimiter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -250,13 +250,18 @@ final class ClusterMetadataServices implements MetadataServices {
   public Optional<RemoteFileDownloader> files() {
     var files =
         new PatientFileClient(
-            new PeerFileClient(remote), this::activePeers, peers::isAlive, SystemClockScheduler.INSTANCE);
+            new PeerFileClient(remote),
+            this::activePeers,
+            peers::isAlive,
+            SystemClockScheduler.INSTANCE);
     return Optional.of(new RemoteFileDownloader(files, throttle));
   }
 
   private List<PeerId> activePeers(ReplicaId shard) {
     return metadata.catalog().state().collection(shard.collection()).stream()
-        .flatMap(entry -> entry.shards().getOrDefault(shard.shard().value(), Map.of()).entrySet().stream())
+        .flatMap(
+            entry ->
+                entry.shards().getOrDefault(shard.shard().value(), Map.of()).entrySet().stream())
         .filter(replica -> replica.getValue().isActive())
         .map(replica -> new PeerId(replica.getKey()))
         .toList();
@@ -508,13 +513,17 @@ final class ClusterMetadataServices implements MetadataServices {
         .thenRun(network::close);
   }
 
-  /** Sends a request to the coordinator through Pekko's cluster singleton proxy. */
+  /**
+   * Sends a request to the coordinator through Pekko's cluster singleton proxy. Fails at once
+   * during a failover, so that the caller does not wait for a lost request.
+   */
   private CompletionStage<Coordinator.Response> coordinate(
       CoordinatorRequest request, Duration limit) {
     return control
         .hosted()
+        .filter(_ -> !control.isSingletonLost())
         .map(hosted -> request.ask(hosted.singleton(), hosted.system(), limit))
         .orElseGet(
-            () -> CompletableFuture.failedFuture(new IllegalStateException("no control plane")));
+            () -> CompletableFuture.failedFuture(new IllegalStateException("no coordinator")));
   }
 }

@@ -40,6 +40,9 @@ public final class PekkoConfig {
    */
   private static final int HAND_OVER_RETRIES = 40;
 
+  /** The interval at which a proxy looks for its singleton, which it does only during failover. */
+  private static final String SINGLETON_LOOKUP = "50ms";
+
   /** The gossip interval. Pekko gossips three times as often while members disagree. */
   private static final String GOSSIP = "300ms";
 
@@ -153,10 +156,10 @@ public final class PekkoConfig {
         List.of(
             "leader-actions-interval",
             "periodic-tasks-initial-delay",
-            "singleton.hand-over-retry-interval",
-            "singleton-proxy.singleton-identification-interval")) {
+            "singleton.hand-over-retry-interval")) {
       own.put("pekko.cluster." + tick, CLUSTER_TICK);
     }
+    own.put("pekko.cluster.singleton-proxy.singleton-identification-interval", SINGLETON_LOOKUP);
     own.put("pekko.cluster.singleton.min-number-of-hand-over-retries", HAND_OVER_RETRIES);
     own.put("pekko.cluster.gossip-interval", GOSSIP);
     own.put("pekko.cluster.failure-detector.heartbeat-interval", HEARTBEAT);

@@ -51,6 +51,8 @@ public final class ControlPlane<T> implements AutoCloseable {
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(15);
 
+  private static final Duration FAST_GOSSIP_DURATION = Duration.ofSeconds(1);
+
   /** The minimum interval between leadership transfer attempts. */
   private static final Duration HAND_OVER_PAUSE = Duration.ofSeconds(1);
 
@@ -178,6 +180,24 @@ public final class ControlPlane<T> implements AutoCloseable {
                     : dependencies.liveness().owner(oldest.longUid()));
   }
 
+  /**
+   * Returns true if the oldest member has failed and is not removed yet. Until then, Pekko's proxy
+   * sends every message to that member.
+   */
+  public boolean isSingletonLost() {
+    var now = current;
+    if (now == null) {
+      return false;
+    }
+    long nanos = dependencies.nanoTime().getAsLong();
+    return StreamSupport.stream(now.cluster.state().getMembers().spliterator(), false)
+        .min(Member.ageOrdering())
+        .filter(oldest -> !oldest.uniqueAddress().equals(now.cluster.selfUniqueAddress()))
+        .flatMap(oldest -> dependencies.liveness().owner(oldest.uniqueAddress().longUid()))
+        .filter(host -> dependencies.liveness().isLost(host, nanos))
+        .isPresent();
+  }
+
   private Observation seen() {
     var now = current;
     return seen(
@@ -280,6 +300,7 @@ public final class ControlPlane<T> implements AutoCloseable {
         new Incarnation<>(new Hosted<>(system, dependencies.singleton().apply(system)));
     incarnation.stageNanos = dependencies.nanoTime().getAsLong();
     QuarantineListener.start(system, () -> incarnation.quarantined = true);
+    GossipAccelerator.start(system, FAST_GOSSIP_DURATION);
     current = incarnation;
     LOG.info("Started the control plane at {}", incarnation.cluster.selfAddress());
   }

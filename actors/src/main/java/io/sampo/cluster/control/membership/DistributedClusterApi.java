@@ -145,13 +145,12 @@ public final class DistributedClusterApi implements ClusterApi {
         .balancer()
         .drain(peer, timeout)
         .thenCompose(
-            removed -> removed ? voterRemoval.await(peer) : CompletableFuture.completedStage(false));
+            removed ->
+                removed ? voterRemoval.await(peer) : CompletableFuture.completedStage(false));
   }
 
   private CompletionStage<Boolean> awaitVoterRemoval(PeerId peer, boolean removed) {
-    return removed
-        ? voterRemoval.require(peer)
-        : CompletableFuture.completedStage(false);
+    return removed ? voterRemoval.require(peer) : CompletableFuture.completedStage(false);
   }
 
   @Override

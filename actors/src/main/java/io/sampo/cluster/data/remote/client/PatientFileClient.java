@@ -1,8 +1,5 @@
 package io.sampo.cluster.data.remote.client;
 
-import java.util.List;
-import java.util.function.Function;
-import java.util.function.BooleanSupplier;
 import io.sampo.cluster.data.collection.routing.SilentPeerException;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.Scheduler;
@@ -13,9 +10,12 @@ import io.sampo.transfer.files.FileTransferProgress;
 import io.sampo.transfer.files.ReplicaFileClient;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -26,7 +26,10 @@ import java.util.function.Supplier;
  * @param activePeers returns the peers that have an Active replica of a shard
  */
 public record PatientFileClient(
-    ReplicaFileClient files, Function<ReplicaId, List<PeerId>> activePeers, Predicate<PeerId> isAlive, Scheduler scheduler)
+    ReplicaFileClient files,
+    Function<ReplicaId, List<PeerId>> activePeers,
+    Predicate<PeerId> isAlive,
+    Scheduler scheduler)
     implements ReplicaFileClient {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -81,7 +84,8 @@ public record PatientFileClient(
   }
 
   /** Nothing is sent meanwhile, because a paused peer would find every attempt when it resumes. */
-  private CompletionStage<Void> awaitHeartbeat(PeerId peer, BooleanSupplier mayWait, Throwable failure) {
+  private CompletionStage<Void> awaitHeartbeat(
+      PeerId peer, BooleanSupplier mayWait, Throwable failure) {
     if (!mayWait.getAsBoolean()) {
       return CompletableFuture.failedStage(failure);
     }

@@ -1,0 +1,98 @@
+package io.sampo.cluster.control.formation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import io.sampo.cluster.wire.TestPeer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.InternalClusterAction;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.remote.UniqueAddress;
+import org.apache.pekko.remote.artery.QuarantinedEvent;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class GossipAcceleratorTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  private final List<ActorSystem<?>> systems = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    systems.stream()
+        .map(system -> ActorSystemTerminator.end(system).toCompletableFuture())
+        .toList()
+        .forEach(ended -> assertThat(ended).succeedsWithin(PATIENCE));
+  }
+
+  @Test
+  void aDownedMemberIsRemovedWithoutPekkosTimers() {
+    var members = List.of(start(), start(), start());
+    var failed = members.getFirst();
+    var survivors = members.subList(1, 3);
+    members.forEach(member -> member.join(failed.selfAddress()));
+    await(
+        () -> {
+          members.forEach(GossipAcceleratorTest::tick);
+          assertThat(members)
+              .allSatisfy(
+                  member ->
+                      assertThat(member.state().getMembers())
+                          .hasSize(3)
+                          .allMatch(known -> known.status().equals(MemberStatus.up())));
+        });
+    assertThat(ActorSystemTerminator.end(systems.getFirst())).succeedsWithin(PATIENCE);
+
+    var downing = survivors.getFirst();
+    var gone = failed.selfUniqueAddress();
+    downing.down(gone.address());
+    downing
+        .system()
+        .eventStream()
+        .publish(new QuarantinedEvent(new UniqueAddress(gone.address(), gone.longUid())));
+
+    await(
+        () ->
+            assertThat(survivors)
+                .allSatisfy(member -> assertThat(member.state().getMembers()).hasSize(2)));
+  }
+
+  /** Starts a member whose periodic tasks never run, and which does not leave when it stops. */
+  private Cluster start() {
+    var system =
+        TestPeer.system(
+            ConfigFactory.parseString(
+                    """
+                pekko.actor.provider = cluster
+                pekko.cluster.periodic-tasks-initial-delay = 1h
+                pekko.coordinated-shutdown.run-by-actor-system-terminate = off
+                """)
+                .withFallback(TestPeer.remoting(0)));
+    systems.add(system);
+    GossipAccelerator.start(system, PATIENCE);
+    return Cluster.get(system);
+  }
+
+  private static void tick(Cluster member) {
+    member
+        .clusterCore()
+        .tell(InternalClusterAction.LeaderActionsTick$.MODULE$, ActorRef.noSender());
+    member.clusterCore().tell(InternalClusterAction.GossipTick$.MODULE$, ActorRef.noSender());
+  }
+
+  private void await(Runnable assertion) {
+    TestProbe.create(systems.getLast())
+        .awaitAssert(
+            PATIENCE,
+            () -> {
+              assertion.run();
+              return true;
+            });
+  }
+}
