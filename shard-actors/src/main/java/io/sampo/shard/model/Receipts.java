@@ -131,7 +131,7 @@ public final class Receipts {
     return found;
   }
 
-  private static boolean isExpired(Receipt receipt, long nowMillis) {
+  public static boolean isExpired(Receipt receipt, long nowMillis) {
     return nowMillis - receipt.millis() > WINDOW.toMillis();
   }
 
