@@ -216,8 +216,13 @@ final class ReplicaWriteRequestFactory {
     var matching =
         filter == null ? List.<PointId>of() : ids(view, new PointSelector.Matching(filter), memory);
     var all = Stream.concat(matching.stream(), ids.stream()).toList();
-    return new Selection(
-        new UpdateOperation.DeleteVectors(all, names), ids.isEmpty() ? all : new HashSet<>(all));
+    var operation = new UpdateOperation.DeleteVectors(all, names);
+    if (filter == null || ids.isEmpty()) {
+      return new Selection(operation, matching);
+    }
+    var changed = existing(view, ids);
+    changed.addAll(matching);
+    return new Selection(operation, changed);
   }
 
   private static Set<PointId> existing(LocalShardReader view, List<PointId> ids) {
