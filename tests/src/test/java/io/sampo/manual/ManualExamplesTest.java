@@ -30,6 +30,17 @@ class ManualExamplesTest {
 
   @Test
   @Tag("long")
+  void safeUpdateAndSettingExamplesWork(@TempDir Path directory) throws Exception {
+    try (var server = SampoProcess.start(directory)) {
+      var runner = new ExampleRunner(directory, server.httpPort());
+      runner.runPython("docs/reference/collection-settings.md");
+      runner.runShell("docs/safe-updates.md");
+      runner.runPython("docs/safe-updates.md");
+    }
+  }
+
+  @Test
+  @Tag("long")
   void clusterExamplesWork(@TempDir Path directory) throws Exception {
     try (var cluster = LocalCluster.direct(directory, 3)) {
       cluster.start();

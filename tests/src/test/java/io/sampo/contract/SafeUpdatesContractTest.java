@@ -1,0 +1,223 @@
+package io.sampo.contract;
+
+import static io.qdrant.client.PointIdFactory.id;
+import static io.qdrant.client.ValueFactory.value;
+import static io.qdrant.client.VectorsFactory.namedVectors;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import io.qdrant.client.grpc.Points.PointStruct;
+import io.qdrant.client.grpc.Points.UpdateMode;
+import io.qdrant.client.grpc.Points.UpsertPoints;
+import io.qdrant.client.grpc.PointsGrpc;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests conditions and idempotency keys over REST and gRPC. In JSON, ' stands for ". */
+class SafeUpdatesContractTest {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String KEY = "Idempotency-Key";
+  private static final String REQUIRE = "Sampo-Require-Change";
+  private static final int CHANGED_FIELD = 1000;
+
+  @TempDir private static Path folder;
+  private static SampoProcess server;
+
+  @BeforeAll
+  static void start() {
+    server = SampoProcess.start(folder);
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+  }
+
+  @Test
+  void countsChangedPointsOfAllShards() throws IOException {
+    var collection = Collection.create("counted");
+    for (int id = 0; id < 10; id++) {
+      assertThat(collection.upsert(200, point(id, "upsert"), REQUIRE, "true").has("changed"))
+          .isFalse();
+    }
+
+    for (var wait : List.of("true", "false")) {
+      var all = "{'payload': {'a': 1}, 'filter': {}}";
+      assertThat(
+              collection.call(200, "POST /points/payload?wait=" + wait, all).at("/result/changed"))
+          .hasToString("10");
+    }
+    assertThat(collection.upsert(200, point(1, "insert_only")).path("changed")).hasToString("0");
+    collection.upsert(409, point(1, "insert_only"), REQUIRE, "true");
+    collection.upsert(409, point(10, "update_only"), REQUIRE, "true");
+  }
+
+  @Test
+  void listedPointThatDoesNotExistIsNotCounted() throws IOException {
+    var collection = new Collection("listed");
+    collection.call(200, "PUT ", "{'sparse_vectors': {'s': {}}}");
+    collection.upsert(200, point(1, "upsert"));
+    var delete = "{'points': [1, 2], 'filter': {'must': [{'has_id': [1]}]}, 'vector': ['s']}";
+
+    assertThat(collection.call(200, "POST /points/vectors/delete", delete).at("/result/changed"))
+        .hasToString("1");
+  }
+
+  @Test
+  void grpcReportsConditionsAndSharesKeysWithRest() throws Exception {
+    var collection = Collection.create("both");
+    assertThat(collection.insertOverGrpc(1, REQUIRE, "true", KEY, "k")).isEqualTo(1);
+    assertThat(collection.insertOverGrpc(1)).isZero();
+    assertThatThrownBy(() -> collection.insertOverGrpc(1, REQUIRE, "true"))
+        .hasMessageStartingWith("FAILED_PRECONDITION: Condition not met");
+    assertThatThrownBy(() -> collection.insertOverGrpc(2, KEY, "two words"))
+        .hasMessageStartingWith("INVALID_ARGUMENT");
+    collection.deleteAll();
+
+    assertThat(collection.insertOverGrpc(1, REQUIRE, "true", KEY, "k")).isEqualTo(1);
+    assertThat(collection.upsert(200, point(1, "insert_only"), KEY, "k").path("changed"))
+        .hasToString("1");
+    assertThat(collection.count()).isZero();
+  }
+
+  @Test
+  void batchStopsAtAFailedConditionAndIsNotRepeated() throws IOException {
+    var collection = Collection.create("batch");
+    var batch =
+        "{'operations': [{'upsert': %s}, {'upsert': %s}, {'upsert': %s}]}"
+            .formatted(point(1, "insert_only"), point(1, "insert_only"), point(2, "upsert"));
+
+    var first = collection.call(409, "POST /points/batch", batch, REQUIRE, "true", KEY, "k");
+    assertThat(first.at("/status/error").asText()).contains("operations[1]");
+    collection.deleteAll();
+
+    var again = collection.call(409, "POST /points/batch", batch, REQUIRE, "true", KEY, "k");
+    assertThat(again.path("status")).isEqualTo(first.path("status"));
+    assertThat(collection.count()).isZero();
+  }
+
+  @Test
+  void keyBelongsToOneUpdateOfOneCollection() throws IOException {
+    var one = Collection.create("one");
+    var other = Collection.create("other");
+    var transfer = "{'points': [{'id': 1, 'vector': {}, 'payload': {%s}}]}";
+    one.upsert(200, transfer.formatted("'from': 1, 'to': 2"), KEY, "k");
+
+    one.upsert(200, transfer.formatted("'to': 2, 'from': 1"), KEY, "k");
+    one.upsert(400, transfer.formatted("'from': 2, 'to': 1"), KEY, "k");
+    one.call(400, "POST /points/delete", "{'points': [1]}", KEY, "k");
+    other.upsert(200, point(1, "upsert"), KEY, "k");
+
+    assertThat(one.count()).isEqualTo(1);
+    assertThat(other.count()).isEqualTo(1);
+  }
+
+  @Test
+  @Tag("long")
+  void repetitionAfterACrashGetsTheFirstOutcome() throws IOException {
+    var collection = Collection.create("crashed");
+    collection.upsert(200, point(1, "insert_only"), KEY, "k");
+    collection.deleteAll();
+
+    server.kill();
+    server.start();
+
+    var again = collection.upsert(200, point(1, "insert_only"), KEY, "\"k\"", REQUIRE, "true");
+    assertThat(again.path("changed")).hasToString("1");
+    assertThat(collection.count()).isZero();
+  }
+
+  private static String point(int id, String mode) {
+    return "{'points': [{'id': %d, 'vector': {}, 'payload': {'a': 0}}], 'update_mode': '%s'}"
+        .formatted(id, mode);
+  }
+
+  /** Sends requests to one collection. Headers are given as names and values in turn. */
+  private record Collection(String name) {
+    static Collection create(String name) throws IOException {
+      var collection = new Collection(name);
+      collection.call(200, "PUT ", "{'vectors': {}, 'shard_number': 2}");
+      return collection;
+    }
+
+    JsonNode call(int status, String route, String body, String... headers) throws IOException {
+      var parts = route.split(" ", 2);
+      var all = toMap(headers);
+      all.put("Content-Type", "application/json");
+      try (var http = new RawHttpClient(server.url())) {
+        var path = "/collections/" + name + parts[1];
+        var response = http.send(parts[0], path, all, Optional.of(body.replace('\'', '"')));
+        assertThat(response.status()).as(response.text()).isEqualTo(status);
+        return JSON.readTree(response.body());
+      }
+    }
+
+    JsonNode upsert(int status, String body, String... headers) throws IOException {
+      return call(status, "PUT /points?wait=true", body, headers).path("result");
+    }
+
+    void deleteAll() throws IOException {
+      call(200, "POST /points/delete?wait=true", "{'filter': {}}");
+    }
+
+    long count() throws IOException {
+      return call(200, "POST /points/count", "{'exact': true}").at("/result/count").asLong();
+    }
+
+    /** Returns {@code changed}, which is an unknown field in the official client's messages. */
+    long insertOverGrpc(int id, String... headers) {
+      var metadata = new Metadata();
+      toMap(headers)
+          .forEach(
+              (key, text) ->
+                  metadata.put(Metadata.Key.of(key, Metadata.ASCII_STRING_MARSHALLER), text));
+      var request =
+          UpsertPoints.newBuilder()
+              .setCollectionName(name)
+              .setWait(true)
+              .setUpdateMode(UpdateMode.InsertOnly)
+              .addPoints(
+                  PointStruct.newBuilder()
+                      .setId(id(id))
+                      .setVectors(namedVectors(Map.of()))
+                      .putPayload("a", value(0)))
+              .build();
+      var channel =
+          Grpc.newChannelBuilderForAddress(
+                  "127.0.0.1", server.grpcPort(), InsecureChannelCredentials.create())
+              .intercept(MetadataUtils.newAttachHeadersInterceptor(metadata))
+              .build();
+      try {
+        var stub = PointsGrpc.newBlockingStub(channel).withDeadlineAfter(1, TimeUnit.MINUTES);
+        var result = stub.upsert(request).getResult();
+        return result.getUnknownFields().getField(CHANGED_FIELD).getVarintList().getFirst();
+      } finally {
+        channel.shutdownNow();
+      }
+    }
+
+    private static Map<String, String> toMap(String... headers) {
+      var map = new HashMap<String, String>();
+      for (int i = 0; i < headers.length; i += 2) {
+        map.put(headers[i], headers[i + 1]);
+      }
+      return map;
+    }
+  }
+}
