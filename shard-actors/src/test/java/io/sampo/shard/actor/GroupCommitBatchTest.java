@@ -7,10 +7,15 @@ import static io.sampo.shard.actor.ReplicaFixture.update;
 import static io.sampo.shard.actor.ReplicaFixture.upsert;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.shard.core.ReplicaStateMachine;
 import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.RequestId;
+import io.sampo.shard.model.WriteEffect;
+import io.sampo.shard.model.WriteId;
+import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.Replicator;
@@ -109,6 +114,50 @@ class GroupCommitBatchTest {
     decide(ACTIVE, List.of(taken, known)).fail(new Rejection.Internal("torn"));
     assertThat(taken.logged()).isCompletedExceptionally();
     assertThat(known.logged()).isCompletedExceptionally();
+  }
+
+  @Test
+  void aRepetitionLogsANoOpAndGetsTheFirstEffect() {
+    var first = keyed(1, 1L);
+    var repetition = keyed(1, 0L);
+
+    var group = decide(ACTIVE, List.of(first, repetition));
+
+    assertThat(group.events())
+        .extracting(event -> ((ReplicaEvent.OperationLogged) event).update())
+        .containsExactly(ReplicaFixture.operation(1), ReplicaWriteRequest.NO_OP);
+    assertThat(repetition.effect().join().changed()).isEqualTo(1);
+  }
+
+  @Test
+  void rejectsAnotherUpdateWithTheSameKey() {
+    var other = keyed(2, 1L);
+
+    var group = decide(ACTIVE, List.of(keyed(1, 1L), other));
+
+    assertThat(group.events()).hasSize(1);
+    assertThat(other.logged().exceptionNow()).hasMessageContaining("already used");
+  }
+
+  @Test
+  void aRetryIsStampedAfterItsLowerBound() {
+    long bound = clock.millis() + 5_000;
+    var retry =
+        PendingUpdate.of(upsert(1), false, new WriteTerms(() -> true, WriteTag.NONE, null, bound));
+
+    var logged = (ReplicaEvent.OperationLogged) decide(ACTIVE, List.of(retry)).events().getFirst();
+
+    assertThat(ReplicaStateMachine.millis(logged.stamp().hlt())).isGreaterThanOrEqualTo(bound);
+  }
+
+  /** Returns an upsert of the point. All have the same idempotency key. */
+  private static PendingUpdate keyed(long point, long changed) {
+    var id = new WriteId(new RequestId(1, 2, 0, point), List.of(), 0);
+    return PendingUpdate.of(
+        new ReplicaWriteRequest.Resolved(
+            ReplicaFixture.operation(point), new WriteEffect(changed, null, null)),
+        false,
+        new WriteTerms(() -> true, WriteTag.NONE, id, 0));
   }
 
   private GroupCommitBatch decide(ReplicaFsmState state, List<PendingUpdate> waiting) {

@@ -2,16 +2,25 @@ package io.sampo.shard.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.shard.model.Receipt;
+import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaEvent.StateChanged;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.RequestId;
+import io.sampo.shard.model.RingSlice;
 import io.sampo.shard.model.SequenceNumberSet;
 import io.sampo.shard.model.VersionToWalOffsetIndex;
 import io.sampo.shard.model.VersionVector;
+import io.sampo.shard.model.WriteEffect;
+import io.sampo.shard.model.WriteId;
+import io.sampo.shard.model.WriteTag;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import java.nio.ByteBuffer;
@@ -35,6 +44,27 @@ class ReplicaFormatsTest {
         VersionToWalOffsetIndex.NONE.after(256, known).merged(VersionVector.NONE.with(STAMP));
     var replica = new ReplicaFsmState(state, known, 1L << 60, 300, coverage);
     assertThat(ReplicaStateCodec.read(ReplicaStateCodec.write(replica))).isEqualTo(replica);
+  }
+
+  @Test
+  void receiptsSurviveTheWalAndAFlush() {
+    var slice = RingSlice.of(new ShardId(1), List.of(new ShardId(1), new ShardId(4)));
+    var receipts =
+        List.of(
+            new Receipt(
+                new WriteId(new RequestId(1, 2, 2, null), List.of(slice), 3), WriteEffect.NONE, 5),
+            new Receipt(
+                new WriteId(new RequestId(-1, -2, 0, -3L), List.of(slice, slice), 0),
+                new WriteEffect(2L, PointId.num(7), new PointId.Uuid(8, 9)),
+                6));
+    var event =
+        new OperationLogged(1, STAMP, ReplicaWriteRequest.NO_OP, new WriteTag(11, receipts));
+    var replica = ReplicaFsmState.NEW.with(Receipts.NONE.with(receipts));
+
+    assertThat(serializer.fromBinary(serializer.toBinary(event), serializer.manifest(event)))
+        .isEqualTo(event);
+    assertThat(ReplicaStateCodec.read(ReplicaStateCodec.write(replica)).receipts().toList())
+        .isEqualTo(receipts);
   }
 
   /** Uses the format of builds whose version vectors could not have gaps. */

@@ -14,6 +14,7 @@ import io.sampo.storage.model.UpdateResult.Status;
 import io.sampo.storage.model.WriteOptions.Ordering;
 import io.sampo.storage.schema.CollectionSettings;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,45 @@ class ReplicaRoutingAndConsistencyRulesTest {
         .containsExactly(ONE, THREE, TWO);
     assertThat(ReplicaRoutingAndConsistencyRules.leaders(set, Ordering.MEDIUM, TWO::equals))
         .startsWith(TWO);
+  }
+
+  @Test
+  void strongWritesFailOverOnlyInALinearizableShard() {
+    var linearizable = new CollectionSettings(Map.of("sampo_consistency", "linearizable"));
+    assertThat(
+            ReplicaRoutingAndConsistencyRules.leaders(
+                elected(THREE, linearizable), Ordering.STRONG, TWO::equals))
+        .startsWith(TWO);
+    assertThat(
+            ReplicaRoutingAndConsistencyRules.leaders(
+                elected(THREE, CollectionSettings.DEFAULTS), Ordering.STRONG, TWO::equals))
+        .containsExactly(THREE);
+  }
+
+  @Test
+  void minInSyncCountsOnlyReplicasThatAreInSync() {
+    var states = set(1, ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.PARTIAL).states();
+    var set =
+        new ReplicaSet(
+            ONE,
+            states,
+            Set.of(),
+            1,
+            ShardLeader.NONE,
+            new CollectionSettings(Map.of("sampo_min_in_sync", 2)));
+    var own = done(ONE, 1, Status.COMPLETED);
+
+    assertThat(ReplicaRoutingAndConsistencyRules.hasMinInSync(set, _ -> true)).isTrue();
+    assertThat(ReplicaRoutingAndConsistencyRules.hasMinInSync(set, peer -> !peer.equals(TWO)))
+        .isFalse();
+    assertThat(
+            ReplicaRoutingAndConsistencyRules.reachedMinInSync(
+                set, List.of(own, done(TWO, 1, Status.COMPLETED))))
+        .isTrue();
+    assertThat(
+            ReplicaRoutingAndConsistencyRules.reachedMinInSync(
+                set, List.of(own, failed(TWO), done(THREE, 1, Status.COMPLETED))))
+        .isFalse();
   }
 
   private static ReplicaSet elected(PeerId leader, CollectionSettings settings) {

@@ -15,6 +15,7 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionToWalOffsetIndex;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.VersionVector.Clock;
+import io.sampo.shard.model.WriteTag;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointWriteTimestamps;
@@ -75,6 +76,22 @@ class ReplicaStateMachineTest {
     var both = take(once, stamp(6));
     assertThat(both.versionVector().has(stamp(6))).isTrue();
     assertThat(both.versionVector().has(stamp(5))).isFalse();
+  }
+
+  @Test
+  void anOrderedOperationNeedsItsPredecessor() {
+    var second =
+        new ReplicaCommand.Append(
+            stamp(2), NOTHING, ReplicaCommand.Admission.IN_ORDER, WriteTag.NONE);
+    var active = in(ReplicaState.ACTIVE);
+
+    assertThat(ReplicaStateMachine.decide(active, second))
+        .isEqualTo(new ReplicaCommandResult.Rejected(ReplicaStateMachine.OUT_OF_ORDER));
+    assertThat(ReplicaStateMachine.decide(take(active, stamp(1)), second))
+        .isInstanceOf(ReplicaCommandResult.Accepted.class);
+    assertThat(ReplicaStateMachine.decide(in(ReplicaState.PARTIAL), second))
+        .as("its transfer delivers the predecessor")
+        .isInstanceOf(ReplicaCommandResult.Accepted.class);
   }
 
   @Test

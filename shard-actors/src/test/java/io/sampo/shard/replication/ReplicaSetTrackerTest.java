@@ -6,8 +6,11 @@ import static io.sampo.shard.replication.ThreeReplicas.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.ShardLeader;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.schema.CollectionSettings;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -97,6 +100,39 @@ class ReplicaSetTrackerTest {
   @ValueSource(ints = 5_000)
   void aFailedReplicaStaysUnusedOverMoreRounds(int rounds) throws InterruptedException {
     aReplicaThatFailsWhileItsSetIsReadStaysUnused(rounds);
+  }
+
+  @Test
+  void rejectsWritesOfAnEarlierEpoch() {
+    committed.commit(0, new ShardLeader(SELF, 2), CollectionSettings.DEFAULTS);
+
+    assertThat(sets.acceptsWrite(SHARD, OTHER, 1, 1)).isFalse();
+    assertThat(sets.acceptsWrite(SHARD, OTHER, 3, 3)).as("a later leader").isTrue();
+    assertThat(sets.acceptsWrite(SHARD, OTHER, 1, 0)).as("a plain write").isTrue();
+  }
+
+  @Test
+  void mergesNothingFromAnEarlierIncarnation() {
+    committed.commit(2, ShardLeader.NONE, CollectionSettings.DEFAULTS);
+
+    assertThat(sets.acceptsWrite(SHARD, OTHER, 1, 0)).isFalse();
+    assertThat(sets.acceptsCopy(SHARD, OTHER, 1)).isFalse();
+    assertThat(sets.acceptsWrite(SHARD, OTHER, 2, 0)).isTrue();
+    assertThat(sets.acceptsCopy(SHARD, OTHER, 2)).isTrue();
+  }
+
+  @Test
+  void aLinearizableShardTakesNothingFromADeadReplicaOrWithoutAnEpoch() {
+    committed.agree(ReplicaState.ACTIVE, ReplicaState.DEAD, ReplicaState.ACTIVE);
+    assertThat(sets.acceptsCopy(SHARD, OTHER, 2)).isTrue();
+
+    committed.commit(
+        0,
+        new ShardLeader(SELF, 3),
+        new CollectionSettings(Map.of("sampo_consistency", "linearizable")));
+
+    assertThat(sets.acceptsCopy(SHARD, OTHER, 3)).isFalse();
+    assertThat(sets.acceptsWrite(SHARD, new PeerId(3), 3, 0)).isFalse();
   }
 
   @Test

@@ -60,6 +60,24 @@ final class ThreeReplicas implements ReplicaMetadataView {
     listeners.forEach(Runnable::run);
   }
 
+  /** Commits the shard's incarnation, leader and settings, and keeps the replica states. */
+  void commit(long incarnation, ShardLeader leader, CollectionSettings settings) {
+    var shard =
+        new CommittedShardMetadata(
+            "c",
+            last.shard().replicas(),
+            PARAMS,
+            Map.of(),
+            false,
+            Set.of(),
+            Set.of(),
+            incarnation,
+            leader,
+            settings);
+    last = new Agreement(last.index() + 1, shard);
+    listeners.forEach(Runnable::run);
+  }
+
   @Override
   public long index() {
     return last.index();
