@@ -2,7 +2,6 @@ package io.sampo.storage.filter;
 
 import io.sampo.storage.index.field.SegmentPayloadIndexes;
 import io.sampo.storage.model.Condition;
-import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.shard.Deadline;
 import java.util.List;
@@ -12,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 /** Estimates the nanoseconds that a segment's indexes take to turn conditions into bitmaps. */
 record LookupCost(SegmentPayloadIndexes indexes, int bound, Deadline deadline) {
   private static final long ID_NANOS = 100;
-
-  /** A lookup that unpacks stored bitmaps row by row exceeds its index's estimate this much. */
-  private static final long UNPACKING_FACTOR = 3;
 
   long of(Condition condition) {
     return of(condition, null);
@@ -33,8 +29,7 @@ record LookupCost(SegmentPayloadIndexes indexes, int bound, Deadline deadline) {
     deadline.check();
     return switch (condition) {
       case Condition.Field field ->
-          indexes.lookupNanos(array == null ? field.key() : field.key().under(array), field, bound)
-              * (unpacksBitmaps(field) ? UNPACKING_FACTOR : 1);
+          indexes.lookupNanos(array == null ? field.key() : field.key().under(array), field, bound);
       case Condition.HasId(var ids) -> ids.size() * ID_NANOS;
       case Condition.Sub(var filter) -> of(filter.conditions(), array);
       case Condition.Nested(var key, var filter) ->
@@ -46,12 +41,5 @@ record LookupCost(SegmentPayloadIndexes indexes, int bound, Deadline deadline) {
           Condition.HashIn _ ->
           0;
     };
-  }
-
-  private static boolean unpacksBitmaps(Condition.Field field) {
-    return field.valuesCount() != null
-        || field.match() instanceof Match.Prefix
-        || field.match() instanceof Match.Substring
-        || field.match() instanceof Match.ExceptKeyword;
   }
 }

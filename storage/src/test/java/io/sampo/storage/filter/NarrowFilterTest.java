@@ -19,7 +19,6 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -106,7 +105,7 @@ class NarrowFilterTest {
         "{'key':'d','range':{'gte':'2024-01-02'}}",
         "{'key':'k','match':{'except':['k1']}}",
         "{'key':'k','match':{'any':['k1','k2','k3','k4','k5','k6']}}",
-        "{'key':'k','match':{'prefix':'k1'}}",
+        "{'key':'k','match':{'prefix':'k'}}",
         "{'key':'k','match':{'substring':'1'}}",
         "{'key':'u','match':{'except':['550e8400-e29b-41d4-a716-446655440001']}}",
         "{'key':'k','values_count':{'lte':1}}",
@@ -148,22 +147,28 @@ class NarrowFilterTest {
   }
 
   @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      quoteCharacter = '"',
-      value = {
-        "{'key':'n','range':{'gte':-9}}        | true",
-        "{'key':'k','match':{'prefix':'k'}}    | false",
-        "{'key':'k','match':{'substring':'1'}} | false",
-        "{'key':'k','match':{'except':['k1']}} | false",
-        "{'key':'k','values_count':{'lte':1}}  | false"
+  @ValueSource(
+      strings = {
+        "{'key':'n','range':{'gte':-9}}",
+        "{'key':'k','match':{'prefix':'k'}}",
+        "{'key':'k','match':{'substring':'1'}}",
+        "{'key':'k','match':{'except':['k1']}}",
+        "{'key':'k','values_count':{'lte':1}}"
       })
-  void countsByLookupUnlessItUnpacksBitmaps(String broad, boolean isLookedUp) {
+  void countsByLookupIfCandidatesAreMany(String broad) {
     var filter = "{'must':[%s,{'key':'owner','match':{'any':[1,2,3]}}]}".formatted(broad);
     for (var rows : SEGMENTS) {
       var plan =
           FilterPlan.of(FilterJson.filter(filter.replace('\'', '"')), rows, TestRows.NO_TIMEOUT);
-      assertThat(plan.exact()).isEqualTo(isLookedUp);
+      var alone = FilterJson.filter(("{'must':" + broad + "}").replace('\'', '"'));
+      var test = FilterPlan.of(alone, rows, TestRows.NO_TIMEOUT).newTest(rows::payload);
+      assertThat(plan.exact()).isTrue();
+      assertThat(plan.candidates())
+          .containsExactlyElementsOf(
+              IntStream.range(0, ROWS)
+                  .filter(row -> row % OWNERS >= 1 && row % OWNERS <= 3 && test.test(row))
+                  .boxed()
+                  .toList());
     }
   }
 

@@ -79,8 +79,9 @@ record TermIndex(
       case Match.ExceptKeyword(var values) -> except(values, bound, scope);
       case Match.AnyInt(var values) -> values.isEmpty() ? new RoaringBitmap() : null;
       case Match.ExceptInt(var values) -> values.isEmpty() ? indexed.copy() : null;
-      case Match.Prefix(var prefix) -> kind == Kind.KEYWORD ? startingWith(prefix, bound) : null;
-      case Match.Substring(var part) -> kind == Kind.KEYWORD ? with(part, bound) : null;
+      case Match.Prefix(var prefix) ->
+          kind == Kind.KEYWORD ? startingWith(prefix, bound, scope) : null;
+      case Match.Substring(var part) -> kind == Kind.KEYWORD ? with(part, bound, scope) : null;
       case Match.Int _, Match.Text _, Match.TextAny _, Match.Phrase _ -> null;
     };
   }
@@ -197,7 +198,7 @@ record TermIndex(
       var others = new RowSet(bound);
       for (int term = 0; term < terms.size(); term++) {
         if (!excluded.contains(term)) {
-          rows.addTo(others, term);
+          rows.addTo(others, term, hit);
         }
       }
       hit.and(others.toBitmap());
@@ -206,15 +207,17 @@ record TermIndex(
     return passed;
   }
 
-  private RoaringBitmap startingWith(String prefix, int bound) {
+  private RoaringBitmap startingWith(String prefix, int bound, @Nullable RoaringBitmap scope) {
     var set = new RowSet(bound);
-    terms.forEachWithPrefix(prefix.getBytes(StandardCharsets.UTF_8), term -> rows.addTo(set, term));
+    terms.forEachWithPrefix(
+        prefix.getBytes(StandardCharsets.UTF_8), term -> rows.addTo(set, term, scope));
     return set.toBitmap();
   }
 
-  private RoaringBitmap with(String part, int bound) {
+  private RoaringBitmap with(String part, int bound, @Nullable RoaringBitmap scope) {
     var set = new RowSet(bound);
-    terms.forEachContaining(part.getBytes(StandardCharsets.UTF_8), term -> rows.addTo(set, term));
+    terms.forEachContaining(
+        part.getBytes(StandardCharsets.UTF_8), term -> rows.addTo(set, term, scope));
     return set.toBitmap();
   }
 

@@ -38,13 +38,15 @@ record ValuesCountIndex(RowBitmap none, RowBitmap one, SortedKeyToRowIndex sever
   private RoaringBitmap rows(long low, long high, int bound) {
     var set = new RowSet(bound);
     several.addTo(set, Math.max(2, low), high);
+    var rows = set.toBitmap();
     if (low <= 0 && high >= 0) {
-      set.add(none.copy());
+      rows.or(none.copy());
     }
     if (low <= 1 && high >= 1) {
-      set.add(one.copy());
+      rows.or(one.copy());
     }
-    return set.toBitmap();
+    rows.remove(bound, 1L << 32);
+    return rows;
   }
 
   /** Returns true if the range includes 0, so that rows without the field also match. */
