@@ -188,8 +188,8 @@ final class ColdSegmentQuantizedScan implements SegmentSearchStrategy {
     int steps =
         query.deadline().usage() == NoOpHardwareUsageCounter.INSTANCE ? 0 : MAX_PRELOAD_STEPS;
     for (var target : targets.values()) {
-      var preload = Objects.requireNonNull(target.vectors().graph()).preload();
-      while (steps > 0 && preload.demand()) {
+      var graph = target.vectors().graph(); // null if it was found damaged meanwhile
+      while (graph != null && steps > 0 && graph.preload().demand()) {
         steps--;
       }
     }
