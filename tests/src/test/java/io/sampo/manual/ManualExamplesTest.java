@@ -36,6 +36,7 @@ class ManualExamplesTest {
       runner.runPython("docs/reference/collection-settings.md");
       runner.runShell("docs/safe-updates.md");
       runner.runPython("docs/safe-updates.md");
+      runner.runPython("docs/consistency.md");
     }
   }
 

@@ -8,7 +8,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.membership.ClusterStatus;
 import io.sampo.cluster.operations.diagnostics.ReplicaContent;
-import io.sampo.cluster.operations.recovery.ReplicaPromotionApi;
+import io.sampo.cluster.operations.incarnation.ReplicaPromotionApi;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Payload;

@@ -70,7 +70,7 @@ final class GroupCommitBatch {
     var id = terms.id();
     if (id != null) {
       long millis = ReplicaStateMachine.millis(append.stamp().hlt());
-      var first = last.receipts().find(id, millis).orElse(null);
+      var first = last.receipts().find(id).orElse(null);
       if (first == null) {
         tag = new WriteTag(tag.epoch(), List.of(new Receipt(id, effect, millis)));
       } else if (first.id().request().hasSameUpdate(id.request())) {

@@ -1,6 +1,5 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.core.ReplicaStateMachine;
 import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
@@ -305,8 +304,7 @@ final class LocalReplica implements ReplicaHandle {
 
   @Override
   public List<Receipt> receipts(RequestId request) {
-    var now = logged;
-    return now.receipts().of(request, ReplicaStateMachine.millis(now.latestHlt()));
+    return logged.receipts().of(request);
   }
 
   @Override

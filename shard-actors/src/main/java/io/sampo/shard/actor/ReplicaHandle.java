@@ -92,7 +92,7 @@ public interface ReplicaHandle {
   /** Submits an update on the given terms. */
   ReplicatedWriteFutures submit(ReplicaWriteRequest draft, boolean await, WriteTerms terms);
 
-  /** Returns the logged receipts of the request's parts that have not expired. */
+  /** Returns the logged receipts of the request's parts. */
   default List<Receipt> receipts(RequestId request) {
     return List.of();
   }

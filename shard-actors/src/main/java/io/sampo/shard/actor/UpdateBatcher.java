@@ -1,6 +1,5 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.port.FreeDiskSpaceProvider;
 import io.sampo.storage.model.Rejection;
@@ -89,11 +88,9 @@ final class UpdateBatcher {
     var started = update.startedAt(time.millis());
     var id = update.terms().id();
     if (started.bytes() > UpdateQueue.MAX_GROUP_BYTES && id != null) {
-      // An idle replica still lists expired receipts, which the group commit would not accept.
-      long millis = Math.max(time.millis(), update.terms().notBeforeMillis());
       var first =
           replica.receipts(id.request()).stream()
-              .filter(known -> known.id().matches(id) && !Receipts.isExpired(known, millis))
+              .filter(known -> known.id().matches(id))
               .findFirst();
       if (first.isPresent()) {
         return started.resolvedTo(

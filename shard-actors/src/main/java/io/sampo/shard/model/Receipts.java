@@ -2,7 +2,6 @@ package io.sampo.shard.model;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,42 +10,38 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receipts of the writes that may still be repeated. Immutable; adding one takes amortized
- * constant time.
+ * The receipts of the writes that may still be repeated, in the order in which they were logged.
+ * Adding one takes amortized constant time.
  *
  * <p>The receipt of a numbered request is dropped once its origin reports the request as finished,
  * as in RIFL (Lee et al. 2015), so only requests in flight take space. The receipt of a request
- * with an idempotency key is kept for {@link #WINDOW}.
+ * with an idempotency key is kept for {@link #WINDOW}, and the newest ones regardless of any clock.
  */
-public final class Receipts {
+public record Receipts(Chain numbered, Chain keyed) {
 
-  /** How long a repetition is recognized. */
+  /** The age at which a receipt may be dropped. */
   public static final Duration WINDOW = Duration.ofMinutes(10);
 
-  /** How many receipts of each kind a replica keeps. A lookup scans them, in about 0.1 ms. */
+  /**
+   * How many receipts of each kind are kept at any age, so that a clock jump drops none of them.
+   */
+  public static final int MIN_RECEIPTS = 2_000;
+
+  /** How many receipts of each kind are kept at most. A lookup scans them, in about 0.1 ms. */
   public static final int MAX_RECEIPTS = 20_000;
 
   private static final int MIN_COMPACTION_INTERVAL = 16;
 
   public static final Receipts NONE = new Receipts(Chain.EMPTY, Chain.EMPTY);
 
-  private final Chain numbered;
-  private final Chain keyed;
-
   /** A link of a list, newest first. It repeats the request's number to speed up the scan. */
-  private static final class Link {
-    final long number;
-    final Receipt receipt;
-    final @Nullable Link older;
-
+  private record Link(long number, Receipt receipt, @Nullable Link older) {
     Link(Receipt receipt, @Nullable Link older) {
-      this.number = receipt.id().request().number();
-      this.receipt = receipt;
-      this.older = older;
+      this(receipt.id().request().number(), receipt, older);
     }
   }
 
-  /** A list that is compacted when it has grown to {@code limit}. */
+  /** An immutable list that is compacted when it has grown to {@code limit}. */
   private record Chain(@Nullable Link newest, int size, int limit) {
     static final Chain EMPTY = new Chain(null, 0, MIN_COMPACTION_INTERVAL);
 
@@ -58,26 +53,25 @@ public final class Receipts {
     /** Builds a list of the receipts that are still needed. */
     static Chain of(List<Receipt> receipts) {
       var finishedBelow = new HashMap<Long, Long>();
-      long latest = Long.MIN_VALUE;
       for (var receipt : receipts) {
         var request = receipt.id().request();
         if (!request.hasKey()) {
           finishedBelow.merge(request.origin(), request.finishedBelow(), Math::max);
         }
-        latest = Math.max(latest, receipt.millis());
       }
-      long nowMillis = latest;
-      var needed =
+      var open =
           receipts.stream()
-              .filter(receipt -> !isExpired(receipt, nowMillis))
               .filter(receipt -> !isFinished(receipt.id().request(), finishedBelow))
               .distinct()
-              .sorted(Comparator.comparingLong(Receipt::millis))
               .toList();
-      int size = Math.min(needed.size(), MAX_RECEIPTS);
+      long oldestMillis = receipts.getLast().millis() - WINDOW.toMillis();
       Link newest = null;
-      for (var receipt : needed.subList(needed.size() - size, needed.size())) {
-        newest = new Link(receipt, newest);
+      int size = 0;
+      for (int i = Math.max(0, open.size() - MAX_RECEIPTS); i < open.size(); i++) {
+        if (i >= open.size() - MIN_RECEIPTS || open.get(i).millis() >= oldestMillis) {
+          newest = new Link(open.get(i), newest);
+          size++;
+        }
       }
       return new Chain(newest, size, size + size / 4 + MIN_COMPACTION_INTERVAL);
     }
@@ -96,11 +90,6 @@ public final class Receipts {
     }
   }
 
-  private Receipts(Chain numbered, Chain keyed) {
-    this.numbered = numbered;
-    this.keyed = keyed;
-  }
-
   /** Returns these receipts and the given ones, which may have any age. */
   public Receipts with(List<Receipt> added) {
     var all = this;
@@ -114,25 +103,19 @@ public final class Receipts {
   }
 
   /** Returns the receipt of an earlier run of the write. */
-  public Optional<Receipt> find(WriteId id, long nowMillis) {
-    return of(id.request(), nowMillis).stream().filter(known -> known.id().matches(id)).findFirst();
+  public Optional<Receipt> find(WriteId id) {
+    return of(id.request()).stream().filter(known -> known.id().matches(id)).findFirst();
   }
 
   /** Returns the receipts of all parts of the request. */
-  public List<Receipt> of(RequestId request, long nowMillis) {
+  public List<Receipt> of(RequestId request) {
     var found = new ArrayList<Receipt>(0);
     for (var link = (request.hasKey() ? keyed : numbered).newest; link != null; link = link.older) {
-      if (link.number == request.number()
-          && link.receipt.id().request().matches(request)
-          && !isExpired(link.receipt, nowMillis)) {
+      if (link.number == request.number() && link.receipt.id().request().matches(request)) {
         found.add(link.receipt);
       }
     }
     return found;
-  }
-
-  public static boolean isExpired(Receipt receipt, long nowMillis) {
-    return nowMillis - receipt.millis() > WINDOW.toMillis();
   }
 
   public List<Receipt> toList() {

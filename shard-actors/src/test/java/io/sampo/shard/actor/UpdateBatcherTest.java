@@ -1,6 +1,5 @@
 package io.sampo.shard.actor;
 
-import static io.sampo.shard.actor.ReplicaFixture.ACTIVE;
 import static io.sampo.shard.actor.ReplicaFixture.copied;
 import static io.sampo.shard.actor.ReplicaFixture.operation;
 import static io.sampo.shard.actor.ReplicaFixture.update;
@@ -8,16 +7,8 @@ import static io.sampo.shard.actor.ReplicaFixture.upsert;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.sampo.shard.model.Receipt;
-import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
-import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaWriteRequest;
-import io.sampo.shard.model.RequestId;
-import io.sampo.shard.model.WriteEffect;
-import io.sampo.shard.model.WriteId;
-import io.sampo.shard.model.WriteTag;
-import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.model.Payload;
@@ -108,25 +99,6 @@ class UpdateBatcherTest {
               assertThat(copy.progress().logged().toCompletableFuture())
                   .isCompletedWithValue((long) chunks.size());
             });
-  }
-
-  @Test
-  void largeUpdateIsSkippedOnlyWhileItsReceiptIsValid() {
-    var id = new WriteId(new RequestId(1, 2, 0, 3L), List.of(), 0);
-    var terms = new WriteTerms(() -> true, WriteTag.NONE, id, 0);
-    long oldest = -Receipts.WINDOW.toMillis();
-    for (long millis : List.of(oldest, oldest - 1)) {
-      // The shard has been idle since it logged the receipt.
-      var idle =
-          new ReplicaFsmState(
-              ACTIVE.state(), ACTIVE.versionVector(), millis << 16, 1, ACTIVE.coverage());
-      var receipt = new Receipt(id, WriteEffect.NONE, millis);
-      fixture.replica.logged(idle.with(Receipts.NONE.with(List.of(receipt))));
-      queue.offer(PendingUpdate.of(new ReplicaWriteRequest.Resolved(MANY), false, terms));
-
-      var next = (ReplicaWriteRequest.Resolved) drain.next().getFirst().draft();
-      assertThat(next.update().equals(ReplicaWriteRequest.NO_OP)).isEqualTo(millis == oldest);
-    }
   }
 
   @Test

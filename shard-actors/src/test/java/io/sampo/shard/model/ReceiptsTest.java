@@ -6,6 +6,8 @@ import io.sampo.storage.model.ShardId;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReceiptsTest {
   private static final long WINDOW_MILLIS = Receipts.WINDOW.toMillis();
@@ -16,30 +18,40 @@ class ReceiptsTest {
     var id = part(keyed(1), 0);
     var receipts = Receipts.NONE.with(List.of(receipt(id, 0)));
 
-    assertThat(receipts.find(id, 0)).contains(receipt(id, 0));
-    assertThat(receipts.find(part(keyed(2), 0), 0)).isEmpty();
-    assertThat(receipts.find(part(keyed(1), 1), 0)).isEmpty();
-    assertThat(receipts.find(id.withChunk(1), 0)).isEmpty();
-    assertThat(receipts.find(part(new RequestId(8, 1, 0, 0L), 0), 0)).isEmpty();
+    assertThat(receipts.find(id)).contains(receipt(id, 0));
+    assertThat(receipts.find(part(keyed(2), 0))).isEmpty();
+    assertThat(receipts.find(part(keyed(1), 1))).isEmpty();
+    assertThat(receipts.find(id.withChunk(1))).isEmpty();
+    assertThat(receipts.find(part(new RequestId(8, 1, 0, 0L), 0))).isEmpty();
   }
 
   @Test
-  void remembersAKeyForTheWindow() {
-    var id = part(keyed(1), 0);
-    var receipts = Receipts.NONE.with(List.of(receipt(id, 0)));
+  void dropsKeysOnlyAfterTheWindow() {
+    int count = 3 * Receipts.MAX_RECEIPTS;
+    int perWindow = 2 * Receipts.MIN_RECEIPTS;
 
-    assertThat(receipts.find(id, WINDOW_MILLIS)).isPresent();
-    assertThat(receipts.find(id, WINDOW_MILLIS + 1)).isEmpty();
+    var receipts = keys(count, WINDOW_MILLIS / perWindow);
+
+    assertThat(receipts.find(part(keyed(count - perWindow), 0))).isPresent();
+    assertThat(receipts.find(part(keyed(count - 2 * perWindow), 0))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1L << 38, -1L << 38})
+  void keepsTheNewestKeysWhenTheClockJumps(long jumpMillis) {
+    var receipts = keys(3 * Receipts.MIN_RECEIPTS, jumpMillis);
+
+    for (int i = 2 * Receipts.MIN_RECEIPTS; i < 3 * Receipts.MIN_RECEIPTS; i++) {
+      assertThat(receipts.find(part(keyed(i), 0))).isPresent();
+    }
   }
 
   @Test
   void remembersTheLatestKeysWithinABound() {
     int count = 3 * Receipts.MAX_RECEIPTS;
-    var receipts =
-        Receipts.NONE.with(
-            IntStream.range(0, count).mapToObj(i -> receipt(part(keyed(i), 0), i)).toList());
+    var receipts = keys(count, 1);
 
-    assertThat(receipts.find(part(keyed(count - Receipts.MAX_RECEIPTS), 0), count)).isPresent();
+    assertThat(receipts.find(part(keyed(count - Receipts.MAX_RECEIPTS), 0))).isPresent();
     assertThat(receipts.toList()).hasSizeLessThan(2 * Receipts.MAX_RECEIPTS);
   }
 
@@ -54,14 +66,21 @@ class ReceiptsTest {
 
     var receipts = Receipts.NONE.with(List.of(receipt(running, 0), receipt(key, 0))).with(finished);
 
-    assertThat(receipts.find(running, 1)).isPresent();
-    assertThat(receipts.find(key, 1)).isPresent();
+    assertThat(receipts.find(running)).isPresent();
+    assertThat(receipts.find(key)).isPresent();
     assertThat(receipts.toList()).hasSizeLessThan(32);
   }
 
   @Test
   void aSliceKeepsARingWithGaps() {
     assertThat(RingSlice.of(new ShardId(1), RING).ring()).isEqualTo(RING);
+  }
+
+  private static Receipts keys(int count, long intervalMillis) {
+    return Receipts.NONE.with(
+        IntStream.range(0, count)
+            .mapToObj(i -> receipt(part(keyed(i), 0), i * intervalMillis))
+            .toList());
   }
 
   private static RequestId keyed(long number) {

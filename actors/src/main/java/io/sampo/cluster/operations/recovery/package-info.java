@@ -1,7 +1,4 @@
-/**
- * Decides which Dead replicas to recover, from where and when, and starts new incarnations of
- * shards. Does not run the transfers.
- */
+/** Decides which Dead replicas to recover, from where and when. Does not run the transfers. */
 @NullMarked
 package io.sampo.cluster.operations.recovery;
 

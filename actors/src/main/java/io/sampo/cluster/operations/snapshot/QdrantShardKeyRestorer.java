@@ -2,7 +2,7 @@ package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.cluster.control.placement.HashRing;
 import io.sampo.cluster.data.collection.RestoredPointWriter;
-import io.sampo.cluster.operations.recovery.ShardIncarnations;
+import io.sampo.cluster.operations.incarnation.ShardIncarnations;
 import io.sampo.cluster.operations.snapshot.SnapshotHeader.Content;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;

@@ -6,7 +6,7 @@ import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.cluster.data.collection.RestoredPointWriter;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.NewShardKey;
-import io.sampo.cluster.operations.recovery.ShardIncarnations;
+import io.sampo.cluster.operations.incarnation.ShardIncarnations;
 import io.sampo.cluster.operations.snapshot.SnapshotHeader.Content;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.EngineFactory;

@@ -7,7 +7,7 @@ import io.sampo.cluster.control.coordinator.ScheduledWork;
 import io.sampo.cluster.data.collection.RestoredPointWriter;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.operations.diagnostics.PeerBroadcastClient;
-import io.sampo.cluster.operations.recovery.ShardIncarnations;
+import io.sampo.cluster.operations.incarnation.ShardIncarnations;
 import io.sampo.cluster.operations.schedule.BackupScheduler;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi.Download;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi.Stored;

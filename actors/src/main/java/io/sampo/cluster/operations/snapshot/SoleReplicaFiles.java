@@ -1,7 +1,7 @@
 package io.sampo.cluster.operations.snapshot;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.operations.recovery.ShardIncarnations;
+import io.sampo.cluster.operations.incarnation.ShardIncarnations;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.engine.ShardSnapshotInstaller;

@@ -1,4 +1,4 @@
-package io.sampo.cluster.operations.recovery;
+package io.sampo.cluster.operations.incarnation;
 
 import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.operations.diagnostics.ReplicaContent;

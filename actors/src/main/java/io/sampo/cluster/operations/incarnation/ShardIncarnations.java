@@ -1,4 +1,4 @@
-package io.sampo.cluster.operations.recovery;
+package io.sampo.cluster.operations.incarnation;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand.ReviveShard;
