@@ -23,6 +23,12 @@ record ConsistencyViolation(Kind kind, long point, long changed, long begin, lon
     MADE_UP,
     /** A write is only partially visible. */
     TORN,
+    /** No sequential order of a point's operations explains their results. */
+    NOT_LINEARIZABLE,
+    /** The linearizability checker failed or ran out of time. */
+    UNCHECKED,
+    /** A repeated request with the same idempotency key had another result. */
+    OTHER_RESULT,
     /** Replicas have diverged. */
     UNEQUAL,
     /** The cluster did not recover in time. */

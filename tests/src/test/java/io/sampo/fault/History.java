@@ -3,13 +3,16 @@ package io.sampo.fault;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.sampo.fault.ConsistencyViolation.Kind;
+import io.sampo.fault.RecordedWrite.ObservedOutcome;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -25,6 +28,22 @@ final class History {
 
   private final ConcurrentLinkedQueue<RecordedWrite> writes = new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<RecordedRead> reads = new ConcurrentLinkedQueue<>();
+
+  private final boolean writesRunOnce;
+
+  /** Creates a history in which a write runs at most once, and not after its error response. */
+  History() {
+    this(true);
+  }
+
+  private History(boolean writesRunOnce) {
+    this.writesRunOnce = writesRunOnce;
+  }
+
+  /** Creates a history for peers of release 0.2, which may run a write twice or after it failed. */
+  static History ofRelease02() {
+    return new History(false);
+  }
 
   void add(RecordedWrite write) {
     writes.add(write);
@@ -49,14 +68,42 @@ final class History {
     List<ConsistencyViolation> all = new ArrayList<>();
     seen.forEach(
         (point, ofPoint) -> {
+          var written = changes.getOrDefault(point, List.of());
+          var firstSeen = firstSeen(ofPoint);
+          var withoutVector =
+              written.stream()
+                  .filter(write -> !write.kind().touches(PointField.VECTOR))
+                  .map(RecordedWrite::value)
+                  .collect(Collectors.toSet());
           var cells = new EnumMap<PointField, PointFieldHistory>(PointField.class);
           for (var cell : PointField.values()) {
-            cells.put(cell, new PointFieldHistory(cell, changes.getOrDefault(point, List.of())));
+            cells.put(
+                cell,
+                new PointFieldHistory(cell, written, write -> placedBefore(write, firstSeen)));
           }
-          ofPoint.forEach(read -> judge(read, cells).ifPresent(all::add));
+          ofPoint.forEach(read -> judge(read, cells, withoutVector).ifPresent(all::add));
         });
     all.sort(Comparator.comparingLong(ConsistencyViolation::at));
     return all;
+  }
+
+  /** Returns, for each value, the earliest end of a read that returned it. */
+  private static Map<Long, Long> firstSeen(List<RecordedRead> reads) {
+    var firstSeen = new HashMap<Long, Long>();
+    for (var read : reads) {
+      for (var cell : PointField.values()) {
+        firstSeen.merge(cell.in(read.found()), read.end(), Math::min);
+      }
+    }
+    return firstSeen;
+  }
+
+  private long placedBefore(RecordedWrite write, Map<Long, Long> firstSeen) {
+    if (!writesRunOnce) {
+      return write.heard().isOpen() ? RecordedWrite.NEVER : write.end();
+    }
+    return Math.min(
+        write.placedBefore(), firstSeen.getOrDefault(write.value(), RecordedWrite.NEVER));
   }
 
   private Map<Long, List<RecordedWrite>> byPoint() {
@@ -67,7 +114,7 @@ final class History {
   }
 
   private static Optional<ConsistencyViolation> judge(
-      RecordedRead read, Map<PointField, PointFieldHistory> cells) {
+      RecordedRead read, Map<PointField, PointFieldHistory> cells, Set<Long> withoutVector) {
     for (var cell : cells.entrySet()) {
       long value = cell.getKey().in(read.found());
       if (!cell.getValue().wasWritten(value, read)) {
@@ -79,7 +126,9 @@ final class History {
       }
     }
     long number = PointField.N.in(read.found());
-    return number != PointField.ABSENT && number != PointField.VECTOR.in(read.found())
+    return number != PointField.ABSENT
+            && !withoutVector.contains(number)
+            && number != PointField.VECTOR.in(read.found())
         ? Optional.of(found(Kind.TORN, read, "the vector of one change, the payload of another"))
         : Optional.empty();
   }
@@ -115,10 +164,13 @@ final class History {
   /** Returns a point's history until shortly after the given time, one operation per line. */
   String of(long point, long until) {
     record Line(long begin, String text) {}
+    var seen = firstSeen(reads.stream().filter(read -> read.point() == point).toList());
     var lines =
         Stream.concat(
                 writes.stream()
                     .filter(write -> write.points().contains(point))
+                    // A peer that is down would fill the lines with its refused connections.
+                    .filter(write -> write.heard() != ObservedOutcome.REJECTED || seen.containsKey(write.value()))
                     .map(write -> new Line(write.begin(), line(write))),
                 reads.stream()
                     .filter(read -> read.point() == point)
@@ -131,12 +183,13 @@ final class History {
   }
 
   private static String line(RecordedWrite write) {
-    return "[%s %s] %s %d %s at %s"
+    return "[%s %s] %s %d%s %s at %s"
         .formatted(
             millis(write.begin()),
             millis(write.end()),
             write.kind(),
             write.value(),
+            write.kind().compares() ? " expecting " + write.expected() : "",
             write.heard(),
             write.where());
   }

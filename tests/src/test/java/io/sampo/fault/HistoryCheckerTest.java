@@ -86,7 +86,7 @@ class HistoryCheckerTest {
 
   @Test
   void findsAWriteThatWasNeverSent() {
-    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.UNSENT);
+    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.REJECTED);
     last(point(1));
 
     assertThat(found()).containsExactly(Kind.MADE_UP);
@@ -122,6 +122,34 @@ class HistoryCheckerTest {
     last(point(1));
 
     assertThat(found()).isEmpty();
+  }
+
+  @Test
+  void findsAFailedDeleteThatRunsLate() {
+    write(RecordedWrite.Kind.DELETE_IF, 1, 0, 10, ObservedOutcome.FAILED);
+    write(RecordedWrite.Kind.UPSERT, 2, 20, 30, ObservedOutcome.APPLIED);
+    last(Optional.empty());
+
+    assertThat(found()).containsExactly(Kind.LOST);
+  }
+
+  @Test
+  void aFailedWriteMayBecomeVisibleLate() {
+    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.FAILED);
+    read(Optional.empty(), 20, 30);
+    last(point(1));
+
+    assertThat(found()).isEmpty();
+  }
+
+  @Test
+  void findsARetriedWriteThatRevivesAPoint() {
+    write(RecordedWrite.Kind.UPSERT, 1, 0, 100, ObservedOutcome.APPLIED);
+    read(point(1), 10, 20);
+    write(RecordedWrite.Kind.DELETE, 2, 30, 40, ObservedOutcome.APPLIED);
+    last(point(1));
+
+    assertThat(found()).containsExactly(Kind.BACK);
   }
 
   @Test
@@ -206,6 +234,7 @@ class HistoryCheckerTest {
           new RecordedWrite(
               kind,
               value,
+              0,
               Set.of(POINT),
               begin,
               unheard ? begin : end,
@@ -218,17 +247,18 @@ class HistoryCheckerTest {
 
   private static ExpectedPoint.Change change(RecordedWrite.Kind kind, long value) {
     return switch (kind) {
-      case UPSERT -> ExpectedPoint.upsert(value);
+      case UPSERT, UPSERT_IF, INSERT -> ExpectedPoint.upsert(value);
       case OVERWRITE -> ExpectedPoint.overwritePayload(value);
       case SET_A -> ExpectedPoint.setPayload("a", value);
       case SET_B -> ExpectedPoint.setPayload("b", value);
+      case SET_N, SET_N_IF -> ExpectedPoint.setPayload("n", value);
       case DELETE, DELETE_IF -> ExpectedPoint.delete();
     };
   }
 
   private void write(
       RecordedWrite.Kind kind, long value, long begin, long end, ObservedOutcome heard) {
-    history.add(new RecordedWrite(kind, value, Set.of(POINT), begin, end, heard, "test"));
+    history.add(new RecordedWrite(kind, value, 0, Set.of(POINT), begin, end, heard, "test"));
   }
 
   private void read(Optional<ExpectedPoint> found, long begin, long end) {

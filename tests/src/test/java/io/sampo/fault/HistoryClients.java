@@ -4,73 +4,83 @@ import io.sampo.fault.RecordedWrite.Kind;
 import io.sampo.fault.RecordedWrite.ObservedOutcome;
 import io.sampo.peers.Peer;
 import io.sampo.peers.RequestOutcome;
-import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /**
- * Clients on all peers that write and read the same few points until stopped, recording each
- * request and its outcome.
+ * Clients on all peers that run a {@link Workload} until stopped, recording each request and its
+ * outcome.
  */
 final class HistoryClients implements AutoCloseable {
-  /** Number of points; ids start at 1. */
-  static final int POINTS = 300;
-
-  /** Number of hot points, which receive half of all operations. */
-  private static final int HOTTEST = 25;
-
-  private static final int MAX_AT_ONCE = 4;
-  private static final int PER_PEER = 2;
-
   /** Server-side timeout of a write. */
   private static final int SERVER_SECONDS = 5;
 
   /** Client timeout. The server must respond sooner unless it is paused. */
   private static final Duration LIMIT = Duration.ofSeconds(8);
 
-  private static final Duration PAUSE = Duration.ofMillis(4);
+  /** Client timeout of a write that will be retried, short enough for attempts to overlap. */
+  private static final Duration IMPATIENT_LIMIT = Duration.ofSeconds(1);
+
+  private static final int MAX_ATTEMPTS = 4;
+
+  /** Number of a client's later writes with a key before it repeats a finished one. */
+  private static final int REPEAT_LAG = 4;
+
+  /** Well within the ten minutes for which peers remember a key. */
+  private static final Duration MAX_REPEAT_AGE = Duration.ofMinutes(2);
+
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(100);
 
+  private final List<Peer> peers;
   private final String collection;
-  private final String ordering;
+  private final RoundSettings settings;
+  private final Workload workload;
   private final History history;
   private final AtomicLong values = new AtomicLong();
   private final AtomicLong failedReads = new AtomicLong();
   private final List<Thread> threads = new ArrayList<>();
   private final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
+  private final ConcurrentLinkedQueue<ConsistencyViolation> violations =
+      new ConcurrentLinkedQueue<>();
   private final Map<String, AtomicLong> rejections = new ConcurrentHashMap<>();
+
+  /** For each peer, the start time of the latest write that it acknowledged. */
+  private final Map<Peer, Long> lastWrites = new ConcurrentHashMap<>();
+
   private volatile boolean stopped;
 
-  private HistoryClients(String collection, String ordering, History history) {
+  private HistoryClients(
+      List<Peer> peers, String collection, RoundSettings settings, History history) {
+    this.peers = List.copyOf(peers);
     this.collection = collection;
-    this.ordering = ordering;
+    this.settings = settings;
+    this.workload = settings.linearizable() ? new Workload.Registers() : new Workload.Batches();
     this.history = history;
   }
 
-  /**
-   * Starts the clients.
-   *
-   * @param ordering the write ordering of all writes, or {@code mixed}
-   */
   static HistoryClients start(
-      List<Peer> peers, String collection, String ordering, History history, long seed) {
-    var clients = new HistoryClients(collection, ordering, history);
-    for (int i = 0; i < peers.size() * PER_PEER; i++) {
-      var client =
-          clients.new Client(peers.get(i % peers.size()), new Random(seed * 1_000_003 + i));
-      clients.threads.add(Thread.ofPlatform().name("client-" + i).start(client::run));
+      List<Peer> peers, String collection, RoundSettings settings, History history) {
+    var clients = new HistoryClients(peers, collection, settings, history);
+    for (int readPercentage : clients.workload.readPercentages()) {
+      for (var peer : peers) {
+        int number = clients.threads.size();
+        var client =
+            clients
+            .new Client(peer, readPercentage, new Random(settings.seed() * 1_000_003 + number));
+        clients.threads.add(Thread.ofPlatform().name("client-" + number).start(client::run));
+      }
     }
     return clients;
   }
@@ -79,30 +89,37 @@ final class HistoryClients implements AutoCloseable {
     return failedReads.get();
   }
 
-  /** Returns the errors of failed writes, with their counts. */
-  Map<String, AtomicLong> rejections() {
-    return rejections;
+  /** Returns whether every peer has acknowledged a write that began after the given time. */
+  boolean allWroteSince(long nanos) {
+    return peers.stream().allMatch(peer -> lastWrites.getOrDefault(peer, nanos) > nanos);
   }
 
-  /** A single client, bound to one peer. */
-  private final class Client {
-    private final String where;
-    private final URI server;
-    private final Random random;
-    private long seenPoint = 1;
-    private long seenNumber = 1;
+  /** Returns the violations that the clients noticed themselves. */
+  List<ConsistencyViolation> violations() {
+    return List.copyOf(violations);
+  }
 
-    Client(Peer peer, Random random) {
-      this.where = peer.toString();
-      this.server = peer.process().url();
+  /** A write with an idempotency key whose result is known. */
+  private record Finished(PointRequest request, RecordedWrite write) {}
+
+  /** A single client, bound to one peer except for its retries. */
+  private final class Client {
+    private final Peer peer;
+    private final int readPercentage;
+    private final Random random;
+    private final Deque<Finished> finished = new ArrayDeque<>();
+
+    Client(Peer peer, int readPercentage, Random random) {
+      this.peer = peer;
+      this.readPercentage = readPercentage;
       this.random = random;
     }
 
     void run() {
       try {
         while (!stopped) {
-          boolean well = random.nextInt(10) < 4 ? read() : write();
-          Thread.sleep(well ? PAUSE : PAUSE_AFTER_FAILURE);
+          boolean served = random.nextInt(100) < readPercentage ? read() : write();
+          Thread.sleep(served ? workload.nextPause(random) : PAUSE_AFTER_FAILURE);
         }
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
@@ -111,123 +128,122 @@ final class HistoryClients implements AutoCloseable {
       }
     }
 
-    private Set<Long> points() {
-      var points = new TreeSet<Long>();
-      int count = random.nextInt(1, MAX_AT_ONCE + 1);
-      for (int i = 0; i < count; i++) {
-        points.add(random.nextInt(random.nextBoolean() ? HOTTEST : POINTS) + 1L);
-      }
-      return points;
-    }
-
     private boolean read() {
-      var points = points();
+      var points = workload.nextRead(random);
       long begin = System.nanoTime();
-      var response = PointReads.of(server, collection, points, LIMIT);
+      var response = PointReads.retrieve(peer.process().url(), collection, points, LIMIT);
       long end = System.nanoTime();
-      response.ifPresentOrElse(
-          found ->
-              points.forEach(
-                  point -> {
-                    var seen = Optional.ofNullable(found.get(point));
-                    history.add(new RecordedRead(point, seen, begin, end, false, where));
-                    seen.ifPresent(
-                        is -> {
-                          seenPoint = point;
-                          seenNumber = PointField.N.in(seen);
-                        });
-                  }),
-          failedReads::incrementAndGet);
-      return response.isPresent();
+      var found = PointReads.in(response);
+      if (found.isEmpty()) {
+        failedReads.incrementAndGet();
+        if (response instanceof RequestOutcome.Responded(int status, var text)) {
+          count("read: " + status + " " + text);
+        }
+        return false;
+      }
+      for (long point : points) {
+        var seen = Optional.ofNullable(found.get().get(point));
+        history.add(new RecordedRead(point, seen, begin, end, false, peer.toString()));
+        if (seen.isPresent()) {
+          workload.onRead(point, PointField.N.in(seen));
+        }
+      }
+      return true;
     }
 
-    private Kind kind() {
-      int drawn = random.nextInt(100);
-      if (drawn < 45) {
-        return Kind.UPSERT;
+    /** Sends a write. All attempts with the same idempotency key are recorded as one operation. */
+    private boolean write() throws InterruptedException {
+      var write = workload.nextWrite(random, values.incrementAndGet());
+      var options =
+          "wait=%s&ordering=%s&timeout=%d"
+              .formatted(random.nextInt(10) < 8, anOrdering(), SERVER_SECONDS);
+      var request = write.request(collection, options);
+      if (settings.linearizable() && (write.kind().compares() || write.kind() == Kind.INSERT)) {
+        request = request.requiringChange();
       }
-      if (drawn < 60) {
-        return Kind.DELETE;
+      boolean keyed = settings.linearizable() && random.nextInt(3) == 0;
+      if (keyed) {
+        request = request.withKey("write-" + write.value());
       }
-      if (drawn < 72) {
-        return Kind.OVERWRITE;
-      }
-      if (drawn < 95) {
-        return random.nextBoolean() ? Kind.SET_A : Kind.SET_B;
-      }
-      return Kind.DELETE_IF;
-    }
-
-    private boolean write() {
-      var kind = kind();
-      var points = kind == Kind.DELETE_IF ? Set.of(seenPoint) : points();
-      long value = values.incrementAndGet();
-      boolean wait = random.nextInt(10) < 8;
-      var options = "wait=%s&ordering=%s&timeout=%d".formatted(wait, anOrdering(), SERVER_SECONDS);
-      var request = request(kind, points, value);
+      var where = new StringBuilder(peer + " " + options + (keyed ? " with a key" : ""));
       long begin = System.nanoTime();
-      var response =
-          RequestOutcome.to(
-              server,
-              request.method(),
-              "/collections/" + collection + request.path() + "?" + options,
-              Optional.of(request.body()),
-              LIMIT);
-      long end = System.nanoTime();
-      history.add(
+      var outcome = send(request, peer, keyed ? IMPATIENT_LIMIT : LIMIT);
+      if (outcome.isAcknowledged()) {
+        lastWrites.merge(peer, begin, Math::max);
+      }
+      for (int attempt = 1; keyed && outcome.isOpen() && attempt < MAX_ATTEMPTS; attempt++) {
+        Thread.sleep(PAUSE_AFTER_FAILURE);
+        var other = anotherPeer();
+        where.append(", then ").append(other);
+        var retried = send(request, other, LIMIT);
+        // A retry that is rejected or fails says nothing about the attempts before it.
+        outcome = hasResult(retried) ? retried : ObservedOutcome.UNKNOWN;
+      }
+      var recorded =
           new RecordedWrite(
-              kind, value, points, begin, end, heard(response), where + " " + options));
-      return response.isOk();
+              write.kind(),
+              write.value(),
+              write.expected(),
+              write.points(),
+              begin,
+              System.nanoTime(),
+              outcome,
+              where.toString());
+      history.add(recorded);
+      workload.onWrite(write, outcome);
+      if (keyed && hasResult(outcome) && random.nextInt(3) == 0) {
+        finished.add(new Finished(request, recorded));
+        if (finished.size() > REPEAT_LAG) {
+          repeat(finished.remove());
+        }
+      }
+      return hasResult(outcome);
+    }
+
+    /** Repeats a finished write. It is not recorded again, so any effect is a violation. */
+    private void repeat(Finished earlier) {
+      var write = earlier.write();
+      long begin = System.nanoTime();
+      if (begin - write.begin() > MAX_REPEAT_AGE.toNanos()) {
+        return;
+      }
+      var other = anotherPeer();
+      var outcome = send(earlier.request(), other, LIMIT);
+      if (hasResult(outcome) && outcome.isAcknowledged() != write.heard().isAcknowledged()) {
+        violations.add(
+            new ConsistencyViolation(
+                ConsistencyViolation.Kind.OTHER_RESULT,
+                write.points().iterator().next(),
+                write.begin(),
+                begin,
+                System.nanoTime(),
+                "%s %d was %s, and %s when repeated on %s at %.1f"
+                    .formatted(
+                        write.kind(), write.value(), write.heard(), outcome, other, begin / 1e6)));
+      }
+    }
+
+    private Peer anotherPeer() {
+      var others = peers.stream().filter(other -> other != peer).toList();
+      return others.isEmpty() ? peer : others.get(random.nextInt(others.size()));
     }
 
     private String anOrdering() {
-      if (!ordering.equals("mixed")) {
-        return ordering;
+      if (!settings.ordering().equals("mixed")) {
+        return settings.ordering();
       }
       int drawn = random.nextInt(10);
       return drawn < 6 ? "weak" : drawn < 8 ? "medium" : "strong";
     }
-
-    private Request request(Kind kind, Set<Long> points, long value) {
-      var ids = points.stream().map(String::valueOf).collect(Collectors.joining(", ", "[", "]"));
-      return switch (kind) {
-        case UPSERT ->
-            new Request(
-                "PUT",
-                "/points",
-                points.stream()
-                    .map(
-                        point ->
-                            "{\"id\": %d, \"vector\": %s, \"payload\": {\"n\": %d}}"
-                                .formatted(point, PointReads.vector(value), value))
-                    .collect(Collectors.joining(", ", "{\"points\": [", "]}")));
-        case OVERWRITE -> new Request("PUT", "/points/payload", payload("o", value, ids));
-        case SET_A -> new Request("POST", "/points/payload", payload("a", value, ids));
-        case SET_B -> new Request("POST", "/points/payload", payload("b", value, ids));
-        case DELETE -> new Request("POST", "/points/delete", "{\"points\": %s}".formatted(ids));
-        case DELETE_IF ->
-            new Request(
-                "POST",
-                "/points/delete",
-                "{\"filter\": {\"must\": [{\"has_id\": %s}, {\"key\": \"n\", \"match\": {\"value\": %d}}]}}"
-                    .formatted(ids, seenNumber));
-      };
-    }
   }
 
-  private record Request(String method, String path, String body) {}
-
-  private static String payload(String key, long value, String ids) {
-    return "{\"payload\": {\"%s\": %d}, \"points\": %s}".formatted(key, value, ids);
+  private static boolean hasResult(ObservedOutcome outcome) {
+    return outcome.isAcknowledged() || outcome == ObservedOutcome.UNMET;
   }
 
-  /**
-   * Classifies a write's outcome. Only an unsent write is certain not to happen: a write that one
-   * replica rejected may have been accepted by another.
-   */
-  private ObservedOutcome heard(RequestOutcome response) {
-    return switch (response) {
-      case RequestOutcome.Unsent _ -> ObservedOutcome.UNSENT;
+  private ObservedOutcome send(PointRequest request, Peer peer, Duration limit) {
+    return switch (request.send(peer.process().url(), limit)) {
+      case RequestOutcome.Unsent _ -> ObservedOutcome.REJECTED;
       case RequestOutcome.Lost(var why) -> {
         count(why);
         yield ObservedOutcome.UNKNOWN;
@@ -236,13 +252,22 @@ final class HistoryClients implements AutoCloseable {
           given.result().path("status").asText().equals("completed")
               ? ObservedOutcome.APPLIED
               : ObservedOutcome.LOGGED;
-      case RequestOutcome.Responded(int status, var text) -> {
-        if (status != 404) {
-          count(status + " " + text);
-        }
-        yield ObservedOutcome.UNKNOWN;
-      }
+      case RequestOutcome.Responded(int status, var text) -> classifyError(status, text);
     };
+  }
+
+  /**
+   * A client error rules out any effect only in a linearizable collection. Otherwise, a write that
+   * one replica or shard rejected may have been accepted by another.
+   */
+  private ObservedOutcome classifyError(int status, String text) {
+    if (status == 409 || (status == 404 && text.contains("No point with id"))) {
+      return settings.linearizable() ? ObservedOutcome.UNMET : ObservedOutcome.FAILED;
+    }
+    count(status + " " + text);
+    return settings.linearizable() && status < 500 && status != 408
+        ? ObservedOutcome.REJECTED
+        : ObservedOutcome.FAILED;
   }
 
   private void count(String response) {
@@ -250,7 +275,7 @@ final class HistoryClients implements AutoCloseable {
     rejections.computeIfAbsent(form, _ -> new AtomicLong()).incrementAndGet();
   }
 
-  /** Returns the most frequent write errors, one per line. */
+  /** Returns the most frequent errors, one per line. */
   String commonRejections() {
     var counted = new HashMap<String, Long>();
     rejections.forEach((form, count) -> counted.put(form, count.get()));

@@ -2,14 +2,20 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.fault.ConsistencyViolation.Kind;
 import io.sampo.peers.Clusters;
 import io.sampo.peers.LocalCluster;
+import io.sampo.peers.Peer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests that client histories under faults are consistent. {@code -Dseed=N} reproduces the random
@@ -18,6 +24,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(600)
 class HistoryFaultTest {
   private static final Duration LENGTH = Duration.ofSeconds(15);
+
+  /** A round shows a violation only if it isolates a shard's leader for long enough. */
+  private static final int MAX_UNFENCED_ROUNDS = 8;
 
   @RegisterExtension final Clusters clusters = new Clusters();
 
@@ -52,6 +61,47 @@ class HistoryFaultTest {
     reports.add(round(cluster, 0, 2, 1));
     reports.add(round(cluster, 1, 3, 2));
     assertThat(reports).as("rerun with -Dseed=%d", seed).allMatch(RoundReport::isWell);
+  }
+
+  @Test
+  @Tag("long")
+  void linearizableCollectionPassesPorcupineUnderAllFaults(@TempDir Path backups)
+      throws InterruptedException {
+    var cluster = clusters.cuttable(3);
+    cluster.peers().forEach(Peer::installClock);
+    cluster.peers().forEach(peer -> peer.set("storage.snapshots_path", backups.toString()));
+    cluster.start();
+    for (int copies = 2; copies <= 3; copies++) {
+      var settings =
+          RoundSettings.drawn(seed + copies, LENGTH.multipliedBy(2), Nemesis.FAULTS)
+              .asLinearizable();
+      var report =
+          HistoryRound.operated(cluster, settings.copies(copies, copies - 1), Optional.empty());
+      System.out.println(report);
+      assertThat(report).as("rerun with -Dseed=%d", seed).matches(RoundReport::isWell);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void porcupineFindsAViolationWithoutFencing() throws InterruptedException {
+    var cluster = clusters.cuttable(3);
+    cluster.peers().forEach(peer -> peer.addJavaOption(HistoryRound.WITHOUT_FENCING));
+    cluster.start();
+    var found = new ArrayList<Kind>();
+    for (int i = 0; i < MAX_UNFENCED_ROUNDS && !found.contains(Kind.NOT_LINEARIZABLE); i++) {
+      var settings =
+          new RoundSettings(
+              seed + i, 3, 3, 1, "mixed", LENGTH, Set.of(ClusterFault.PEER_ISOLATED), true);
+      HistoryRound.run(cluster, settings).wrong().forEach(violation -> found.add(violation.kind()));
+    }
+    assertThat(found).contains(Kind.NOT_LINEARIZABLE);
+  }
+
+  @Test
+  @Tag("long")
+  void linearizabilityCheckerPassesItsOwnTests() {
+    assertThat(Porcupine.go("test", ".")).startsWith("ok");
   }
 
   private RoundReport round(LocalCluster cluster, int number, int copies, int factor)

@@ -28,8 +28,11 @@ final class HistoryRound {
    */
   static final Duration HANG_LIMIT = Duration.ofMinutes(5);
 
+  /** The JVM option with which peers ignore epochs and do not confirm reads. */
+  static final String WITHOUT_FENCING = "-Dsampo.fencing=false";
+
   private static final List<Long> POINTS =
-      LongStream.rangeClosed(1, HistoryClients.POINTS).boxed().toList();
+      LongStream.rangeClosed(1, Workload.POINTS).boxed().toList();
   private static final Duration READ_LIMIT = Duration.ofSeconds(10);
 
   /** Time that writes continue during recovery from the last fault. */
@@ -44,7 +47,8 @@ final class HistoryRound {
 
   private final ReplicatedCollection collection;
   private final RandomOperator operator;
-  private final History history = new History();
+  private final RandomClocks clocks;
+  private final History history;
   private final List<ConsistencyViolation> wrong = new ArrayList<>();
   private int restored;
 
@@ -53,22 +57,24 @@ final class HistoryRound {
     void run() throws InterruptedException;
   }
 
-  private HistoryRound(LocalCluster cluster, RoundSettings settings, Nemesis nemesis) {
+  private HistoryRound(LocalCluster cluster, RoundSettings settings, History history) {
     this.cluster = cluster;
     this.settings = settings;
-    this.nemesis = nemesis;
-
+    this.history = history;
     this.collection =
-        ReplicatedCollection.create(
-            cluster, settings.shards(), settings.copies(), settings.factor());
+        CollectionWithMetadata.create(
+            cluster, settings.shards(), settings.copies(), settings.factor(), settings.metadata());
+    this.nemesis = new Nemesis(collection, settings.faults(), settings.seed());
+    // By default, timestamps order the writes, so a skewed clock may lose one.
+    this.clocks =
+        new RandomClocks(settings.linearizable() ? cluster.peers() : List.of(), settings.seed());
     this.operator = new RandomOperator(collection, settings.seed());
   }
 
   /** Runs a round on a healthy cluster. */
   static RoundReport run(LocalCluster cluster, RoundSettings settings) throws InterruptedException {
-    var nemesis = new Nemesis(cluster, settings.faults(), settings.seed());
-    return new HistoryRound(cluster, settings, nemesis)
-        .run(cluster.peers(), () -> nemesis.injectFaults(settings.length()), () -> {});
+    var round = new HistoryRound(cluster, settings, new History());
+    return round.run(cluster.peers(), round::injectFaults, () -> {});
   }
 
   /**
@@ -79,9 +85,7 @@ final class HistoryRound {
    */
   static RoundReport operated(LocalCluster cluster, RoundSettings settings, Optional<Peer> leaving)
       throws InterruptedException {
-    var round =
-        new HistoryRound(
-            cluster, settings, new Nemesis(cluster, settings.faults(), settings.seed()));
+    var round = new HistoryRound(cluster, settings, new History());
     var staying = new ArrayList<>(cluster.peers());
     leaving.ifPresent(staying::remove);
     var backups = new RoundBackups(round.collection);
@@ -92,8 +96,10 @@ final class HistoryRound {
 
   /**
    * Restores each backup, and adds its points to the history as a read at the time of the backup.
+   * If clocks were skewed, that time is unknown.
    */
   private void restoreEach(RoundBackups backups) {
+    boolean timed = clocks.jumps() == 0;
     for (var backup : backups.finish()) {
       var asked = cluster.peer(restored % cluster.peers().size());
       backups.restore(backup, asked);
@@ -104,8 +110,8 @@ final class HistoryRound {
             new RecordedRead(
                 point,
                 Optional.ofNullable(found.get(point)),
-                backup.begin(),
-                backup.end(),
+                timed ? backup.begin() : Long.MIN_VALUE,
+                timed ? backup.end() : System.nanoTime(),
                 false,
                 "backup " + backup.name()));
       }
@@ -118,39 +124,61 @@ final class HistoryRound {
   private void operate(Optional<Peer> leaving, RoundBackups backups) throws InterruptedException {
     try (operator) {
       operator.start(leaving);
-      nemesis.injectFaults(settings.length());
+      injectFaults();
     }
     backups.suspend();
     operator.awaitDrain();
   }
 
-  /** Runs a round with a custom disturbance, which must not partition the running peers. */
+  private void injectFaults() throws InterruptedException {
+    try (clocks) {
+      clocks.start();
+      nemesis.injectFaults(settings.length());
+    }
+  }
+
+  /**
+   * Runs a round with peers of release 0.2 and a custom disturbance, which must not partition the
+   * running peers.
+   */
   static RoundReport run(LocalCluster cluster, RoundSettings settings, Step trouble)
       throws InterruptedException {
-    return new HistoryRound(cluster, settings, new Nemesis(cluster, Set.of(), 0))
+    return new HistoryRound(cluster, settings, History.ofRelease02())
         .run(cluster.peers(), trouble, () -> {});
   }
 
   private RoundReport run(List<Peer> asked, Step trouble, Step afterwards)
       throws InterruptedException {
-    var clients =
-        HistoryClients.start(
-            asked, collection.name(), settings.ordering(), history, settings.seed());
+    var clients = HistoryClients.start(asked, collection.name(), settings, history);
     try (clients) {
       attempt(
           () -> {
+            if (settings.linearizable()) {
+              nemesis.killShardLeader();
+            }
             trouble.run();
             TimeUnit.NANOSECONDS.sleep(CALM.toNanos());
+            long calm = System.nanoTime();
+            cluster.awaitTrue(
+                "writes through every peer", HANG_LIMIT, () -> clients.allWroteSince(calm));
           });
     }
     var from = System.nanoTime();
     attempt(this::awaitWell);
     var recovery = Duration.ofNanos(System.nanoTime() - from);
     attempt(this::readAll);
+    wrong.addAll(clients.violations());
+    if (settings.linearizable()) {
+      wrong.addAll(Porcupine.check(history)); // before backups join the reads
+    }
     attempt(afterwards);
+    attempt(() -> clocks.awaitAgreement(cluster));
     var commands = new TreeMap<>(operator.accepted());
     if (restored > 0) {
       commands.put("restore_backup", restored);
+    }
+    if (clocks.jumps() > 0) {
+      commands.put("clock_jump", clocks.jumps());
     }
     var contradictions = history.contradictions();
     var excused = contradictions.stream().filter(this::isExcused).toList();
@@ -160,8 +188,8 @@ final class HistoryRound {
         settings,
         nemesis.begun(),
         commands,
-        history,
-        clients.failedReads(),
+        OperationCounts.of(history, clients.failedReads()),
+        nemesis.failovers(),
         recovery,
         excused.size(),
         wrong,
@@ -170,19 +198,31 @@ final class HistoryRound {
 
   /**
    * Returns whether a partition permits the violation: an isolated peer may serve stale reads and,
-   * if one replica's acknowledgement is enough, may update points that were deleted elsewhere.
+   * if one replica's acknowledgement is enough, may update points that were deleted elsewhere. For
+   * a linearizable collection this excuses only backups, since Porcupine checks the other reads.
    */
   private boolean isExcused(ConsistencyViolation one) {
     return switch (one.kind()) {
       case STALE -> nemesis.wasPartitioned(one.begin(), one.at());
       case MISSED -> nemesis.wasPartitioned(one.begin(), one.at()) || isOfHalves(one);
       case GONE -> isOfHalves(one);
-      case LOST, BACK, MADE_UP, TORN, UNEQUAL, NOT_WELL -> false;
+      case LOST,
+          BACK,
+          MADE_UP,
+          TORN,
+          NOT_LINEARIZABLE,
+          UNCHECKED,
+          OTHER_RESULT,
+          UNEQUAL,
+          NOT_WELL ->
+          false;
     };
   }
 
   private boolean isOfHalves(ConsistencyViolation one) {
-    return settings.factor() == 1 && nemesis.wasPartitioned(one.changed(), one.changed());
+    return !settings.linearizable()
+        && settings.factor() == 1
+        && nemesis.wasPartitioned(one.changed(), one.changed());
   }
 
   private void attempt(Step step) throws InterruptedException {
@@ -309,6 +349,7 @@ final class HistoryRound {
   private String told(HistoryClients clients) {
     var text = new StringBuilder();
     text.append("faults:\n").append(nemesis.log()).append('\n');
+    text.append("clocks:\n").append(clocks.log()).append('\n');
     text.append("not done:\n").append(clients.commonRejections()).append('\n');
     wrong.stream()
         .filter(one -> one.point() >= 0)

@@ -47,6 +47,14 @@ final class Nemesis {
           ClusterFault.ALL_CUT,
           ClusterFault.PEER_LATE);
 
+  /** Faults that kill one peer. */
+  private static final Set<ClusterFault> KILLS =
+      EnumSet.of(
+          ClusterFault.LEADER_KILLED,
+          ClusterFault.FOLLOWER_KILLED,
+          ClusterFault.COORDINATOR_KILLED,
+          ClusterFault.PEER_KILLED);
+
   /**
    * Extra weight of the disk-full fault if peers have small disks, which exist for that purpose.
    */
@@ -69,15 +77,18 @@ final class Nemesis {
     }
   }
 
+  private final ReplicatedCollection collection;
   private final LocalCluster cluster;
   private final Random random;
   private final List<ClusterFault> faults;
   private final Map<ClusterFault, Integer> begun = new EnumMap<>(ClusterFault.class);
   private final List<Span> parted = new ArrayList<>();
   private final List<String> log = new ArrayList<>();
+  private final List<Failover> failovers = new ArrayList<>();
 
-  Nemesis(LocalCluster cluster, Set<ClusterFault> faults, long seed) {
-    this.cluster = cluster;
+  Nemesis(ReplicatedCollection collection, Set<ClusterFault> faults, long seed) {
+    this.collection = collection;
+    this.cluster = collection.cluster();
     var drawn = new ArrayList<>(faults);
     if (faults.contains(ClusterFault.DISK_FULL)) {
       drawn.addAll(Collections.nCopies(MORE_FULL_DISKS, ClusterFault.DISK_FULL));
@@ -87,10 +98,19 @@ final class Nemesis {
     this.random = new Random(seed * 0x9E37_79B9_7F4A_7C15L);
   }
 
+  /** Measures a failover if kills are among the faults. It must precede all other changes. */
+  void killShardLeader() throws InterruptedException {
+    if (faults.contains(ClusterFault.PEER_KILLED)) {
+      begun.merge(ClusterFault.PEER_KILLED, 1, Integer::sum);
+      log.add("[%.1f] shard leader killed".formatted(System.nanoTime() / 1e6));
+      failovers.add(Failover.killLeader(collection));
+    }
+  }
+
   /** Injects faults for the given duration, then heals them. */
   void injectFaults(Duration length) throws InterruptedException {
-    long until = System.nanoTime() + length.toNanos();
     awaitStarted();
+    long until = System.nanoTime() + length.toNanos();
     while (System.nanoTime() < until) {
       long begin = System.nanoTime();
       boolean parts = strike();
@@ -146,7 +166,12 @@ final class Nemesis {
     try {
       ends.add(begin(first));
       parts |= lacksMajority();
-      TimeUnit.MILLISECONDS.sleep(random.nextInt(MIN_MILLIS, MAX_MILLIS));
+      long until =
+          System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(MIN_MILLIS, MAX_MILLIS));
+      if (KILLS.contains(first) && !lacksMajority()) {
+        failovers.add(Failover.afterKill(collection));
+      }
+      TimeUnit.NANOSECONDS.sleep(until - System.nanoTime());
       if (random.nextInt(3) == 0 && cluster.running().size() > 1) {
         var second = SECOND.get(random.nextInt(SECOND.size()));
         parts |= PARTITIONS.contains(second);
@@ -176,8 +201,10 @@ final class Nemesis {
 
   private Runnable begin(ClusterFault fault) {
     begun.merge(fault, 1, Integer::sum);
-    log.add("[%.1f] %s".formatted(System.nanoTime() / 1e6, name(fault)));
-    return fault.begin(cluster, random);
+    long at = System.nanoTime();
+    var end = fault.begin(cluster, random);
+    log.add("[%.1f] %s, running: %s".formatted(at / 1e6, name(fault), cluster.running()));
+    return end;
   }
 
   private void end(Deque<Runnable> ends) {
@@ -191,6 +218,10 @@ final class Nemesis {
    */
   boolean wasPartitioned(long from, long to) {
     return parted.stream().anyMatch(span -> span.touches(from, to));
+  }
+
+  List<Failover> failovers() {
+    return failovers;
   }
 
   Map<ClusterFault, Integer> begun() {

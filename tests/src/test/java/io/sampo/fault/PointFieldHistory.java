@@ -7,11 +7,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 
 /**
  * All writes to one cell of one point, used to validate reads. A value is valid if its write began
  * before the read ended, and no write that must be visible falls entirely between the two in real
- * time. This is weaker than linearizability, so it reports no false violations.
+ * time. A write runs once, before its response and before the first read that saw it. This is
+ * weaker than linearizability, so it reports no false violations.
  */
 final class PointFieldHistory {
   /** For each value, the latest end time of the writes of that value, indexed by start time. */
@@ -26,14 +28,16 @@ final class PointFieldHistory {
    * Builds the history from the writes that affect the cell.
    *
    * @param writes in any order
+   * @param placedBefore the time by which a write's position in the order is fixed
    */
-  PointFieldHistory(PointField cell, List<RecordedWrite> writes) {
+  PointFieldHistory(
+      PointField cell, List<RecordedWrite> writes, ToLongFunction<RecordedWrite> placedBefore) {
     var touching = writes.stream().filter(write -> write.kind().touches(cell)).toList();
     placed.put(PointField.ABSENT, new TreeMap<>(Map.of(Long.MIN_VALUE, Long.MIN_VALUE)));
     touching.stream()
-        .filter(write -> write.heard() != RecordedWrite.ObservedOutcome.UNSENT)
+        .filter(RecordedWrite::mayTakeEffect)
         .sorted(Comparator.comparingLong(RecordedWrite::begin))
-        .forEach(write -> place(cell, write));
+        .forEach(write -> place(cell, write, placedBefore.applyAsLong(write)));
     touching.stream()
         .filter(RecordedWrite::isSeen)
         .sorted(Comparator.comparingLong(RecordedWrite::end))
@@ -44,14 +48,13 @@ final class PointFieldHistory {
             .max(Comparator.comparingLong(RecordedWrite::begin));
   }
 
-  private void place(PointField cell, RecordedWrite write) {
+  private void place(PointField cell, RecordedWrite write, long placedBefore) {
     var same =
         placed.computeIfAbsent(
             write.kind().leaves(cell, write.value()), _ -> new TreeMap<Long, Long>());
     var before = same.lastEntry();
     same.put(
-        write.begin(),
-        Math.max(write.placedBefore(), before == null ? Long.MIN_VALUE : before.getValue()));
+        write.begin(), Math.max(placedBefore, before == null ? Long.MIN_VALUE : before.getValue()));
   }
 
   private void see(RecordedWrite write) {

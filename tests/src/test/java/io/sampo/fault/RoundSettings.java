@@ -11,6 +11,7 @@ import java.util.Set;
  * @param copies replication factor
  * @param factor write consistency factor
  * @param ordering the write ordering of all writes, or {@code mixed}
+ * @param linearizable whether the collection is, and its history is checked for that
  */
 record RoundSettings(
     long seed,
@@ -19,13 +20,26 @@ record RoundSettings(
     int factor,
     String ordering,
     Duration length,
-    Set<ClusterFault> faults) {
+    Set<ClusterFault> faults,
+    boolean linearizable) {
 
   private static final List<String> ORDERINGS =
       List.of("weak", "weak", "medium", "strong", "mixed");
 
   RoundSettings {
     faults = Set.copyOf(faults);
+  }
+
+  /** Creates the settings of a round with the default consistency. */
+  RoundSettings(
+      long seed,
+      int shards,
+      int copies,
+      int factor,
+      String ordering,
+      Duration length,
+      Set<ClusterFault> faults) {
+    this(seed, shards, copies, factor, ordering, length, faults, false);
   }
 
   /** Chooses random settings from the seed. */
@@ -42,16 +56,42 @@ record RoundSettings(
   }
 
   RoundSettings copies(int number, int needed) {
-    return new RoundSettings(seed, shards, number, needed, ordering, length, faults);
+    return new RoundSettings(seed, shards, number, needed, ordering, length, faults, linearizable);
   }
 
   RoundSettings ordering(String all) {
-    return new RoundSettings(seed, shards, copies, factor, all, length, faults);
+    return new RoundSettings(seed, shards, copies, factor, all, length, faults, linearizable);
+  }
+
+  /** Returns the same round with a linearizable collection, and every ordering. */
+  RoundSettings asLinearizable() {
+    return new RoundSettings(seed, shards, copies, factor, "mixed", length, faults, true);
+  }
+
+  /** Returns the collection's metadata as JSON. */
+  String metadata() {
+    if (!linearizable) {
+      return "{}";
+    }
+    return "{\"sampo_consistency\": \"linearizable\"%s}"
+        .formatted(needsTwoInSync() ? ", \"sampo_min_in_sync\": 2" : "");
+  }
+
+  private boolean needsTwoInSync() {
+    return linearizable && copies > 2 && factor > 1;
   }
 
   @Override
   public String toString() {
-    return "seed %d: %d shards of %d replicas, factor %d, %s ordering, %d s"
-        .formatted(seed, shards, copies, factor, ordering, length.toSeconds());
+    return "seed %d: %d shards of %d replicas, factor %d, %s ordering, %s%s%d s"
+        .formatted(
+            seed,
+            shards,
+            copies,
+            factor,
+            ordering,
+            linearizable ? "linearizable, " : "",
+            needsTwoInSync() ? "2 in sync, " : "",
+            length.toSeconds());
   }
 }

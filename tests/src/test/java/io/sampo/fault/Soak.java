@@ -1,6 +1,5 @@
 package io.sampo.fault;
 
-import io.sampo.fault.RecordedWrite.ObservedOutcome;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import java.io.IOException;
@@ -20,8 +19,9 @@ import java.util.function.ToLongFunction;
 
 /**
  * {@code ./dev soak --hours H | --minutes M | --rounds N}: runs consistency test rounds under
- * faults on one cluster, varying replication factor, write consistency factor and ordering. Each
- * round prints its seed; {@code --seed} with {@code --rounds 1} reproduces its random choices.
+ * faults on one cluster, varying consistency, replication factor, write consistency factor and
+ * ordering. Each round prints its seed; {@code --seed} with {@code --rounds 1} reproduces its
+ * random choices.
  */
 public final class Soak {
   /** Restart timeout; allows for several JVMs starting at once. */
@@ -47,6 +47,9 @@ public final class Soak {
     long from = System.nanoTime();
     var folder = Files.createTempDirectory("sampo-soak");
     System.out.println(options + ", files in " + folder);
+    if (options.hasLinearizableRounds()) {
+      Porcupine.build();
+    }
 
     try (var cluster = LocalCluster.cuttable(folder, options.peers())) {
       for (var peer : cluster.peers()) {
@@ -78,6 +81,12 @@ public final class Soak {
   private void prepare(Peer peer, Path folder) throws IOException {
     // Shared, so that backups outlive a drained peer.
     peer.set("storage.snapshots_path", folder.resolve("snapshots").toString());
+    if (!options.hasFencing()) {
+      peer.addJavaOption(HistoryRound.WITHOUT_FENCING);
+    }
+    if (options.skewsClocks()) {
+      peer.installClock();
+    }
     try {
       if (options.disk().isPresent()) {
         disks.add(SmallDisk.of(peer, options.disk().get()));
@@ -137,17 +146,13 @@ public final class Soak {
     out.println("`./dev soak " + options + "`");
     out.println();
     out.printf(
-        "%d rounds in %d minutes on %d peers: %d writes, of them %d applied, %d logged, %d unknown, %d unsent; %d points read, %d reads failed; %d violations.%n%n",
+        "%d rounds in %d minutes on %d peers: %s; %d violations.%n%n",
         reports.size(),
         spent.toMinutes(),
         options.peers(),
-        total(RoundReport::operations),
-        total(report -> report.heard(ObservedOutcome.APPLIED)),
-        total(report -> report.heard(ObservedOutcome.LOGGED)),
-        total(report -> report.heard(ObservedOutcome.UNKNOWN)),
-        total(report -> report.heard(ObservedOutcome.UNSENT)),
-        total(RoundReport::reads),
-        total(RoundReport::failedReads),
+        reports.stream()
+            .map(RoundReport::counts)
+            .reduce(OperationCounts.NONE, OperationCounts::plus),
         total(report -> report.wrong().size()));
     out.println("Faults: " + Nemesis.names(faults()) + ".");
     var commands = new TreeMap<String, Integer>();
@@ -156,27 +161,44 @@ public final class Soak {
             report.commands().forEach((kind, count) -> commands.merge(kind, count, Integer::sum)));
     out.println("Commands: " + commands + ".");
     out.println();
-    out.println("| seed | shards | replicas | factor | ordering | writes | applied | violations |");
-    out.println("|---|---|---|---|---|---|---|---|");
+    out.println(
+        "| seed | shards | replicas | factor | ordering | linearizable | writes ok | unmet | failed | unknown | violations |");
+    out.println("|---|---|---|---|---|---|---|---|---|---|---|");
     for (var report : reports) {
       var settings = report.settings();
       out.printf(
-          "| %d | %d | %d | %d | %s | %d | %d | %d |%n",
+          "| %d | %d | %d | %d | %s | %s | %d | %d | %d | %d | %d |%n",
           settings.seed(),
           settings.shards(),
           settings.copies(),
           settings.factor(),
           settings.ordering(),
-          report.operations(),
-          report.heard(ObservedOutcome.APPLIED),
+          settings.linearizable() ? "yes" : "no",
+          report.counts().ok(),
+          report.counts().unmet(),
+          report.counts().failed(),
+          report.counts().unknown(),
           report.wrong().size());
     }
+    out.printf("%nTime from a kill until every shard accepted a write:%n%n");
+    out.println("- Linearizable, a shard's leader: " + failovers(true, true));
+    out.println("- Linearizable, any peer amid other faults: " + failovers(true, false));
+    out.println("- Default, any peer amid other faults: " + failovers(false, false));
     slowest()
         .ifPresent(
             report ->
                 out.printf(
                     "%nSlowest recovery: %.1f s, seed %d.%n",
                     report.recovery().toMillis() / 1e3, report.settings().seed()));
+  }
+
+  private String failovers(boolean linearizable, boolean ofLeader) {
+    return Failover.summarize(
+        reports.stream()
+            .filter(report -> report.settings().linearizable() == linearizable)
+            .flatMap(report -> report.failovers().stream())
+            .filter(failover -> failover.ofLeader() == ofLeader)
+            .toList());
   }
 
   private Optional<RoundReport> slowest() {

@@ -3,14 +3,19 @@ package io.sampo.fault;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The command-line options of {@code ./dev soak}.
  *
  * @param copies replication factor; random per round if empty, like factor and ordering
+ * @param consistency {@code default} or {@code linearizable}; alternates by seed if empty
+ * @param without what is switched off: the peers' {@code fencing}, or the skewing of {@code clocks}
  * @param disk size of each peer's disk, such as {@code 256m}, which is occasionally filled
  * @param report a file that also receives the summary
  */
@@ -23,6 +28,8 @@ record SoakOptions(
     Optional<Integer> copies,
     Optional<Integer> factor,
     Optional<String> ordering,
+    Optional<String> consistency,
+    Set<String> without,
     Set<ClusterFault> faults,
     Optional<String> disk,
     Optional<Path> report) {
@@ -31,6 +38,13 @@ record SoakOptions(
 
   SoakOptions {
     faults = Set.copyOf(faults);
+    without = Set.copyOf(without);
+    if (!Set.of("default", "linearizable").containsAll(consistency.stream().toList())) {
+      throw new IllegalArgumentException("--consistency takes default or linearizable");
+    }
+    if (!Set.of("fencing", "clocks").containsAll(without)) {
+      throw new IllegalArgumentException("--without takes fencing, clocks or both");
+    }
   }
 
   static SoakOptions of(String[] arguments) {
@@ -42,6 +56,8 @@ record SoakOptions(
     Optional<Integer> copies = Optional.empty();
     Optional<Integer> factor = Optional.empty();
     Optional<String> ordering = Optional.empty();
+    Optional<String> consistency = Optional.empty();
+    var without = new HashSet<String>();
     Set<ClusterFault> faults = Nemesis.FAULTS;
     Optional<String> disk = Optional.empty();
     Optional<Path> report = Optional.empty();
@@ -57,6 +73,8 @@ record SoakOptions(
         case "--replicas" -> copies = Optional.of(Integer.parseInt(value));
         case "--factor" -> factor = Optional.of(Integer.parseInt(value));
         case "--ordering" -> ordering = Optional.of(value);
+        case "--consistency" -> consistency = Optional.of(value);
+        case "--without" -> without.addAll(List.of(value.split(",", -1)));
         case "--only" -> faults = only(value);
         case "--disk" -> disk = Optional.of(value);
         case "--report" -> report = Optional.of(Path.of(value));
@@ -71,7 +89,19 @@ record SoakOptions(
       faults.add(ClusterFault.DISK_FULL);
     }
     return new SoakOptions(
-        length, rounds, seed, peers, round, copies, factor, ordering, faults, disk, report);
+        length,
+        rounds,
+        seed,
+        peers,
+        round,
+        copies,
+        factor,
+        ordering,
+        consistency,
+        without,
+        faults,
+        disk,
+        report);
   }
 
   private static Set<ClusterFault> only(String names) {
@@ -85,14 +115,31 @@ record SoakOptions(
   /** Returns the settings of a round, numbered from 0. */
   RoundSettings round(int number) {
     var drawn = RoundSettings.drawn(seed + number, round, faults);
+    if (consistency.map("linearizable"::equals).orElse(drawn.seed() % 2 != 0)) {
+      drawn = drawn.asLinearizable();
+    }
     return drawn
         .copies(copies.orElse(drawn.copies()), factor.orElse(drawn.factor()))
         .ordering(ordering.orElse(drawn.ordering()));
   }
 
+  boolean hasFencing() {
+    return !without.contains("fencing");
+  }
+
+  boolean hasLinearizableRounds() {
+    return consistency.map("linearizable"::equals).orElse(true);
+  }
+
+  boolean skewsClocks() {
+    return hasLinearizableRounds() && !without.contains("clocks");
+  }
+
   @Override
   public String toString() {
     return "--seed %d --peers %d --seconds %d".formatted(seed, peers, round.toSeconds())
+        + consistency.map(level -> " --consistency " + level).orElse("")
+        + (without.isEmpty() ? "" : " --without " + String.join(",", new TreeSet<>(without)))
         + disk.map(size -> " --disk " + size).orElse("");
   }
 }

@@ -33,6 +33,8 @@ public final class Peer implements AutoCloseable {
   private int p2pPort;
   private int controlPort;
   private final Map<String, String> settings = new TreeMap<>();
+  private final List<String> javaOptions = new ArrayList<>();
+  private Optional<PeerClock> clock = Optional.empty();
   private volatile boolean paused;
 
   Peer(int number, String host, Path folder, Optional<String> bootstrap) {
@@ -87,6 +89,21 @@ public final class Peer implements AutoCloseable {
     settings.put("SAMPO_JAVA_OPTS", "-Xmx" + megabytes + "m");
   }
 
+  /** Adds a JVM option for later starts. */
+  public void addJavaOption(String option) {
+    javaOptions.add(option);
+  }
+
+  /** Gives the peer a wall clock of its own from its next start. */
+  public void installClock() {
+    clock = Optional.of(PeerClock.create(process.folder()));
+  }
+
+  /** Returns the clock from {@link #installClock}. */
+  public Optional<PeerClock> clock() {
+    return clock;
+  }
+
   /** Starts the peer without waiting for readiness. */
   public void launch() {
     launch(bootstrap, List.of());
@@ -120,6 +137,9 @@ public final class Peer implements AutoCloseable {
     var environment = new TreeMap<>(settings);
     environment.put("SAMPO_BUILD", "never");
     environment.putIfAbsent("SAMPO_JAVA_OPTS", MEMORY);
+    javaOptions.forEach(
+        option -> environment.merge("SAMPO_JAVA_OPTS", " " + option, String::concat));
+    clock.ifPresent(own -> environment.putAll(own.environment()));
     // The bootstrap peer starts at the same time, and competes for the same CPUs.
     environment.putIfAbsent("QDRANT__CLUSTER__CONSENSUS__BOOTSTRAP_TIMEOUT_SEC", "60");
     environment.put("QDRANT__CLUSTER__ENABLED", "true");
@@ -127,6 +147,7 @@ public final class Peer implements AutoCloseable {
     environment.put("QDRANT__CLUSTER__P2P__CONTROL_PORT", Integer.toString(controlPort));
     process.environment(environment);
     process.launch();
+    clock.ifPresent(own -> own.attach(process.pid()));
     paused = false;
   }
 
@@ -225,6 +246,7 @@ public final class Peer implements AutoCloseable {
   @Override
   public void close() {
     process.close();
+    clock.ifPresent(PeerClock::detach);
   }
 
   @Override

@@ -50,8 +50,20 @@ public sealed interface RequestOutcome {
   /** Sends one request, without retries. */
   static RequestOutcome to(
       URI server, String method, String path, Optional<String> body, Duration limit) {
+    return to(server, method, path, Map.of(), body, limit);
+  }
+
+  /** Sends one request with additional headers, without retries. */
+  static RequestOutcome to(
+      URI server,
+      String method,
+      String path,
+      Map<String, String> moreHeaders,
+      Optional<String> body,
+      Duration limit) {
     try {
-      var headers = new HashMap<>(Map.of("Content-Type", "application/json"));
+      var headers = new HashMap<>(moreHeaders);
+      headers.put("Content-Type", "application/json");
       Optional.ofNullable(System.getProperty(API_KEY_PROPERTY))
           .ifPresent(key -> headers.put("api-key", key));
       var response = ConnectionPool.send(server, method, path, headers, body, limit);

@@ -1,0 +1,96 @@
+package io.sampo.fault;
+
+import io.sampo.fault.RecordedWrite.Kind;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/**
+ * The time from the kill of a peer until every shard accepts writes again.
+ *
+ * @param resumed false if the measurement gave up after {@code time}
+ * @param ofLeader whether the peer is known to have led a linearizable shard
+ */
+record Failover(Duration time, boolean resumed, boolean ofLeader) {
+  /** Twice the default {@code silence_limit_ms}. It is reported, and decides no verdict. */
+  private static final Duration TARGET = Duration.ofSeconds(3);
+
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  /** Enough points to reach every shard. */
+  private static final int PROBED_POINTS = 64;
+
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  /** Measures the failover from a kill that has just happened. */
+  static Failover afterKill(ReplicatedCollection collection) throws InterruptedException {
+    return measure(collection, System.nanoTime(), false);
+  }
+
+  /**
+   * Kills a shard leader of a new linearizable collection, and restarts it after the measurement.
+   * Until the first fault, each shard is led by its replica with the highest peer id.
+   */
+  static Failover killLeader(ReplicatedCollection collection) throws InterruptedException {
+    collection
+        .cluster()
+        .awaitTrue("elected leaders", HistoryRound.HANG_LIMIT, () -> probe(collection));
+    var leader = Collections.max(collection.holders(), Comparator.comparingLong(ShardCommands::id));
+    long from = System.nanoTime();
+    leader.kill();
+    try {
+      return measure(collection, from, true);
+    } finally {
+      leader.launch();
+    }
+  }
+
+  private static Failover measure(ReplicatedCollection collection, long fromNanos, boolean ofLeader)
+      throws InterruptedException {
+    while (true) {
+      boolean resumed = probe(collection);
+      var time = Duration.ofNanos(System.nanoTime() - fromNanos);
+      if (resumed || time.compareTo(LIMIT) >= 0) {
+        return new Failover(time, resumed, ofLeader);
+      }
+      Thread.sleep(PAUSE);
+    }
+  }
+
+  /** Deletes points that no client uses, and returns whether that succeeded. */
+  private static boolean probe(ReplicatedCollection collection) {
+    var unused =
+        LongStream.rangeClosed(1, PROBED_POINTS)
+            .mapToObj(i -> Workload.POINTS + i)
+            .collect(Collectors.toSet());
+    return new PointWrite(Kind.DELETE, unused, 0, 0)
+        .request(collection.name(), "wait=true")
+        .send(collection.cluster().running().getFirst().process().url(), LIMIT)
+        .isOk();
+  }
+
+  static String summarize(List<Failover> failovers) {
+    var sorted = failovers.stream().sorted(Comparator.comparing(Failover::time)).toList();
+    return sorted.isEmpty()
+        ? "no kills"
+        : "%d kills, median %s, maximum %s, %d over %d s"
+            .formatted(
+                sorted.size(),
+                sorted.get(sorted.size() / 2).seconds(),
+                sorted.getLast().seconds(),
+                sorted.stream().filter(failover -> failover.time().compareTo(TARGET) > 0).count(),
+                TARGET.toSeconds());
+  }
+
+  @Override
+  public String toString() {
+    return seconds() + (ofLeader ? " (leader)" : "");
+  }
+
+  private String seconds() {
+    return "%s%.1f s".formatted(resumed ? "" : "over ", time.toMillis() / 1e3);
+  }
+}

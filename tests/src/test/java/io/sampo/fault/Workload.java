@@ -1,0 +1,186 @@
+package io.sampo.fault;
+
+import io.sampo.fault.RecordedWrite.Kind;
+import io.sampo.fault.RecordedWrite.ObservedOutcome;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Chooses the operations of a round's clients. Thread-safe. */
+sealed interface Workload {
+  /** Number of points; ids start at 1. */
+  int POINTS = 300;
+
+  /** Returns, for each client of a peer, the percentage of its operations that are reads. */
+  List<Integer> readPercentages();
+
+  Duration nextPause(Random random);
+
+  Set<Long> nextRead(Random random);
+
+  PointWrite nextWrite(Random random, long value);
+
+  /** Notes the value of {@link PointField#N} that a client has read. */
+  void onRead(long point, long number);
+
+  void onWrite(PointWrite write, ObservedOutcome outcome);
+
+  /** Batches of all kinds of writes to many points, for the default consistency. */
+  final class Batches implements Workload {
+    /** Number of hot points, which receive half of all operations. */
+    private static final int HOT = 25;
+
+    private static final int MAX_BATCH = 4;
+
+    private record Seen(long point, long number) {}
+
+    private volatile Seen seen = new Seen(1, 1);
+
+    @Override
+    public List<Integer> readPercentages() {
+      return List.of(40, 40);
+    }
+
+    @Override
+    public Duration nextPause(Random random) {
+      return Duration.ofMillis(4);
+    }
+
+    @Override
+    public Set<Long> nextRead(Random random) {
+      return points(random);
+    }
+
+    @Override
+    public PointWrite nextWrite(Random random, long value) {
+      var kind = kind(random);
+      var last = seen;
+      return kind == Kind.DELETE_IF
+          ? new PointWrite(kind, Set.of(last.point()), value, last.number())
+          : new PointWrite(kind, points(random), value, 0);
+    }
+
+    private static Set<Long> points(Random random) {
+      var points = new TreeSet<Long>();
+      int count = random.nextInt(1, MAX_BATCH + 1);
+      for (int i = 0; i < count; i++) {
+        points.add(random.nextInt(random.nextBoolean() ? HOT : POINTS) + 1L);
+      }
+      return points;
+    }
+
+    private static Kind kind(Random random) {
+      int drawn = random.nextInt(100);
+      if (drawn < 45) {
+        return Kind.UPSERT;
+      }
+      if (drawn < 60) {
+        return Kind.DELETE;
+      }
+      if (drawn < 72) {
+        return Kind.OVERWRITE;
+      }
+      if (drawn < 95) {
+        return random.nextBoolean() ? Kind.SET_A : Kind.SET_B;
+      }
+      return Kind.DELETE_IF;
+    }
+
+    @Override
+    public void onRead(long point, long number) {
+      seen = new Seen(point, number);
+    }
+
+    @Override
+    public void onWrite(PointWrite write, ObservedOutcome outcome) {}
+  }
+
+  /**
+   * Writes and compare-and-set of a few hot points, for a linearizable collection. The hot points
+   * are a window that slides over the ids. That keeps each point's history short enough to check
+   * and to read, and leaves cold points behind for moves and reshardings.
+   */
+  final class Registers implements Workload {
+    private static final int HOT = 5;
+    private static final int WRITES_PER_POINT = 100;
+
+    /** An unknown write counts as several, since it makes the checker's search more expensive. */
+    private static final int UNKNOWN_WEIGHT = 4;
+
+    /** Repeated by weight. */
+    private static final List<Kind> KINDS =
+        List.of(
+            Kind.UPSERT,
+            Kind.UPSERT,
+            Kind.INSERT,
+            Kind.INSERT,
+            Kind.UPSERT_IF,
+            Kind.UPSERT_IF,
+            Kind.SET_N,
+            Kind.SET_N_IF,
+            Kind.SET_N_IF,
+            Kind.SET_N_IF,
+            Kind.DELETE,
+            Kind.DELETE_IF);
+
+    private final AtomicLong writes = new AtomicLong();
+    private final Map<Long, Long> seen = new ConcurrentHashMap<>();
+
+    /** The last client only reads, so that reads go on while a peer's writes are stuck. */
+    @Override
+    public List<Integer> readPercentages() {
+      return List.of(25, 25, 100);
+    }
+
+    @Override
+    public Duration nextPause(Random random) {
+      return Duration.ofMillis(random.nextInt(60));
+    }
+
+    @Override
+    public Set<Long> nextRead(Random random) {
+      return random.nextInt(4) > 0
+          ? Set.of(hotPoint(random))
+          : Set.copyOf(
+              List.of(hotPoint(random), 1 + random.nextLong(windowStart() + HOT) % POINTS));
+    }
+
+    @Override
+    public PointWrite nextWrite(Random random, long value) {
+      var kind = KINDS.get(random.nextInt(KINDS.size()));
+      long point = hotPoint(random);
+      long expected = kind.compares() ? seen.getOrDefault(point, value) : 0;
+      // Other kinds could change one point of a batch and fail for another.
+      var points =
+          kind.isUnconditional() && random.nextInt(4) == 0
+              ? Set.copyOf(List.of(point, hotPoint(random)))
+              : Set.of(point);
+      return new PointWrite(kind, points, value, expected);
+    }
+
+    private long hotPoint(Random random) {
+      return 1 + (windowStart() + random.nextInt(HOT)) % POINTS;
+    }
+
+    private long windowStart() {
+      return writes.get() / WRITES_PER_POINT;
+    }
+
+    @Override
+    public void onRead(long point, long number) {
+      seen.put(point, number);
+    }
+
+    @Override
+    public void onWrite(PointWrite write, ObservedOutcome outcome) {
+      if (outcome != ObservedOutcome.REJECTED) {
+        writes.addAndGet(outcome.isOpen() ? UNKNOWN_WEIGHT : 1);
+      }
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package io.sampo.peers;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The wall clock of one peer, which libfaketime shifts while the peer runs. The monotonic clock is
+ * left alone, as it is when an administrator or NTP sets the time.
+ */
+public final class PeerClock {
+  private final Path library;
+  private final Path offsetFile;
+  private List<Path> sharedMemory = List.of();
+
+  private PeerClock(Path library, Path offsetFile) {
+    this.library = library;
+    this.offsetFile = offsetFile;
+  }
+
+  static PeerClock create(Path folder) {
+    var clock = new PeerClock(findLibrary(), folder.resolve("clock-offset"));
+    clock.setOffset(Duration.ZERO);
+    return clock;
+  }
+
+  private static Path findLibrary() {
+    try (var architectures = Files.list(Path.of("/usr/lib"))) {
+      return architectures
+          .map(folder -> folder.resolve("faketime/libfaketimeMT.so.1"))
+          .filter(Files::exists)
+          .findFirst()
+          .orElseThrow(
+              () ->
+                  new IllegalStateException(
+                      "Skewed clocks need Debian's libfaketime. ./dev long installs it, and ./dev soak --without clocks runs without it."));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Sets how far the clock is ahead of the real time. It takes effect within two seconds. */
+  public void setOffset(Duration offset) {
+    try {
+      var next = offsetFile.resolveSibling("clock-offset.new");
+      Files.writeString(next, String.format(Locale.ROOT, "%+.3f%n", offset.toMillis() / 1e3));
+      Files.move(next, offsetFile, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  Map<String, String> environment() {
+    return Map.of(
+        "LD_PRELOAD", library.toString(),
+        "FAKETIME_TIMESTAMP_FILE", offsetFile.toString(),
+        "FAKETIME_CACHE_DURATION", "1",
+        "FAKETIME_DONT_FAKE_MONOTONIC", "1",
+        "FAKETIME_FORCE_MONOTONIC_FIX", "0", // with it, the JVM's timed waits spin
+        "NO_FAKE_STAT", "1");
+  }
+
+  /** Notes the process that now uses the clock. The previous one must have ended. */
+  void attach(long pid) {
+    detach();
+    sharedMemory =
+        List.of(
+            Path.of("/dev/shm/faketime_shm_" + pid), Path.of("/dev/shm/sem.faketime_sem_" + pid));
+  }
+
+  /** Deletes the files that the library leaves behind when its process is killed. */
+  void detach() {
+    try {
+      for (var file : sharedMemory) {
+        Files.deleteIfExists(file);
+      }
+      sharedMemory = List.of();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
