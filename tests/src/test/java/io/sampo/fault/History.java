@@ -170,7 +170,10 @@ final class History {
                 writes.stream()
                     .filter(write -> write.points().contains(point))
                     // A peer that is down would fill the lines with its refused connections.
-                    .filter(write -> write.heard() != ObservedOutcome.REJECTED || seen.containsKey(write.value()))
+                    .filter(
+                        write ->
+                            write.heard() != ObservedOutcome.REJECTED
+                                || seen.containsKey(write.value()))
                     .map(write -> new Line(write.begin(), line(write))),
                 reads.stream()
                     .filter(read -> read.point() == point)
