@@ -11,6 +11,9 @@ import java.util.List;
 
 /** Reads from a replica's WAL the operations that another replica is missing. Blocks. */
 record WalDeltaReader(RetainedWalReader history) {
+  /** Twice the distance between the latest checkpoints. A longer WAL contains one of them. */
+  private static final long MAX_SEARCHED_EVENTS = 512;
+
   /**
    * Reads the WAL operations that are not in the version vector {@code known}. Stops at {@code
    * maxBytes}, but the first operation is returned even if it is larger.
@@ -22,7 +25,7 @@ record WalDeltaReader(RetainedWalReader history) {
     }
     long from = replica.coverage().from(known, history.firstRetained(persistenceId));
     if (from < 0) {
-      return new WalDelta.Truncated();
+      return searchRetained(persistenceId, replica, known, maxBytes);
     }
     var found = new Collector(maxBytes);
     boolean whole =
@@ -39,6 +42,35 @@ record WalDeltaReader(RetainedWalReader history) {
       return new WalDelta.Truncated();
     }
     return new WalDelta.Operations(found.operations, found.full);
+  }
+
+  /**
+   * Looks for the missing operations in what is left of the WAL. That may start after the last
+   * usable checkpoint, even if the requester lacks only a write that is in flight.
+   */
+  private WalDelta searchRetained(
+      String persistenceId, ReplicaFsmState replica, VersionVector known, long maxBytes) {
+    var found = new Collector(maxBytes);
+    long first = history.firstRetained(persistenceId);
+    boolean whole =
+        first <= replica.lastOperation()
+            && known.covers(replica.coverage().merged())
+            && history.read(
+                persistenceId,
+                first,
+                Math.min(replica.lastOperation(), first + MAX_SEARCHED_EVENTS),
+                event ->
+                    !(event instanceof OperationLogged taken)
+                        || !replica.versionVector().has(taken.stamp())
+                        || known.has(taken.stamp())
+                        || found.take(taken));
+    var reached = known;
+    for (var taken : found.operations) {
+      reached = reached.with(taken.stamp());
+    }
+    return whole && reached.covers(replica.versionVector())
+        ? new WalDelta.Operations(found.operations, false)
+        : new WalDelta.Truncated();
   }
 
   /** Reads the operations after sequence number {@code operation}, up to about {@code maxBytes}. */
