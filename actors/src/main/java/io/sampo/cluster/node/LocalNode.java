@@ -116,7 +116,7 @@ public final class LocalNode {
     var counts = new SnapshotOperationCounters();
     telemetry = factory.telemetry(openings, counts);
     var positions = factory.positions();
-    incarnations = factory.incarnations(positions);
+    incarnations = factory.incarnations(apis.routes(), positions);
     snapshots = factory.snapshots(apis, incarnations, counts);
     context.plane().pauseBalancingWhile(snapshots::isAnyPeerRestoring);
     health = factory.health(cluster, positions, snapshots.backups().schedules());

@@ -7,6 +7,7 @@ import io.sampo.cluster.control.membership.ConsensusHealth;
 import io.sampo.cluster.control.membership.StandaloneClusterApi;
 import io.sampo.cluster.data.access.AuditLog;
 import io.sampo.cluster.data.collection.CollectionAndPointApis;
+import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.hosting.TemporaryShardEngineFactory;
 import io.sampo.cluster.operations.balance.SameZonePeerPredicate;
 import io.sampo.cluster.operations.diagnostics.AuditSearch;
@@ -140,8 +141,8 @@ final class NodeApiFactory {
         executors.management());
   }
 
-  ShardIncarnations incarnations(ReplicaLagTracker positions) {
-    return new ShardIncarnations(self, catalog, plane.gateway(), plane.peers(), positions);
+  ShardIncarnations incarnations(RoutingTable routes, ReplicaLagTracker positions) {
+    return new ShardIncarnations(self, catalog, plane.gateway(), routes, plane.peers(), positions);
   }
 
   NodeHealthProbe health(ClusterApi cluster, ReplicaLagTracker lag, BackupSchedules schedules) {

@@ -47,6 +47,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param internalPoints for the node's own reads, which bypass strict mode and quotas
  */
 public record CollectionAndPointApis(
+    RoutingTable routes,
     CollectionsApi collections,
     PointsApi points,
     PointsApi internalPoints,
@@ -160,6 +161,7 @@ public record CollectionAndPointApis(
             .mapToObj(limit -> new UpdateSemaphore(limit, dependencies.begins()))
             .findFirst();
     return new CollectionAndPointApis(
+        routes,
         collections,
         new StrictModePointsApi(
             points,

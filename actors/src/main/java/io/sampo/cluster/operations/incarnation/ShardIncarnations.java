@@ -6,6 +6,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand.ReviveShard.Renewal;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.operations.diagnostics.ReplicaContent;
 import io.sampo.cluster.operations.diagnostics.ReplicaLagTracker;
 import io.sampo.cluster.wire.PeerProtocolVersions;
@@ -31,6 +32,7 @@ public record ShardIncarnations(
     PeerId self,
     Catalog catalog,
     MetadataCommandClient commands,
+    RoutingTable routes,
     ClusterMembershipView peers,
     ReplicaLagTracker positions)
     implements ReplicaPromotionApi {
@@ -48,7 +50,10 @@ public record ShardIncarnations(
       return 0;
     }
     requireUsableReplica(entry(id), id.shard());
-    join(renew(id, self, new Renewal.Restore(0), COMMIT_TIMEOUT).thenCompose(_ -> propagate()));
+    join(
+        new RestoreIncarnation(self, catalog, commands, routes)
+            .begin(id)
+            .thenCompose(_ -> propagate()));
     return entry(id).epochsOf(id.shard()).incarnation();
   }
 
