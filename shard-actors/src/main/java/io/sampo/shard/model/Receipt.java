@@ -6,4 +6,13 @@ package io.sampo.shard.model;
  *
  * @param millis the physical part of the operation's timestamp
  */
-public record Receipt(WriteId id, WriteEffect effect, long millis) {}
+public record Receipt(WriteId id, WriteEffect effect, long millis) {
+  /** Returns the receipt that replaces this one if its effect cannot be trusted. */
+  public Receipt revocation() {
+    return new Receipt(id, WriteEffect.UNCERTAIN, millis);
+  }
+
+  boolean isRevocation() {
+    return effect.equals(WriteEffect.UNCERTAIN);
+  }
+}

@@ -2,6 +2,7 @@ package io.sampo.shard.model;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -104,10 +105,12 @@ public record Receipts(Chain numbered, Chain keyed) {
 
   /** Returns the receipt of an earlier run of the write. */
   public Optional<Receipt> find(WriteId id) {
-    return of(id.request()).stream().filter(known -> known.id().matches(id)).findFirst();
+    return of(id.request()).stream()
+        .filter(known -> known.id().matches(id))
+        .min(Comparator.comparing(Receipt::isRevocation));
   }
 
-  /** Returns the receipts of all parts of the request. */
+  /** Returns the receipts of all parts of the request, except for revoked ones. */
   public List<Receipt> of(RequestId request) {
     var found = new ArrayList<Receipt>(0);
     for (var link = (request.hasKey() ? keyed : numbered).newest; link != null; link = link.older) {
@@ -115,7 +118,11 @@ public record Receipts(Chain numbered, Chain keyed) {
         found.add(link.receipt);
       }
     }
-    return found;
+    return found.size() < 2
+        ? found
+        : found.stream()
+            .filter(receipt -> receipt.isRevocation() || !found.contains(receipt.revocation()))
+            .toList();
   }
 
   public List<Receipt> toList() {

@@ -1,6 +1,7 @@
 package io.sampo.shard.model;
 
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Rejection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,4 +16,14 @@ public record WriteEffect(
 
   /** The effect of an update that reads no points. */
   public static final WriteEffect NONE = new WriteEffect(null, null, null);
+
+  /**
+   * The effect of a condition that a deposed leader has evaluated. Its successor may have let
+   * another update win, so the client must not be told a count.
+   */
+  public static final WriteEffect UNCERTAIN = new WriteEffect(-1L, null, null);
+
+  public static final Rejection UNCERTAIN_ERROR =
+      new Rejection.Internal(
+          "The update ran while its shard's leader was being replaced, so its result is unknown. Read the points to find out.");
 }

@@ -274,6 +274,10 @@ public final class ReplicaPointCopier {
           .receipts(source, id, PAGE_TIMEOUT)
           .thenCompose(
               receipts ->
+                  ReceiptRevoker.revokeUnknown(local, complete ? receipts : List.of())
+                      .thenApply(_ -> receipts))
+          .thenCompose(
+              receipts ->
                   receipts.isEmpty()
                       ? CompletableFuture.completedFuture(0L)
                       : local

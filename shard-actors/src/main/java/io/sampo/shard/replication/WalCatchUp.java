@@ -2,6 +2,8 @@ package io.sampo.shard.replication;
 
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.Receipt;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
@@ -113,6 +115,8 @@ public final class WalCatchUp {
       case WalDelta.Operations lacking when hasForeignPoints(source, id, lacking) ->
           CompletableFuture.completedFuture(new Result.WalTruncated(offer.yours()));
       case WalDelta.Operations(var operations, var more) -> {
+        // The replica logs in the order of submission.
+        var _ = ReceiptRevoker.revokeUnknown(local, deposed(source, id, operations));
         List<CompletableFuture<Long>> logged =
             operations.stream()
                 .map(
@@ -140,6 +144,18 @@ public final class WalCatchUp {
                                 .thenCompose(result -> checkDivergence(source, id, local, result)));
       }
     };
+  }
+
+  /** Returns the receipts of the operations that only a deposed leader has. */
+  private List<Receipt> deposed(PeerId source, ReplicaId id, List<OperationLogged> operations) {
+    var set = sets.of(id);
+    return !set.isInSync(set.self()) || set.isInSync(source)
+        ? List.of()
+        : operations.stream()
+            .map(OperationLogged::tag)
+            .filter(tag -> tag.epoch() < set.leader().epoch())
+            .flatMap(tag -> tag.receipts().stream())
+            .toList();
   }
 
   /**

@@ -104,6 +104,9 @@ final class WriteCoordinator {
 
   private static UpdateResult withEffect(
       UpdateResult result, WriteEffect effect, boolean reportsMissing) {
+    if (effect.equals(WriteEffect.UNCERTAIN)) {
+      throw new RejectedException(WriteEffect.UNCERTAIN_ERROR);
+    }
     if (reportsMissing && effect.missing() != null) {
       throw new RejectedException(Rejection.NotFound.point(effect.missing()));
     }

@@ -43,6 +43,9 @@ record RemainingUpdate(UpdateRequest part, List<WriteEffect> earlier) {
 
   /** Several shards have a copy of each receipt, and only one may report its effect. */
   private static WriteEffect share(WriteEffect effect, Condition.HashIn own) {
+    if (effect.equals(WriteEffect.UNCERTAIN)) {
+      throw new RejectedException(WriteEffect.UNCERTAIN_ERROR);
+    }
     var first = effect.firstChanged();
     var missing = effect.missing();
     return new WriteEffect(
