@@ -86,6 +86,13 @@ public final class ReplicaRoutingAndConsistencyRules {
             .formatted(id.shard(), set.settings().minInSync()));
   }
 
+  /** Returns the error of a write that may have run, on too few replicas. */
+  public static Rejection tooFewLogged(ReplicaId id, ReplicaSet set) {
+    return new Rejection.Internal(
+        "Fewer than sampo_min_in_sync = %d replicas of shard %s have logged the update. It may still take effect. Please retry."
+            .formatted(set.settings().minInSync(), id.shard()));
+  }
+
   /** Returns true if {@code sampo_min_in_sync} in-sync replicas have logged a write. */
   public static boolean reachedMinInSync(ReplicaSet set, List<WriteOutcome> outcomes) {
     return hasMinInSync(

@@ -18,6 +18,17 @@ public record LeaderWrite(
     long seenEpoch,
     @Nullable PeerId previous) {
 
+  /**
+   * Returns true for a no-op that stores nothing. Reads depend on it, so {@code sampo_min_in_sync}
+   * does not apply.
+   */
+  static boolean isBarrier(ReplicaWriteRequest draft, WriteTerms terms) {
+    return draft instanceof ReplicaWriteRequest.Resolved(var operation, _)
+        && operation.equals(ReplicaWriteRequest.NO_OP)
+        && terms.id() == null
+        && terms.tag().receipts().isEmpty();
+  }
+
   /** How a write is ordered against the others of its shard. */
   public enum Order {
     /** By its timestamp alone. Any in-sync replica may lead it. */

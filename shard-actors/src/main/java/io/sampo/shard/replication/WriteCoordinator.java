@@ -95,7 +95,10 @@ final class WriteCoordinator {
         .thenCompose(
             outcomes ->
                 new Completion(id, local, epoch, set, outcomes, options)
-                    .conclude(exclusive, exclusive || movesPoints(draft)))
+                    .conclude(
+                        exclusive,
+                        exclusive || movesPoints(draft),
+                        LeaderWrite.isBarrier(draft, terms)))
         .thenCombine(
             submission.effect(),
             (result, effect) ->
@@ -245,8 +248,9 @@ final class WriteCoordinator {
      * @param exclusive whether even a response without {@code wait}, or an error, awaits that
      * @param needsAll whether every serving replica must have the write, regardless of the write
      *     consistency factor
+     * @param barrier whether the write stores nothing, and so needs no minimum of copies
      */
-    CompletionStage<UpdateResult> conclude(boolean exclusive, boolean needsAll) {
+    CompletionStage<UpdateResult> conclude(boolean exclusive, boolean needsAll, boolean barrier) {
       if (local.leadershipEpoch() != epoch) {
         return outdated();
       }
@@ -259,12 +263,10 @@ final class WriteCoordinator {
                           deactivation.deactivate(
                               id, failed.peer(), "it missed a write: " + failed.why().text()))
                   .toArray(CompletableFuture[]::new));
-      if (verdict.rejection().isEmpty()
+      if (!barrier
+          && verdict.rejection().isEmpty()
           && !ReplicaRoutingAndConsistencyRules.reachedMinInSync(set, outcomes)) {
-        return reject(
-            new Rejection.Internal(
-                "Fewer than sampo_min_in_sync = %d replicas of shard %s have logged the update. It may still take effect. Please retry."
-                    .formatted(set.settings().minInSync(), id.shard())));
+        return reject(ReplicaRoutingAndConsistencyRules.tooFewLogged(id, set));
       }
       var error = verdict.rejection();
       // A missing point is a result too, and an exclusive write must not report it from stale data.

@@ -59,7 +59,8 @@ public final class WriteLeader {
   public CompletionStage<UpdateResult> write(
       ReplicaId id, ReplicaHandle local, LeaderWrite write, WriteOptions options) {
     var set = sets.of(id);
-    if (!ReplicaRoutingAndConsistencyRules.hasMinInSync(set, peers::isAlive)) {
+    if (!LeaderWrite.isBarrier(write.draft(), write.terms())
+        && !ReplicaRoutingAndConsistencyRules.hasMinInSync(set, peers::isAlive)) {
       return reject(ReplicaRoutingAndConsistencyRules.tooFewInSync(id, set));
     }
     if (set.settings().isLinearizable() && sets.fences() && !peers.hasQuorum()) {

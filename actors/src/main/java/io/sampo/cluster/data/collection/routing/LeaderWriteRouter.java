@@ -77,6 +77,9 @@ final class LeaderWriteRouter {
   /** The leader of the last attempt that may have started. */
   private volatile @Nullable PeerId previous;
 
+  /** True after an attempt whose error does not rule out that it has run. */
+  private volatile boolean mayHaveRun;
+
   /** The start timeout for a candidate that has missed the usual one. */
   private volatile Optional<Duration> extendedTimeout = Optional.empty();
 
@@ -104,7 +107,26 @@ final class LeaderWriteRouter {
   }
 
   /** Routes the write to its leader replica and returns the result for the client. */
-  CompletionStage<UpdateResult> attempt() {
+  CompletionStage<UpdateResult> run() {
+    return attempt()
+        .exceptionallyCompose(
+            failure ->
+                // That error promises that the write has no effect.
+                mayHaveRun && isTooFewInSync(FutureExceptionUnwrapper.cause(failure))
+                    ? reject(
+                        ReplicaRoutingAndConsistencyRules.tooFewLogged(
+                            id, dependencies.sets().of(id)))
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  private boolean isTooFewInSync(Throwable error) {
+    return error instanceof RejectedException rejected
+        && rejected
+            .rejection()
+            .equals(ReplicaRoutingAndConsistencyRules.tooFewInSync(id, dependencies.sets().of(id)));
+  }
+
+  private CompletionStage<UpdateResult> attempt() {
     if (dependencies.peers().isRemoved()) {
       return reject(ShardRouter.REMOVED);
     }
@@ -224,6 +246,7 @@ final class LeaderWriteRouter {
             (_, failure) -> {
               if (failure != null && condition.started) {
                 previous = dependencies.sets().self();
+                mayHaveRun = true;
               }
             });
   }
@@ -287,6 +310,7 @@ final class LeaderWriteRouter {
     var lost = error instanceof NoResponseException e ? e : null;
     if (lost == null || lost.mayHaveArrived()) {
       previous = leaders.first();
+      mayHaveRun = mayHaveRun || !isTooFewInSync(error);
     }
     // A peer that routes the write itself may have passed it on to one that does not respond.
     boolean mayStart =

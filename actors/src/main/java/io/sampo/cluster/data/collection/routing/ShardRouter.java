@@ -328,7 +328,7 @@ public final class ShardRouter {
   public CompletableFuture<UpdateResult> write(
       ShardWriteRequest write, WriteOptions options, int hops, Optional<Handover> handover) {
     return new LeaderWriteRouter(id, dependencies, write, options, hops, handover)
-        .attempt()
+        .run()
         .toCompletableFuture();
   }
 }
