@@ -3,6 +3,7 @@ package io.sampo.shard.replication;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
+import io.sampo.shard.model.ShardLeader;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.port.StaleLeaderException;
 import io.sampo.storage.model.PeerId;
@@ -21,10 +22,14 @@ record ReplicaExchange(
     ReplicaSetTracker sets,
     WalCatchUp catchUp,
     ReplicaClient client,
-    ReplicaDeactivator deactivation) {
+    ReplicaDeactivator deactivation,
+    ClusterMembershipView view) {
 
   /** The failure detector ends a request to a silent peer much sooner. */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** Writes wait this long for the peer of a removed replica to learn of the removal. */
+  private static final Duration REMOVED_TIMEOUT = Duration.ofSeconds(2);
 
   /**
    * Fences the peers' replicas with this peer's metadata, fetches what the in-sync ones have, and
@@ -68,6 +73,25 @@ record ReplicaExchange(
                                             id,
                                             own.versionVector(),
                                             versions.getOrDefault(peer, VersionVector.NONE)))));
+  }
+
+  /**
+   * Fences the peer's replica and fetches its last writes, if it has been removed from the shard.
+   * It would hand them over later, when other writes have run without them. Never fails, because
+   * the replica may be gone.
+   */
+  CompletionStage<?> collectRemoved(ReplicaId id, PeerId peer) {
+    var set = sets.of(id);
+    if (peer.equals(ShardLeader.NONE.peer())
+        || set.states().containsKey(peer)
+        || set.settings().isLinearizable()
+        || !view.isAlive(peer)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return client
+        .fence(peer, id, sets.index(), REMOVED_TIMEOUT)
+        .thenCompose(_ -> catchUp.from(peer, id))
+        .handle((_, _) -> null);
   }
 
   private CompletionStage<Boolean> pull(PeerId peer, ReplicaId id) {

@@ -77,6 +77,11 @@ public final class ReplicaSetTracker {
     return committed.index();
   }
 
+  /** Calls the listener after each metadata change. */
+  void listen(Runnable listener) {
+    committed.listen(listener);
+  }
+
   /** Names the shard for the log. */
   public String describe(ReplicaId id) {
     return "shard %s of collection %s"

@@ -58,7 +58,9 @@ public record ReplicationComponents(
             dependencies.nanoTime(),
             dependencies.scheduler(),
             dependencies.executor());
-    var exchange = new ReplicaExchange(sets, catchUp, dependencies.client(), deactivation);
+    var exchange =
+        new ReplicaExchange(
+            sets, catchUp, dependencies.client(), deactivation, dependencies.peers());
     var leadership =
         new ShardLeadership(
             sets,

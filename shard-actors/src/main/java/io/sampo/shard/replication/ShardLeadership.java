@@ -21,6 +21,7 @@ import org.slf4j.LoggerFactory;
  * 2008), a leader serves only after it has reconciled with all in-sync replicas:
  *
  * <ol>
+ *   <li>If the last leader's replica has been moved or dropped, it collects that one's last writes.
  *   <li>It commits itself as the leader, which raises the shard's epoch.
  *   <li>Each replica applies that change, and so rejects the writes of earlier epochs.
  *   <li>It fetches their operations, and they fetch what they lack.
@@ -39,6 +40,13 @@ public final class ShardLeadership {
 
   /** Each repetition follows a change of the replica set. */
   private static final int MAX_ROUNDS = 4;
+
+  /**
+   * The error of a request on a peer that has just started or resumed. On an old copy of its
+   * volume, it may not know the replicas that would fence it, or that its shard is gone.
+   */
+  public static final Rejection OUTDATED_METADATA =
+      new Rejection.ShardUnavailable("this peer is waiting for current metadata");
 
   private final ReplicaSetTracker sets;
   private final LeaderElector elector;
@@ -78,6 +86,17 @@ public final class ShardLeadership {
   /** Returns false while a peer's release knows neither epochs nor receipts. */
   boolean isAvailable(ReplicaSet set) {
     return set.leader().epoch() > 0 || set.settings().isLinearizable() || elector.isAvailable();
+  }
+
+  /**
+   * Returns true if the local replica is the only one, and no former leader can have writes that it
+   * has not collected.
+   */
+  boolean isUncontested(ReplicaId id) {
+    var leader = sets.of(id).leader();
+    var term = terms.get(id);
+    return !sets.hasOthers(id)
+        && (leader.epoch() == 0 || (leader.isOn(sets.self()) && (term == null || term.isDone())));
   }
 
   /**
@@ -143,6 +162,7 @@ public final class ShardLeadership {
     long expected = leads ? Math.max(leader.epoch(), seenEpoch) : seenEpoch;
     return deactivation
         .pending(id)
+        .thenCompose(_ -> exchange.collectRemoved(id, leader.peer()))
         .thenCompose(_ -> elector.claim(id, sets.self(), expected, CLAIM_TIMEOUT))
         .thenCompose(elected -> elected ? reconcile(id, local, replicaEpoch, rounds) : deposed(id));
   }

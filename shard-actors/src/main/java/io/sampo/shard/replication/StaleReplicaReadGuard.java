@@ -53,6 +53,12 @@ public final class StaleReplicaReadGuard {
   /** The replicas that are catching up and are known to be missing operations. */
   private final Set<ReplicaId> behind = ConcurrentHashMap.newKeySet();
 
+  /** The other in-sync replicas of each shard, while this peer is {@link #starting}. */
+  private final Map<ReplicaId, List<PeerId>> sources = new ConcurrentHashMap<>();
+
+  /** True until this process first has current metadata. */
+  private volatile boolean starting = true;
+
   public StaleReplicaReadGuard(
       ReplicaRegistry replicas,
       ReplicaSetTracker sets,
@@ -74,9 +80,55 @@ public final class StaleReplicaReadGuard {
 
   /** Makes every replica that opens catch up with its peers before it serves reads. */
   public void start() {
-    replicas.onOpened(this::confirm);
+    replicas.onOpened(
+        id -> {
+          if (starting) {
+            sources.putIfAbsent(id, otherInSync(id));
+          }
+          confirm(id);
+        });
     replicas.onMissedWrite(this::onMissedWrite);
     replicas.all().keySet().forEach(this::confirm);
+    sets.listen(this::onMetadataChange);
+    awaitCurrentMetadata();
+  }
+
+  private void awaitCurrentMetadata() {
+    onMetadataChange();
+    if (peers.isUpToDate()) {
+      starting = false;
+      sources.clear();
+    } else {
+      scheduler.later(PAUSE, executor, this::awaitCurrentMetadata);
+    }
+  }
+
+  /**
+   * Repeats a catch-up if a starting peer learns of another in-sync replica. The peer's volume may
+   * be an old copy, and that replica then has writes that this one has lost.
+   */
+  private void onMetadataChange() {
+    if (!starting) {
+      return;
+    }
+    replicas
+        .all()
+        .forEach(
+            (id, replica) -> {
+              var now = otherInSync(id);
+              var before = sources.put(id, now);
+              if (before != null && !before.containsAll(now)) {
+                replica.markStale();
+                confirm(id);
+              }
+            });
+  }
+
+  private List<PeerId> otherInSync(ReplicaId id) {
+    var set = sets.of(id);
+    return set.states().keySet().stream()
+        .filter(peer -> !peer.equals(set.self()) && set.isInSync(peer))
+        .toList();
   }
 
   /**

@@ -4,6 +4,8 @@ import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
+import io.sampo.shard.model.RequestId;
+import io.sampo.shard.model.WriteId;
 import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.StaleLeaderException;
@@ -36,6 +38,9 @@ public final class WriteLeader {
   private final ReplicaExchange exchange;
   private final WriteCoordinator coordinator;
   private final ClusterMembershipView peers;
+  private final PerKeyTaskQueue<Repetition> repetitions = new PerKeyTaskQueue<>();
+
+  private record Repetition(ReplicaId replica, RequestId request) {}
 
   WriteLeader(
       ReplicaSetTracker sets,
@@ -66,6 +71,20 @@ public final class WriteLeader {
     if (set.settings().isLinearizable() && sets.fences() && !peers.hasQuorum()) {
       return reject(ShardLeadership.noQuorum(id));
     }
+    if (sets.fences() && peers.mayHaveMissedMetadata()) {
+      return reject(ShardLeadership.OUTDATED_METADATA);
+    }
+    var writeId = write.terms().id();
+    if (writeId == null || !writeId.request().hasKey()) {
+      return lead(id, local, write, options);
+    }
+    // A client may repeat its key while the first attempt is still on its way to other replicas.
+    return repetitions.take(
+        new Repetition(id, writeId.request()), () -> lead(id, local, write, options));
+  }
+
+  private CompletionStage<UpdateResult> lead(
+      ReplicaId id, ReplicaHandle local, LeaderWrite write, WriteOptions options) {
     return findEarlierAttempt(id, local, write)
         .thenCompose(_ -> epoch(id, local, write))
         .thenCompose(
@@ -76,27 +95,42 @@ public final class WriteLeader {
                     write.draft(),
                     options,
                     terms(id, local, write, epoch),
-                    write.order() == LeaderWrite.Order.EXCLUSIVE && supportsFencing(set)));
+                    write.order() == LeaderWrite.Order.EXCLUSIVE && supportsFencing(sets.of(id))));
   }
 
+  private static boolean isRepeatedKey(ReplicaHandle local, WriteId id) {
+    return id.request().hasKey() && !local.receipts(id.request()).isEmpty();
+  }
+
+  /** Brings an earlier attempt to all in-sync replicas, because the response will stand for it. */
   private CompletionStage<?> findEarlierAttempt(
       ReplicaId id, ReplicaHandle local, LeaderWrite write) {
-    if (write.previous() == null || write.terms().id() == null) {
+    var writeId = write.terms().id();
+    var previous = write.previous();
+    if (writeId == null || (previous == null && !isRepeatedKey(local, writeId))) {
       return CompletableFuture.completedFuture(null);
     }
     var set = sets.of(id);
     var others =
-        ReplicaRoutingAndConsistencyRules.targets(set).stream()
-            .filter(peer -> set.isInSync(peer) && !peer.equals(write.previous()))
-            .toList();
-    // Without a majority, a replica that fails stays disabled, and the write's rules decide.
-    return exchange.run(id, local, others).exceptionally(_ -> false);
+        ReplicaRoutingAndConsistencyRules.targets(set).stream().filter(set::isInSync).toList();
+    return exchange
+        .collectRemoved(id, previous == null ? set.leader().peer() : previous)
+        .thenCompose(_ -> exchange.run(id, local, others))
+        // A leader that has just been marked Dead may have reached the others meanwhile.
+        .thenCompose(
+            complete ->
+                complete
+                    ? CompletableFuture.completedFuture(true)
+                    : exchange.run(
+                        id, local, others.stream().filter(sets.of(id)::isInSync).toList()))
+        // Without a majority, a replica that fails stays disabled, and the write's rules decide.
+        .exceptionally(_ -> false);
   }
 
   /** Returns the epoch in which to lead the write, or 0 if it needs none. */
   private CompletionStage<Long> epoch(ReplicaId id, ReplicaHandle local, LeaderWrite write) {
     if (write.order() == LeaderWrite.Order.NONE
-        || !sets.hasOthers(id)
+        || leadership.isUncontested(id)
         || !supportsFencing(sets.of(id))) {
       return CompletableFuture.completedFuture(0L);
     }

@@ -80,6 +80,9 @@ record LinearizableReader(ReplicaId id, ShardRouter router, ShardRouter.Dependen
     if (!dependencies.peers().hasQuorum() && dependencies.sets().fences()) {
       throw new RejectedException(ShardLeadership.noQuorum(id));
     }
+    if (dependencies.peers().mayHaveMissedMetadata() && dependencies.sets().fences()) {
+      throw new RejectedException(ShardLeadership.OUTDATED_METADATA);
+    }
     var readers = router.rankedReaders();
     if (readers.isEmpty() || dependencies.gate().isHandingOver(id)) {
       throw unavailable("no replica serves its points now");

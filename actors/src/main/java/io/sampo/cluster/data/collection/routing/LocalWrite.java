@@ -14,7 +14,7 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.model.WriteOptions.Ordering;
-import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -72,16 +72,30 @@ record LocalWrite(
     return switch (write) {
       case ShardWriteRequest.Points points -> {
         var writeId = identity(points, set);
-        var left =
-            writeId == null || points.ring() == null
-                ? new RemainingUpdate(points.part(), List.of())
-                : RemainingUpdate.of(points.part(), writeId, local.receipts(writeId.request()));
         boolean linearizable = set.settings().isLinearizable();
+        boolean findsMissing =
+            linearizable
+                || (writeId != null
+                    && (writeId.request().hasKey()
+                        || ReplicaWriteRequestFactory.readsPoints(points.part())));
+        var identified = new WriteTerms(mayBegin, WriteTag.NONE, writeId, 0);
+        if (writeId == null || !mayOverlapOtherParts(points, writeId)) {
+          yield lead.apply(ReplicaWriteRequestFactory.of(points.part(), findsMissing), identified);
+        }
+        // The receipts are read in the replica's order, since another attempt may be queued.
+        var left = new CompletableFuture<RemainingUpdate>();
         var draft =
-            ReplicaWriteRequestFactory.of(
-                left.part(), linearizable || (writeId != null && writeId.request().hasKey()));
-        yield lead.apply(draft, new WriteTerms(mayBegin, WriteTag.NONE, writeId, 0))
-            .thenApply(result -> left.complete(result, options.await() || linearizable));
+            ReplicaWriteRequestFactory.deferred(
+                () -> {
+                  var rest =
+                      RemainingUpdate.of(points.part(), writeId, local.receipts(writeId.request()));
+                  left.complete(rest);
+                  return rest.part();
+                },
+                findsMissing);
+        yield lead.apply(draft, identified)
+            .thenApply(
+                result -> left.resultNow().complete(result, options.await() || linearizable));
       }
       case ShardWriteRequest.Schema(var operation) ->
           lead.apply(new ReplicaWriteRequest.Resolved(operation), terms);
@@ -94,13 +108,20 @@ record LocalWrite(
     };
   }
 
-  /** Returns the identity to log, or {@code null} if no repetition can reach another replica. */
+  /** Returns true if another attempt may have split the update by a different hash ring. */
+  private static boolean mayOverlapOtherParts(ShardWriteRequest.Points points, WriteId id) {
+    return points.ring() != null && (id.request().hasKey() || id.scope().size() > 1);
+  }
+
+  /** Returns the identity to log, or {@code null} if nothing can repeat the write. */
   private @Nullable WriteId identity(ShardWriteRequest.Points points, ReplicaSet set) {
     var writeId = points.id();
     return writeId != null
             && (writeId.request().hasKey()
                 || set.states().size() > 1
-                || set.settings().isLinearizable())
+                || set.settings().isLinearizable()
+                // The only replica may be the source or the target of a move that is ending.
+                || dependencies.peers().known().size() > 1)
             && dependencies.lead().supportsFencing(set)
         ? writeId
         : null;

@@ -23,6 +23,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +74,17 @@ final class ReplicaWriteRequestFactory {
     }
     return new ReplicaWriteRequest.Conditional(
         (view, memory) -> resolve(request, edited, view, memory));
+  }
+
+  /** Like {@link #of}, for a request that is known only after all earlier updates are applied. */
+  static ReplicaWriteRequest deferred(Supplier<UpdateRequest> request, boolean findsMissing) {
+    return new ReplicaWriteRequest.Conditional(
+        (view, memory) -> {
+          var draft = of(request.get(), findsMissing);
+          return draft instanceof ReplicaWriteRequest.Conditional(var resolve)
+              ? resolve.apply(view, memory)
+              : (ReplicaWriteRequest.Resolved) draft;
+        });
   }
 
   /** Returns the ids that the request names and that must exist. */

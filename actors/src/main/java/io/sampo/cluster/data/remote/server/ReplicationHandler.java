@@ -20,6 +20,7 @@ import io.sampo.storage.model.WriteOptions;
 import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Serves the {@link ReplicationRequest}s of other peers. Thread-safe and non-blocking. */
@@ -40,7 +41,11 @@ record ReplicationHandler(
           r.respond(
               catalog
                   .await(r.index(), timeout)
-                  .thenCompose(_ -> replicas.openedSoon(id))
+                  .thenCompose(
+                      _ ->
+                          replication.sets().treated(id, replication.sets().self()).isPresent()
+                              ? replicas.openedSoon(id)
+                              : CompletableFuture.completedFuture(null))
                   .thenCompose(_ -> versions(id)));
       case ReplicationRequest.GetReceipts r ->
           r.respond(replicas.get(id).replica().thenApply(state -> state.receipts().toList()));
