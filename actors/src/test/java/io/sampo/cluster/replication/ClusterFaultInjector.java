@@ -49,13 +49,14 @@ final class ClusterFaultInjector {
         long nanos = random.nextLong(500 * MILLI, 6_000 * MILLI);
         cluster.trace("disk of peer", peer.id(), "is full for", nanos / MILLI);
         peer.fillDisk(nanos);
+        cluster.faultFor(nanos);
       }
       case 7, 8, 9 -> split(cluster.peers().stream().filter(_ -> random.nextBoolean()).toList());
       default -> {
         int inThousand = random.nextInt(5, 60);
         cluster.trace("of 1000 messages", inThousand, "are lost");
         cluster.network().lose(inThousand);
-        cluster.time().after(random.nextLong(4_000 * MILLI), () -> cluster.network().lose(0));
+        endAfter(random.nextLong(4_000 * MILLI), () -> cluster.network().lose(0));
       }
     }
   }
@@ -118,16 +119,14 @@ final class ClusterFaultInjector {
     if (peer.runs()) {
       cluster.trace("peer", peer.id(), "crashes");
       peer.crash();
-      cluster
-          .time()
-          .after(
-              random.nextLong(300 * MILLI, 4_000 * MILLI),
-              () -> {
-                if (!peer.runs()) {
-                  cluster.trace("peer", peer.id(), "starts");
-                  peer.start();
-                }
-              });
+      endAfter(
+          random.nextLong(300 * MILLI, 4_000 * MILLI),
+          () -> {
+            if (!peer.runs()) {
+              cluster.trace("peer", peer.id(), "starts");
+              peer.start();
+            }
+          });
     }
   }
 
@@ -135,6 +134,7 @@ final class ClusterFaultInjector {
     long nanos = random.nextLong(300 * MILLI, 4_000 * MILLI);
     cluster.trace("peer", peer.id(), "stands still for", nanos / MILLI);
     peer.pause(nanos);
+    cluster.faultFor(nanos);
   }
 
   /** Temporarily partitions these peers from the others, in one or both directions. */
@@ -151,7 +151,12 @@ final class ClusterFaultInjector {
         }
       }
     }
-    cluster.time().after(random.nextLong(300 * MILLI, 6_000 * MILLI), cluster.network()::heal);
+    endAfter(random.nextLong(300 * MILLI, 6_000 * MILLI), cluster.network()::heal);
+  }
+
+  private void endAfter(long nanos, Runnable repair) {
+    cluster.faultFor(nanos);
+    cluster.time().after(nanos, repair);
   }
 
   /** Crashes a peer during a write, before it has replicated the write to all other replicas. */
@@ -160,6 +165,7 @@ final class ClusterFaultInjector {
     var left = any(cluster.peers());
     cluster.trace("peer", peer.id(), "ends before it writes to", left.id());
     cluster.network().cut(peer.id(), left.id());
+    cluster.faultFor(4 * MILLI);
     clients.write(peer);
     cluster.pass(random.nextLong(4 * MILLI));
     peer.crash();

@@ -2,7 +2,6 @@ package io.sampo.cluster.replication;
 
 import io.sampo.cluster.data.collection.read.ReshardingReadRetrier;
 import io.sampo.cluster.data.collection.routing.ShardReadTarget;
-import io.sampo.cluster.data.collection.write.ShardUpdateDispatcher;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -15,9 +14,8 @@ import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateRequest.UpdateMode;
-import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.shard.ShardReadRequest;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -30,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Simulated clients of a whole collection. The real routing code splits their requests across
@@ -70,8 +69,8 @@ final class CollectionClients {
   void fill() {
     for (int id = 0; id < LASTING; id++) {
       upsert(PointId.num(id), UpdateMode.UPSERT);
-      doomed.add(PointId.num(unused++));
-      upsert(doomed.getLast(), UpdateMode.UPSERT);
+      doomed.add(PointId.num(unused));
+      upsert(PointId.num(unused++), UpdateMode.UPSERT);
     }
   }
 
@@ -81,7 +80,12 @@ final class CollectionClients {
     switch (random.nextInt(6)) {
       case 0 -> upsert(lasting, UpdateMode.UPDATE_ONLY);
       case 1 ->
-          send(request(lasting, value(), UpdateMode.INSERT_ONLY), () -> {}); // must have no effect
+          cluster
+              .writes()
+              .send(
+                  write(
+                      lasting,
+                      request(lasting, value(), UpdateMode.INSERT_ONLY))); // must have no effect
       case 2 -> upsert(PointId.num(unused++), UpdateMode.UPSERT);
       case 3 -> delete(passing, new PointSelector.Ids(List.of(passing)));
       default -> upsert(passing, UpdateMode.UPSERT);
@@ -92,9 +96,9 @@ final class CollectionClients {
     }
   }
 
-  /** Returns a unique payload. It is not valid CBOR, which the simulation never parses. */
+  /** Returns a unique payload. */
   private Payload value() {
-    return new Payload(ByteBuffer.allocate(Integer.BYTES).putInt(++values).array());
+    return Payloads.encode(Map.of("value", (long) ++values));
   }
 
   private static UpdateRequest request(PointId point, Payload value, UpdateMode mode) {
@@ -103,25 +107,21 @@ final class CollectionClients {
 
   private void upsert(PointId point, UpdateMode mode) {
     var value = value();
-    var write = history.begin(point, value);
-    send(request(point, value, mode), () -> history.acknowledge(write));
+    send(write(point, request(point, value, mode)), value);
   }
 
   private void delete(PointId point, PointSelector selector) {
-    var write = history.begin(point, null);
-    send(new UpdateRequest.Delete(selector, null), () -> history.acknowledge(write));
+    send(write(point, new UpdateRequest.Delete(selector, null)), null);
   }
 
-  private void send(UpdateRequest request, Runnable acknowledged) {
-    var orderings = WriteOptions.Ordering.values();
-    var options = new WriteOptions(true, orderings[random.nextInt(orderings.length)], null);
-    clients.byAnyPeer(
-        entry -> {
-          var target = entry.life().routes.of("c");
-          new ShardUpdateDispatcher(entry.life().routes, entry.process())
-              .write(target, target.writers(null), request, options)
-              .thenRun(acknowledged);
-        });
+  private ClientWrite write(PointId point, UpdateRequest request) {
+    return new ClientWrite(
+        point, request, cluster.writes().anyOptions(true), cluster.time().nowNanos());
+  }
+
+  private void send(ClientWrite write, @Nullable Payload value) {
+    history.begin(write, value);
+    cluster.writes().send(write);
   }
 
   /** Reads all points through a random peer. A peer cut off from Raft uses its stale metadata. */
@@ -146,7 +146,9 @@ final class CollectionClients {
           found.thenAccept(
               points -> {
                 cluster.trace("peer", entry.id(), "reads by the metadata", entry.knows().index());
-                if (receivesMetadataUpdates(entry)) {
+                if (receivesMetadataUpdates(entry)
+                    && cluster.peers().stream()
+                        .noneMatch(peer -> peer.lackedOwnMetadataSince(begunNanos))) {
                   life.process.run(() -> history.read(begunNanos, points));
                 }
               });

@@ -2,11 +2,14 @@ package io.sampo.cluster.replication;
 
 import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 
+import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.shard.actor.ModelledPoints;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
+import io.sampo.transfer.model.TransferMethod;
+import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -31,6 +34,7 @@ record ConvergenceCheck(SimulatedCluster cluster) {
     String open = "";
     for (int second = 0; second < HEALING_SECONDS; second++) {
       cluster.pass(SECOND);
+      addMissingReplicas();
       open = open();
       if (open.isEmpty()) {
         cluster.book().survives(points(SHARD));
@@ -38,6 +42,30 @@ record ConvergenceCheck(SimulatedCluster cluster) {
       }
     }
     throw new AssertionError(open);
+  }
+
+  /** Acts as the operator whom {@code sampo_min_in_sync} asks for another replica. */
+  private void addMissingReplicas() {
+    var entry = cluster.consensus().collection();
+    for (var shard : entry.shardIds()) {
+      var holders = cluster.consensus().states(cluster.consensus().latest(), shard).keySet();
+      if (holders.size() < entry.config().settings().minInSync()) {
+        var to =
+            cluster.peers().stream()
+                .filter(peer -> !holders.contains(peer.id()))
+                .findFirst()
+                .orElseThrow();
+        var copy =
+            new CatalogCommand.StartTransfer(
+                entry.uuid(),
+                shard,
+                holders.iterator().next(),
+                to.id(),
+                true,
+                TransferMethod.SNAPSHOT);
+        to.process().run(() -> to.life().gateway.execute(copy, Duration.ofSeconds(1)));
+      }
+    }
   }
 
   /** Returns the points of the shard after its replicas have converged. */

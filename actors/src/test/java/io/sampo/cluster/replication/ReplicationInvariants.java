@@ -1,15 +1,14 @@
 package io.sampo.cluster.replication;
 
 import io.sampo.cluster.control.catalog.CatalogChange;
+import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.shard.actor.ModelledPoints;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Stamp;
-import io.sampo.storage.model.UpdateOperation;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -18,60 +17,6 @@ import org.jspecify.annotations.Nullable;
  * Records the writes acknowledged to clients, and checks the replication invariants against them.
  */
 final class ReplicationInvariants {
-  /** A client's write of one point. */
-  static final class Write {
-    final PointId point;
-    final UpdateOperation update;
-    final long begunNanos;
-
-    /** One stamp per attempt that a leader replica started. A forwarding peer may retry a write. */
-    final List<Stamp> stamps = new ArrayList<>();
-
-    /** Time at which the last stamp was assigned. */
-    private long stampedNanos;
-
-    /** Time at which the client received the acknowledgement, or 0 if it has not. */
-    private long acknowledgedNanos;
-
-    /**
-     * True if other replicas may temporarily lack the write: the client did not wait for lagging
-     * replicas to be marked Dead, or the leader had no quorum. With write consistency factor 1,
-     * both cases succeed.
-     */
-    private boolean alone;
-
-    /** The process of the peer that led the write, if the client did not wait for replication. */
-    private @Nullable SimulatedPeerProcess unawaitedAt;
-
-    Write(PointId point, UpdateOperation update, long begunNanos) {
-      this.point = point;
-      this.update = update;
-      this.begunNanos = begunNanos;
-    }
-
-    boolean isDelete() {
-      return update instanceof UpdateOperation.DeletePoints;
-    }
-
-    boolean isAcknowledged() {
-      return acknowledgedNanos > 0;
-    }
-
-    /**
-     * Returns true if the write was fully acknowledged before {@code nanos}, so all in-sync
-     * replicas must have it by then.
-     */
-    private boolean binds(long nanos) {
-      return isAcknowledged() && !alone && acknowledgedNanos < nanos;
-    }
-
-    @Override
-    public String toString() {
-      return "%s of %s begun at %d ms, stamped %s"
-          .formatted(isDelete() ? "delete" : "write", point, begunNanos / 1_000_000, stamps);
-    }
-  }
-
   /** Upper bound on the time for a committed metadata change to reach a peer. */
   private static final long NEWS_NANOS = 1_500_000_000;
 
@@ -82,9 +27,10 @@ final class ReplicationInvariants {
   private static final long CALM_NANOS = 4_000_000_000L;
 
   private final SimulatedCluster cluster;
-  private final IdentityHashMap<UpdateOperation, Write> writes = new IdentityHashMap<>();
-  private final List<Write> acknowledged = new ArrayList<>();
+  private final List<ClientWrite> writes = new ArrayList<>();
+  private final List<Acknowledged> acknowledged = new ArrayList<>();
   private final Map<PeerId, InSyncRemoval> lost = new HashMap<>();
+  private final List<CatalogEvent.IncarnationRaised> restores = new ArrayList<>();
   private int reads;
 
   /**
@@ -93,6 +39,33 @@ final class ReplicationInvariants {
    * @param life the peer's process at that time; null if it was down or paused
    */
   private record InSyncRemoval(long nanos, @Nullable SimulatedPeerProcess life) {}
+
+  /**
+   * An acknowledged write.
+   *
+   * @param stamp that of the latest run which some replica had logged by then
+   * @param leader the process of that run's peer
+   */
+  private record Acknowledged(ClientWrite write, Stamp stamp, SimulatedPeerProcess leader) {
+    /**
+     * Returns true if other replicas may temporarily lack the write: the client did not wait for
+     * lagging replicas to be marked Dead, or the leader had no quorum. With write consistency
+     * factor 1, both cases succeed.
+     */
+    boolean mayBeMissing() {
+      return write.alone || !write.options.await();
+    }
+
+    /** Returns true if all in-sync replicas must have the write by {@code nanos}. */
+    boolean binds(long nanos) {
+      return !mayBeMissing() && write.acknowledgedNanos < nanos;
+    }
+
+    @Override
+    public String toString() {
+      return write.toString();
+    }
+  }
 
   ReplicationInvariants(SimulatedCluster cluster) {
     this.cluster = cluster;
@@ -106,45 +79,21 @@ final class ReplicationInvariants {
     return reads;
   }
 
-  Write begin(PointId point, UpdateOperation update) {
-    var write = new Write(point, update, cluster.time().nowNanos());
-    writes.put(update, write);
-    return write;
+  /** Tracks an upsert or delete by id. */
+  void begin(ClientWrite write) {
+    writes.add(write);
+    write.listener = () -> acknowledge(write);
   }
 
-  /** Records the stamp that a leader replica assigned to the update. */
-  void stamped(UpdateOperation update, Stamp stamp) {
-    var write = writes.get(update);
-    if (write == null) {
-      return;
-    }
-    if (write.isAcknowledged()) {
-      throw new AssertionError("NoResurrection: %s begins again as %s".formatted(write, stamp));
-    }
-    write.stamps.add(stamp);
-    write.stampedNanos = cluster.time().nowNanos();
-  }
-
-  /**
-   * Records and checks the acknowledgement of a write.
-   *
-   * @param awaited true if the client waited for all replicas
-   */
-  void acknowledge(Write write, boolean awaited) {
-    cluster.trace("acknowledged", write);
-    if (write.stamps.isEmpty()) {
-      throw new AssertionError(write + " is acknowledged, and nobody stamped it");
-    }
-    var stamp = write.stamps.getLast();
-    write.acknowledgedNanos = cluster.time().nowNanos();
-    write.alone = !awaited || cluster.peer(stamp.peer()).wasAloneSince(write.stampedNanos);
-    write.unawaitedAt = awaited ? null : cluster.peer(stamp.peer()).life();
-    acknowledged.add(write);
-    if (write.alone) {
+  private void acknowledge(ClientWrite write) {
+    var stamp = write.acknowledgedRun(cluster).stamp();
+    var now = new Acknowledged(write, stamp, cluster.peer(stamp.peer()).life());
+    acknowledged.add(now);
+    if (now.mayBeMissing()) {
       return;
     }
     for (var peer : complete(cluster.consensus().latest())) {
-      if (!has(peer, write)) {
+      if (!write.isOn(cluster.peer(peer))) {
         throw new AssertionError(
             "ActiveIsComplete: %s is acknowledged, and the replica on peer %s lacks it"
                 .formatted(write, peer));
@@ -152,21 +101,19 @@ final class ReplicationInvariants {
     }
     for (var earlier : acknowledged) {
       if (earlier.binds(write.begunNanos)
-          && earlier.point.equals(write.point)
-          && !earlier.stamps.stream().allMatch(stamp::isAfter)) {
+          && earlier.write().point.equals(write.point)
+          && !earlier.write().runs.stream()
+              .filter(run -> !isLinearizable() || run.stamp().equals(earlier.stamp()))
+              .filter(run -> run.nanos() < earlier.write().acknowledgedNanos)
+              .allMatch(run -> stamp.isAfter(run.stamp()))) {
         throw new AssertionError(
             "AckedWritesSurvive: %s is without effect, because of %s".formatted(write, earlier));
       }
     }
   }
 
-  private boolean has(PeerId peer, Write write) {
-    return cluster
-        .peer(peer)
-        .disk()
-        .logged(ReplicationSimulation.SHARD)
-        .filter(replica -> write.stamps.stream().anyMatch(replica.versionVector()::has))
-        .isPresent();
+  private boolean isLinearizable() {
+    return cluster.consensus().collection().config().settings().isLinearizable();
   }
 
   private List<PeerId> complete(CatalogState state) {
@@ -186,6 +133,11 @@ final class ReplicationInvariants {
     if (complete.isEmpty()) {
       throw new AssertionError("LastCopyStays: none is complete after " + change.events());
     }
+    for (var event : change.events()) {
+      if (event instanceof CatalogEvent.IncarnationRaised restore) {
+        restores.add(restore);
+      }
+    }
     var known = complete(before);
     for (var peer : known) {
       if (!complete.contains(peer)) {
@@ -196,7 +148,9 @@ final class ReplicationInvariants {
     }
     for (var peer : complete) {
       for (var write : acknowledged) {
-        if (!known.contains(peer) && !write.alone && !has(peer, write)) {
+        if (!known.contains(peer)
+            && !write.mayBeMissing()
+            && !write.write().isOn(cluster.peer(peer))) {
           throw new AssertionError(
               "ActiveIsComplete: the replica on peer %s becomes Active without the %s"
                   .formatted(peer, write));
@@ -212,18 +166,19 @@ final class ReplicationInvariants {
    */
   void read(PeerId peer, PointId point, long begunNanos, ModelledPoints points) {
     reads++;
-    if (mayRemember(peer)) {
+    if (mayRemember(peer) || cluster.peer(peer).lackedOwnMetadataSince(begunNanos)) {
       return;
     }
     boolean calm = cluster.isCalmFor(CALM_NANOS);
     var complete = complete(cluster.consensus().latest());
     for (var write : acknowledged) {
-      if (write.point.equals(point)
+      if (write.write().point.equals(point)
           && (write.binds(begunNanos)
               || (calm
                   && !isLeftToAntiEntropy(write)
-                  && complete.contains(write.stamps.getLast().peer())
-                  && write.acknowledgedNanos < begunNanos - NEWS_NANOS))) {
+                  && !isDiscarded(write)
+                  && complete.contains(write.stamp().peer())
+                  && write.write().acknowledgedNanos < begunNanos - NEWS_NANOS))) {
         see(write, points, "ReadsSeeAcked: peer " + peer + " answers without the ");
       }
     }
@@ -251,17 +206,30 @@ final class ReplicationInvariants {
    * Returns true if the write's leader crashed and lost track of the replicas that lack it. {@link
    * #survives} still requires the write.
    */
-  private boolean isLeftToAntiEntropy(Write write) {
-    return write.unawaitedAt != null && !write.unawaitedAt.process.runs();
+  private boolean isLeftToAntiEntropy(Acknowledged write) {
+    return !write.write().options.await() && !write.leader().process.runs();
   }
 
   /** Asserts that the final points reflect every acknowledged write. */
   void survives(ModelledPoints points) {
-    acknowledged.forEach(write -> see(write, points, "AckedWritesSurvive: there is no "));
+    acknowledged.stream()
+        .filter(write -> !isDiscarded(write))
+        .forEach(write -> see(write, points, "AckedWritesSurvive: there is no "));
   }
 
-  private void see(Write write, ModelledPoints points, String otherwise) {
-    var stamp = write.stamps.getLast();
+  /** Returns true if a restore has erased the write's leader, which may have had the only copy. */
+  private boolean isDiscarded(Acknowledged done) {
+    return done.mayBeMissing()
+        && restores.stream()
+            .anyMatch(
+                restore ->
+                    !restore.inherited().containsKey(done.stamp().peer().value())
+                        && done.write().runs.getFirst().index() < restore.index());
+  }
+
+  private void see(Acknowledged done, ModelledPoints points, String otherwise) {
+    var write = done.write();
+    var stamp = done.stamp();
     var there = points.of(write.point);
     boolean seen =
         there == null
@@ -277,11 +245,11 @@ final class ReplicationInvariants {
    * expire.
    */
   private boolean isDeletedAfter(PointId point, Stamp stamp) {
-    return writes.values().stream()
+    return writes.stream()
         .anyMatch(
             other ->
                 other.isDelete()
                     && other.point.equals(point)
-                    && other.stamps.stream().anyMatch(later -> later.isAfter(stamp)));
+                    && other.runs.stream().anyMatch(later -> later.stamp().isAfter(stamp)));
   }
 }

@@ -47,6 +47,10 @@ class ReplicationSimTest {
     assertThat(all.transfers()).isGreaterThan(2 * count);
     assertThat(all.acknowledged()).isGreaterThan(100 * count);
     assertThat(all.reads()).isGreaterThan(50 * count);
+    assertThat(all.repetitions()).isGreaterThan(10 * count);
+    assertThat(all.contests()).isGreaterThan(count);
+    assertThat(all.restores()).isPositive();
+    assertThat(all.rollbacks()).isPositive();
   }
 
   /**
@@ -55,16 +59,12 @@ class ReplicationSimTest {
    */
   @ParameterizedTest
   @CsvSource({
-    "TOMBSTONES, 218, ReadsSeeAcked",
-    "CAUGHT_UP_CHECK, 24, ReadsSeeAcked",
-    "STALL, 4, ReadsSeeAcked",
-    "LACKING, 27, ReadsSeeAcked",
-    "KNOWN, 707, ActiveIsComplete",
-    "LAST_COPY, 12, LastCopyStays",
-    "PARTITION_HEALING, 232, ReadsSeeAcked",
-    "CLAIM, 725, ReadsSeeAcked",
-    "HANDOVER, 5, NoResurrection",
-    "ANTI_ENTROPY, 251, ReplicasConverge",
+    "CAUGHT_UP_CHECK, 8, ReadsSeeAcked",
+    "STALL, 1, ReadsSeeAcked",
+    "LAST_COPY, 1, LastCopyStays",
+    "FENCING, 15, Linearizable",
+    "RECEIPTS, 2, RunsOnce",
+    "HANDOVER, 2, NoLateStart",
   })
   void withoutOneOfTheseGuardsTheProtocolFails(
       SafetyMechanism guard, long first, String invariant) {
@@ -75,6 +75,19 @@ class ReplicationSimTest {
 
     assertThat(seed).as("a seed that breaks %s without %s", invariant, guard).isPresent();
     run(seed.orElseThrow(), Set.of());
+  }
+
+  /** Few seeds fail without these mechanisms, so the search takes long after a protocol change. */
+  @ParameterizedTest
+  @Tag("long")
+  @CsvSource({
+    "LACKING, 1, ReadsSeeAcked",
+    "KNOWN, 1, ActiveIsComplete",
+    "PARTITION_HEALING, 1, ReadsSeeAcked",
+    "CLAIM, 1, ReadsSeeAcked",
+  })
+  void withoutOneOfTheseGuardsARareRunFails(SafetyMechanism guard, long first, String invariant) {
+    withoutOneOfTheseGuardsTheProtocolFails(guard, first, invariant);
   }
 
   private static boolean breaks(String invariant, long seed, SafetyMechanism lacking) {

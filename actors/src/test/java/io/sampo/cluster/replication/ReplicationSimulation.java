@@ -4,13 +4,16 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.CollectionSetting;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.schema.WalConfig;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -24,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>AckedWritesSurvive: acknowledged writes are present at the end, in acknowledgement order.
- *   <li>NoResurrection: deleted points do not reappear, and no write is retried after its client
- *       has a response.
  *   <li>ReadsSeeAcked: reads from an in-sync replica reflect every acknowledged write.
  *   <li>ActiveIsComplete: an Active replica has every acknowledged write in its WAL, from the
  *       moment it becomes Active.
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>NoWedge: without faults, all replicas become Active and all transfers end.
  *   <li>ReplicasConverge: all replicas then hold the same points.
  * </ul>
+ *
+ * <p>{@link ClientWrites}, {@link PointContests} and {@link SimulatedRestore} check more. Some runs
+ * end with a {@link VolumeRollback}.
  */
 final class ReplicationSimulation {
   static final ReplicaId SHARD = new ReplicaId(new UUID(4, 2), new ShardId(0));
@@ -53,6 +57,8 @@ final class ReplicationSimulation {
   private final SimulatedCluster cluster;
   private final SimulatedShardClients clients;
   private final ClusterFaultInjector faults;
+  private final PointContests contests;
+  private final boolean faulty;
 
   /**
    * Sets up a run without starting it.
@@ -65,22 +71,61 @@ final class ReplicationSimulation {
     int size = random.nextInt(4) == 0 ? 5 : 3;
     cluster =
         new SimulatedCluster(
-            random.split(), size, KEPT_EVENTS[random.nextInt(3)], 2000, lacking, lines);
+            random.split(),
+            size,
+            KEPT_EVENTS[random.nextInt(3)],
+            maxSkewMillis(seed),
+            lacking,
+            lines);
     clients = new SimulatedShardClients(cluster, random.split());
     faults = new ClusterFaultInjector(cluster, clients, random.split());
     cluster.consensus().listen(this::committed);
-    begin(cluster, random.nextInt(3) == 0 ? 2 : 3, random.nextInt(1, 3));
+    contests = new PointContests(cluster, random.split());
+    faulty = hasFaults(seed);
+    int replicas = random.nextInt(3) == 0 ? 2 : 3;
+    begin(cluster, replicas, random.nextInt(1, 3), settings(seed, replicas));
+  }
+
+  private static boolean isLinearizable(long seed) {
+    return seed % 3 == 0;
+  }
+
+  /** Half of the linearizable runs have clocks that are minutes apart. */
+  static int maxSkewMillis(long seed) {
+    return isLinearizable(seed) && seed % 2 == 0 ? 240_000 : 2_000;
+  }
+
+  /** Every third run is linearizable, and every fifth needs two in-sync replicas. */
+  static Map<String, Object> settings(long seed, int replicas) {
+    var settings = new HashMap<String, Object>();
+    if (isLinearizable(seed)) {
+      settings.put(CollectionSetting.CONSISTENCY.key(), "linearizable");
+    }
+    if (seed % 5 == 0 && replicas > 1) {
+      settings.put(CollectionSetting.MIN_IN_SYNC.key(), 2L);
+    }
+    return settings;
+  }
+
+  /** Every seventh run has only moves and reshardings, which must not disturb any write. */
+  static boolean hasFaults(long seed) {
+    return seed % 7 != 0;
   }
 
   /** Creates a collection of one shard with replicas on the first peers. */
   static void begin(SimulatedCluster cluster, int replicas, int writeFactor) {
+    begin(cluster, replicas, writeFactor, Map.of());
+  }
+
+  static void begin(
+      SimulatedCluster cluster, int replicas, int writeFactor, Map<String, Object> settings) {
     cluster
         .consensus()
         .begin(
             new CatalogCommand.CreateCollection(
                 "c",
                 SHARD.collection(),
-                config(replicas, writeFactor),
+                config(replicas, writeFactor).withSettingsFrom(settings),
                 Map.of(
                     SHARD.shard(),
                     cluster.peers().stream().limit(replicas).map(SimulatedPeer::id).toList()),
@@ -103,25 +148,49 @@ final class ReplicationSimulation {
   }
 
   SimulationCounts run() {
-    sometime(120, FAULTS, clients::write);
+    if (!faulty) {
+      faults.end();
+    }
+    sometime(90, FAULTS, clients::write);
+    sometime(5, FAULTS, contests::start);
     sometime(60, FAULTS, clients::read);
     sometime(random.nextInt(2, 7), FAULTS, faults::strike);
     sometime(random.nextInt(4), FAULTS, () -> clients.moveReplica(SHARD.shard()));
-    cluster.pass(FAULTS);
+    var restore = new SimulatedRestore(cluster, random.split());
     if (random.nextInt(3) == 0) {
+      restore.scheduleAfter(random.nextLong(2 * SECOND, FAULTS));
+    }
+    var rollback = new VolumeRollback(cluster, random, FAULTS);
+    cluster.pass(FAULTS);
+    if (faulty && random.nextInt(3) == 0) {
       faults.interruptWrite(); // the peer restarts before another write notices its absence
     }
     faults.end();
     sometime(10, CALM, clients::write);
     sometime(40, CALM, clients::read);
     cluster.pass(CALM);
-    new ConvergenceCheck(cluster).await();
+    var healing = new ConvergenceCheck(cluster);
+    healing.await();
+    boolean rolledBack = random.nextInt(3) == 0 && rollback.strike();
+    if (rolledBack) {
+      sometime(10, SECOND / 2, clients::write);
+      sometime(20, SECOND / 2, clients::read);
+      sometime(1, SECOND / 10, contests::start);
+      cluster.pass(CALM);
+      healing.await();
+    }
+    restore.check(healing.points(SHARD));
+    contests.check(healing.points(SHARD).matching(Filter.ALL));
     return new SimulationCounts(
         faults.count(),
         cluster.consensus().transfers(),
         0,
         cluster.book().acknowledged(),
-        cluster.book().reads());
+        cluster.book().reads(),
+        cluster.writes().repetitions(),
+        contests.checked(),
+        restore.isComplete() ? 1 : 0,
+        rolledBack ? 1 : 0);
   }
 
   private void sometime(int times, long within, Runnable task) {
@@ -133,8 +202,10 @@ final class ReplicationSimulation {
   /** Adds faults and load right after a metadata change, when races are most likely. */
   private void committed(CatalogEvent event) {
     faults.committed(event);
-    for (int i = 0; i < 3; i++) {
-      cluster.time().after(random.nextLong(SECOND / 50), clients::write);
+    // Writes cause elections, so load after each of those might never end.
+    if (!(event instanceof CatalogEvent.LeaderElected)) {
+      sometime(3, SECOND / 50, clients::write);
+      sometime(random.nextInt(6) == 0 ? 1 : 0, SECOND / 50, contests::start);
     }
   }
 }

@@ -52,6 +52,8 @@ class ReshardingSimTest {
     assertThat(all.reshardings()).isGreaterThan(2 * count);
     assertThat(all.acknowledged()).isGreaterThan(100 * count);
     assertThat(all.reads()).isGreaterThan(50 * count);
+    assertThat(all.repetitions()).isGreaterThan(10 * count);
+    assertThat(all.contests()).isGreaterThan(count);
   }
 
   /**

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One seeded run: the collection is resharded to random counts, replicas move and faults occur
- * while clients write and read. Invariants, in addition to those of {@link ConvergenceCheck}:
+ * while clients write and read. Invariants, in addition to those of {@link ConvergenceCheck},
+ * {@link ClientWrites} and {@link PointContests}:
  *
  * <ul>
  *   <li>ReshardKeepsAll: in every stage, a read returns each point once, with its last acknowledged
@@ -41,6 +42,8 @@ final class ReshardingSimulation {
   private final PointHistory history;
   private final CollectionClients clients;
   private final ClusterFaultInjector faults;
+  private final PointContests contests;
+  private final boolean faulty;
 
   /** True in a quarter of the runs, which reshard by direction instead of to a count. */
   private final boolean stepwise;
@@ -57,39 +60,64 @@ final class ReshardingSimulation {
             random.split(),
             size,
             KEPT_EVENTS[random.nextInt(3)],
-            PointHistory.MAX_SKEW_MILLIS,
+            ReplicationSimulation.maxSkewMillis(seed),
             lacking,
             lines);
     operators = new SimulatedShardClients(cluster, random.split());
     history = new PointHistory(cluster);
     clients = new CollectionClients(cluster, operators, history, random.split());
     faults = new ClusterFaultInjector(cluster, operators, random.split());
+    contests = new PointContests(cluster, random.split());
+    faulty = ReplicationSimulation.hasFaults(seed);
     int replicas = random.nextInt(1, 4);
-    ReplicationSimulation.begin(cluster, replicas, Math.min(replicas, random.nextInt(1, 3)));
+    ReplicationSimulation.begin(
+        cluster,
+        replicas,
+        Math.min(replicas, random.nextInt(1, 3)),
+        ReplicationSimulation.settings(seed, replicas));
     cluster.consensus().listen(this::committed);
   }
 
   SimulationCounts run() {
     clients.fill();
     cluster.pass(2 * SECOND);
-    sometime(100, FAULTS + CALM, clients::write);
-    sometime(100, FAULTS + CALM, clients::read);
+    if (!faulty) {
+      faults.end();
+    }
+    sometime(70, FAULTS + CALM, clients::write);
+    sometime(80, FAULTS + CALM, clients::read);
+    sometime(3, FAULTS, contests::start);
     sometime(15, FAULTS, this::reshard);
     sometime(random.nextInt(5), FAULTS, faults::strike);
     sometime(random.nextInt(4), FAULTS, this::moveReplica);
     sometime(random.nextInt(3), FAULTS, cluster.consensus()::toggleReshardingStates);
+    var rollback = new VolumeRollback(cluster, random, FAULTS);
     cluster.pass(FAULTS);
     faults.end();
     cluster.pass(CALM);
     var healing = new ConvergenceCheck(cluster);
     healing.await();
-    history.survives(owned(healing));
+    boolean rolledBack = random.nextInt(3) == 0 && rollback.strike();
+    if (rolledBack) {
+      sometime(10, SECOND / 2, clients::write);
+      sometime(10, SECOND / 2, clients::read);
+      sometime(1, SECOND / 10, contests::start);
+      cluster.pass(CALM);
+      healing.await();
+    }
+    var points = owned(healing);
+    history.survives(points);
+    contests.check(points);
     return new SimulationCounts(
         faults.count(),
         cluster.consensus().transfers(),
         reshardings,
         history.acknowledged(),
-        history.reads());
+        history.reads(),
+        cluster.writes().repetitions(),
+        contests.checked(),
+        0,
+        rolledBack ? 1 : 0);
   }
 
   private List<PointRecord> owned(ConvergenceCheck healed) {
@@ -153,6 +181,12 @@ final class ReshardingSimulation {
   private void committed(CatalogEvent event) {
     history.committed();
     faults.committed(event);
+    if (event instanceof CatalogEvent.LeaderElected) {
+      return; // writes cause elections, so load after each of those might never end
+    }
+    if (event instanceof CatalogEvent.ReshardingAdvanced && random.nextInt(3) == 0) {
+      sometime(1, SECOND / 50, contests::start);
+    }
     sometime(2, SECOND / 50, clients::write);
     sometime(1, SECOND / 50, clients::read);
     if (event instanceof CatalogEvent.ReshardingStarted

@@ -11,7 +11,8 @@ import java.util.function.Supplier;
 /**
  * Safety mechanisms of the replication protocol that a simulation can disable. Each has a case that
  * fails without it: a seed in {@link ReplicationSimTest} or {@link ReshardingSimTest}, or a
- * schedule in {@link TakenAloneTest}, {@link LateClaimTest} or {@link LateSnapshotTest}.
+ * schedule in {@link TakenAloneTest}, {@link LateClaimTest}, {@link LateSnapshotTest}, {@link
+ * LostMessageSimTest} or {@link OutdatedReplicaSimTest}.
  */
 enum SafetyMechanism {
   /** Tombstones are retained while older writes may still arrive. */
@@ -55,6 +56,15 @@ enum SafetyMechanism {
   CLAIMANT,
   /** The last in-sync replica of a shard is never marked Dead. */
   LAST_COPY,
+  /** Replicas reject the writes of a deposed leader. */
+  FENCING,
+
+  /** Receipts are replicated, so that any replica recognizes a write that has run. */
+  RECEIPTS,
+
+  /** A restore starts an incarnation, into which no stale replica is merged. */
+  INCARNATION,
+
   /** A read is retried if resharding moved points while it ran. */
   REREAD,
   /** A peer that was offline catches up on metadata before it serves a read. */

@@ -7,9 +7,9 @@ import io.sampo.storage.model.PeerId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +22,15 @@ final class SimulatedCluster {
   private final SimulatedNetwork network;
   private final SimulatedConsensus consensus;
   private final ReplicationInvariants book;
+  private final ClientWrites writes;
   private final @Nullable Consumer<String> lines;
+  private final boolean keepsWholeWal;
   private @Nullable Throwable bug;
-  private BiConsumer<ReplicaId, OperationLogged> stamps = (_, _) -> {};
+
+  /** The periods in which a peer or the network had a fault. */
+  private final List<Period> faults = new ArrayList<>();
+
+  private record Period(long fromNanos, long toNanos) {}
 
   SimulatedCluster(
       SplittableRandom random,
@@ -34,6 +40,7 @@ final class SimulatedCluster {
       Set<SafetyMechanism> lacking,
       @Nullable Consumer<String> lines) {
     this.lines = lines;
+    this.keepsWholeWal = keptEvents >= 1_000;
     this.lacking = lacking;
     this.network = new SimulatedNetwork(time, random.split());
     this.book = new ReplicationInvariants(this);
@@ -43,6 +50,7 @@ final class SimulatedCluster {
           new SimulatedPeer(
               new PeerId(i), random.nextInt(maxSkewMillis), keptEvents, this, random.split()));
     }
+    this.writes = new ClientWrites(this, random.split());
   }
 
   /** Returns true if the safety mechanism is disabled in this run. */
@@ -89,15 +97,46 @@ final class SimulatedCluster {
     }
   }
 
-  /** Sets the listener that is called whenever a leader replica stamps an operation. */
-  void onStamp(BiConsumer<ReplicaId, OperationLogged> listener) {
-    stamps = listener;
+  ClientWrites writes() {
+    return writes;
+  }
+
+  Optional<SimulatedPeer> anyRunning(SplittableRandom random) {
+    var running = peers.stream().filter(SimulatedPeer::runs).toList();
+    return running.isEmpty()
+        ? Optional.empty()
+        : Optional.of(running.get(random.nextInt(running.size())));
+  }
+
+  /** Records a fault that starts now. */
+  void faultFor(long nanos) {
+    faults.add(new Period(time.nowNanos(), time.nowNanos() + nanos));
+  }
+
+  /** Counts a deactivation as a fault if a WAL that is too short to reconcile can cause it. */
+  void deactivated() {
+    if (!keepsWholeWal) {
+      faultFor(0);
+    }
+  }
+
+  boolean hadFault(long fromNanos, long toNanos) {
+    return faults.stream()
+        .anyMatch(fault -> fault.fromNanos() <= toNanos && fault.toNanos() >= fromNanos);
   }
 
   void stamped(ReplicaId replica, OperationLogged taken) {
     trace("shard", replica.shard(), "begins", taken);
-    book.stamped(taken.update(), taken.stamp());
-    stamps.accept(replica, taken);
+    check(() -> writes.stamped(replica, taken));
+  }
+
+  /** Runs a check whose failure a future or the product might swallow. */
+  void check(Runnable check) {
+    try {
+      check.run();
+    } catch (AssertionError | RuntimeException e) {
+      bug(e);
+    }
   }
 
   /** Writes a trace line, if tracing is on. */

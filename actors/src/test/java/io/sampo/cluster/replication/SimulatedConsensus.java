@@ -119,6 +119,7 @@ final class SimulatedConsensus {
    * Runs one tick: elects a coordinator if needed, and delivers committed metadata to the peers.
    */
   private void look() {
+    cluster.peers().stream().filter(this::hasMajority).forEach(SimulatedPeer::hasMajority);
     var now = host;
     boolean works = now != null && now.process.runs() && hasMajority(now.peer);
     looksWithout = works ? 0 : looksWithout + 1;
@@ -172,6 +173,9 @@ final class SimulatedConsensus {
     latest = CatalogStateMachine.evolve(before, change);
     for (var event : change.events()) {
       transfers += event instanceof CatalogEvent.TransferStarted ? 1 : 0;
+      if (event instanceof CatalogEvent.ReplicaStateSet set && set.state() == ReplicaState.DEAD) {
+        cluster.deactivated();
+      }
     }
     cluster.book().committed(before, latest, change);
     change.events().forEach(listener);

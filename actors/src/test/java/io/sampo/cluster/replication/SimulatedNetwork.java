@@ -2,6 +2,7 @@ package io.sampo.cluster.replication;
 
 import io.sampo.cluster.control.consensus.EventScheduler;
 import io.sampo.storage.model.PeerId;
+import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +29,10 @@ final class SimulatedNetwork {
   private final EventScheduler time;
   private final SplittableRandom random;
   private final Set<DirectedLink> cut = new HashSet<>();
+
+  /** Requests that a partition holds back. TCP delivers them after it, however late. */
+  private final List<Runnable> held = new ArrayList<>();
+
   private int lostInThousand;
   private long wholeSinceNanos;
 
@@ -47,12 +52,16 @@ final class SimulatedNetwork {
 
   void heal() {
     cut.clear();
+    held.forEach(request -> time.after(travel(), request));
+    held.clear();
     wholeSinceNanos = time.nowNanos();
   }
 
   /** Returns true if there has been no partition or message loss for the last {@code nanos}. */
   boolean isWholeFor(long nanos) {
-    return cut.isEmpty() && lostInThousand == 0 && time.nowNanos() - wholeSinceNanos >= nanos;
+    return cut.isEmpty()
+        && lostInThousand == 0
+        && (wholeSinceNanos == 0 || time.nowNanos() - wholeSinceNanos >= nanos);
   }
 
   boolean connects(PeerId from, PeerId to) {
@@ -84,11 +93,33 @@ final class SimulatedNetwork {
       int responses,
       Function<SimulatedPeer, List<CompletionStage<T>>> work,
       long limitNanos) {
-    var call = new Call<T>(from.process(), to, to.process(), responses);
+    return ask(from, to, responses, work, limitNanos, 0);
+  }
+
+  /** Sends a request that outlasts a silence of the target peer of up to {@code silenceNanos}. */
+  <T> List<CompletableFuture<T>> ask(
+      SimulatedPeer from,
+      SimulatedPeer to,
+      int responses,
+      Function<SimulatedPeer, List<CompletionStage<T>>> work,
+      long limitNanos,
+      long silenceNanos) {
+    var call = new Call<T>(from.process(), to, responses, Math.max(SILENCE, silenceNanos));
     if (from == to) {
       from.process().execute(() -> call.respond(work, 0, true));
+    } else if (!to.runs() && connects(from.id(), to.id()) && random.nextBoolean()) {
+      // Otherwise the request is written to a connection whose end is not yet known.
+      time.after(travel(), () -> call.fail(new ConnectException("connection refused")));
     } else if (!arrives(from.id(), to.id())) {
       call.broken = true;
+      if (cut.contains(new DirectedLink(from.id(), to.id())) && random.nextBoolean()) {
+        held.add(
+            () -> {
+              if (call.asker.runs()) {
+                call.at.run(() -> call.respond(work, 0, false));
+              }
+            });
+      }
     } else {
       time.after(
           travel(),
@@ -104,12 +135,14 @@ final class SimulatedNetwork {
     final VirtualProcess asker;
     final SimulatedPeer to;
     final VirtualProcess at;
+    final long silenceNanos;
     boolean broken;
 
-    Call(VirtualProcess asker, SimulatedPeer to, VirtualProcess at, int count) {
+    Call(VirtualProcess asker, SimulatedPeer to, int count, long silenceNanos) {
       this.asker = asker;
       this.to = to;
-      this.at = at;
+      this.at = to.process();
+      this.silenceNanos = silenceNanos;
       for (int i = 0; i < count; i++) {
         responses.add(new CompletableFuture<>());
       }
@@ -156,21 +189,20 @@ final class SimulatedNetwork {
             long now = time.nowNanos();
             boolean heard = !broken && !at.isPaused() && connects(from.id(), to.id());
             long last = heard ? now : heardNanos;
-            if (!at.runs() || now - last >= SILENCE) {
-              fail("the connection to peer " + to.id() + " is broken");
+            if (!at.runs()
+                || now - last
+                    >= (broken && connects(from.id(), to.id()) ? SILENCE : silenceNanos)) {
+              fail(new TimeoutException("the connection to peer " + to.id() + " is broken"));
             } else if (now >= untilNanos) {
-              fail("peer " + to.id() + " does not answer in time");
+              fail(new TimeoutException("peer " + to.id() + " does not answer in time"));
             } else {
               watch(from, last, untilNanos);
             }
           });
     }
 
-    private void fail(String why) {
-      asker.run(
-          () ->
-              responses.forEach(
-                  response -> response.completeExceptionally(new TimeoutException(why))));
+    void fail(Exception why) {
+      asker.run(() -> responses.forEach(response -> response.completeExceptionally(why)));
     }
   }
 }

@@ -4,10 +4,12 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.shard.actor.ModelledDisk;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.WriteOptions;
 import java.time.Instant;
@@ -29,9 +31,15 @@ final class SimulatedPeer {
   private final SplittableRandom random;
   private final ModelledDisk disk;
   private CatalogState logged = CatalogState.EMPTY;
+
+  /** The catalog index that the peer had before its volume was rolled back. */
+  private long forgottenIndex;
+
+  private long rememberedNanos;
   private long ids;
   private long fullUntilNanos;
   private long lastAloneNanos;
+  private long lastMajorityNanos;
 
   /** Time at which the peer's latest fault ends. */
   private long faultNanos;
@@ -64,6 +72,11 @@ final class SimulatedPeer {
     return disk;
   }
 
+  /** Returns true if this peer's replica has the operation. */
+  boolean has(ReplicaId replica, Stamp stamp) {
+    return disk.logged(replica).filter(state -> state.versionVector().has(stamp)).isPresent();
+  }
+
   SimulatedPeerProcess life() {
     return life;
   }
@@ -86,6 +99,15 @@ final class SimulatedPeer {
         BEGINNING_MILLIS + skewMillis + cluster.time().nowNanos() / 1_000_000);
   }
 
+  /** Records that the peer is running and reaches a majority. */
+  void hasMajority() {
+    lastMajorityNanos = cluster.time().nowNanos();
+  }
+
+  boolean hadMajoritySince(long nanos) {
+    return lastMajorityNanos >= nanos || cluster.consensus().hasMajority(this);
+  }
+
   /** Records that the peer has just found itself without a quorum. */
   void isAlone() {
     lastAloneNanos = cluster.time().nowNanos();
@@ -94,6 +116,11 @@ final class SimulatedPeer {
   /** Returns true if the peer found itself without a quorum at or after {@code nanos}. */
   boolean wasAloneSince(long nanos) {
     return lastAloneNanos >= nanos;
+  }
+
+  /** Returns true if a rollback had left the peer with outdated metadata, as a partition does. */
+  boolean lackedOwnMetadataSince(long nanos) {
+    return logged.index() < forgottenIndex || rememberedNanos >= nanos;
   }
 
   /**
@@ -108,7 +135,7 @@ final class SimulatedPeer {
    * Returns true if the peer has been able to take part in consensus for the last {@code nanos}.
    */
   boolean committedFor(long nanos) {
-    return agrees() && cluster.time().nowNanos() - faultNanos >= nanos;
+    return agrees() && (faultNanos == 0 || cluster.time().nowNanos() - faultNanos >= nanos);
   }
 
   void pause(long nanos) {
@@ -137,6 +164,21 @@ final class SimulatedPeer {
     life.process.end();
   }
 
+  /** A copy of a peer's metadata and replicas. */
+  record Volume(CatalogState metadata, Runnable replicas) {}
+
+  Volume copyVolume() {
+    return new Volume(logged, disk.backUp());
+  }
+
+  void startFrom(Volume copy) {
+    crash();
+    forgottenIndex = logged.index();
+    logged = copy.metadata();
+    copy.replicas().run();
+    start();
+  }
+
   void fillDisk(long nanos) {
     fullUntilNanos = cluster.time().nowNanos() + nanos;
     faultNanos = Math.max(faultNanos, fullUntilNanos);
@@ -162,6 +204,9 @@ final class SimulatedPeer {
   /** Applies committed metadata, if the peer is healthy and the state is not older than its own. */
   void learn(CatalogState state) {
     if (agrees() && state.index() >= logged.index()) {
+      if (logged.index() < forgottenIndex) {
+        rememberedNanos = cluster.time().nowNanos();
+      }
       logged = state;
       life.catalog.publish(state);
     }

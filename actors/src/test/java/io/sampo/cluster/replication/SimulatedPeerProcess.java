@@ -1,6 +1,7 @@
 package io.sampo.cluster.replication;
 
 import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
 import io.sampo.cluster.control.consensus.FakeGroup;
 import io.sampo.cluster.control.consensus.MemberId;
@@ -9,12 +10,15 @@ import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.coordinator.ProtocolVersionCheck;
 import io.sampo.cluster.control.formation.Heartbeat;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
+import io.sampo.cluster.data.collection.read.ReshardingReadRetrier;
 import io.sampo.cluster.data.collection.routing.ReshardingWriteFence;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
 import io.sampo.cluster.data.collection.routing.ShardRouter;
 import io.sampo.cluster.data.collection.write.InternalWriteService;
+import io.sampo.cluster.data.collection.write.ShardUpdateDispatcher;
 import io.sampo.cluster.data.hosting.DefaultLocalReplicaFileStore;
 import io.sampo.cluster.data.hosting.DeferredReplicaDeleter;
+import io.sampo.cluster.data.hosting.IncarnationFence;
 import io.sampo.cluster.data.hosting.ReplicaAssignmentPublisher;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.cluster.data.remote.client.SimulatedShardTransport;
@@ -29,6 +33,8 @@ import io.sampo.shard.actor.SimulatedReplicas;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.Replicator;
 import io.sampo.shard.port.TombstonePolicy;
@@ -39,8 +45,18 @@ import io.sampo.shard.replication.ReplicaSetReplicator;
 import io.sampo.shard.replication.ReplicaSetTracker;
 import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.shard.replication.TombstoneRetention;
+import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.ReadOptions;
+import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.VectorSelector;
+import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.transfer.points.ReplicaPointStreamer;
 import io.sampo.transfer.port.ShardTransferClusterClient;
 import java.nio.file.Path;
@@ -49,6 +65,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -80,6 +97,7 @@ final class SimulatedPeerProcess {
   private final PeerLivenessTracker liveness = new PeerLivenessTracker(SILENCE);
   private final SimulatedShardTransport line = new SimulatedShardTransport(new Network());
   private final ReplicationComponents replication;
+  private final ShardUpdateDispatcher dispatcher;
   private final SimulatedShardServer end;
   private final ReplicaAssignmentPublisher desired;
   private final DefaultLocalReplicaFileStore files;
@@ -96,7 +114,7 @@ final class SimulatedPeerProcess {
     registry = new ReplicaRegistry(process);
     view = new SimulatedPeerView(peer, cluster, liveness);
     var committed = new CatalogReplicaMetadataView(catalog);
-    sets = new ReplicaSetTracker(committed, peer.id());
+    sets = new ReplicaSetTracker(committed, peer.id(), !lacks(SafetyMechanism.FENCING));
     var client = client();
     gateway = gateway();
     replication =
@@ -115,6 +133,7 @@ final class SimulatedPeerProcess {
                 process,
                 process));
     routes = routes();
+    dispatcher = new ShardUpdateDispatcher(routes, process);
     reshardings = line.reshardings(catalog, gateway, view, process);
     transfers = transfers();
     replicas =
@@ -132,7 +151,14 @@ final class SimulatedPeerProcess {
                 peer.id(),
                 peer::clock),
             process,
-            () -> random.nextLong(100_000, 3_000_000));
+            () -> random.nextLong(100_000, 3_000_000),
+            id ->
+                catalog
+                    .state()
+                    .collection(id.collection())
+                    .orElseThrow()
+                    .epochsOf(id.shard())
+                    .incarnation());
     end = end();
     var folders = new ShardFolders(Path.of("p" + peer.id()));
     files =
@@ -152,6 +178,36 @@ final class SimulatedPeerProcess {
             replicas::want,
             new DeferredReplicaDeleter(registry, client, departed(), peer.id(), process, process),
             replica -> peer.disk().logged(replica.id()).isPresent());
+  }
+
+  /** Handles a client's update. */
+  CompletionStage<UpdateResult> write(UpdateRequest request, WriteOptions options) {
+    return CompletableFuture.completedFuture("c")
+        .thenApply(routes::of)
+        .thenCompose(target -> dispatcher.write(target, target.writers(null), request, options));
+  }
+
+  /** Handles a client's read by id. */
+  CompletionStage<List<PointRecord>> retrieve(PointId id) {
+    var read = new ShardReadRequest.Retrieve(List.of(id), PayloadSelector.ALL, VectorSelector.NONE);
+    return new ReshardingReadRetrier(routes, view, process)
+        .read(
+            "c",
+            () ->
+                routes
+                    .of("c")
+                    .holders(null, Set.of(id))
+                    .keySet()
+                    .iterator()
+                    .next()
+                    .router()
+                    .retryingView(ReadOptions.DEFAULT.forReadById())
+                    .read(read, noDeadline()));
+  }
+
+  /** Deadlines are in real time, which must not affect a run. */
+  static Deadline noDeadline() {
+    return Deadline.in("Read", Duration.ofDays(1));
   }
 
   private SimulatedShardServer end() {
@@ -266,6 +322,7 @@ final class SimulatedPeerProcess {
   }
 
   void start() {
+    IncarnationFence.start(catalog, registry, peer.id());
     new DigestAntiEntropy(
             new DigestAntiEntropy.Dependencies(
                 registry,
@@ -300,6 +357,23 @@ final class SimulatedPeerProcess {
     desired.publish(new CompletableFuture<>());
     beat();
     process.repeat(BEAT, process, this::beat);
+    process.repeat(Duration.ofSeconds(1), process, this::giveUpOutdated);
+  }
+
+  /** Marks set-aside replicas Dead, modelling {@code LocalReplicaTransitionPlanner}. */
+  private void giveUpOutdated() {
+    for (var entry : catalog.state().collections().values()) {
+      for (var shard : entry.shardIds()) {
+        if (registry.isSuperseded(entry.replica(shard))
+            && entry.stateAt(peer.id(), shard).filter(ReplicaState::isActive).isPresent()
+            && entry.hasInSyncReplicaElsewhere(peer.id(), shard, List.of())) {
+          gateway.execute(
+              new CatalogCommand.SetReplicaStates(
+                  entry.uuid(), List.of(shard), peer.id(), ReplicaState.ACTIVE, ReplicaState.DEAD),
+              Duration.ofSeconds(5));
+        }
+      }
+    }
   }
 
   private void beat() {
@@ -378,7 +452,8 @@ final class SimulatedPeerProcess {
         PeerId to,
         int responses,
         Function<SimulatedShardServer, List<CompletionStage<T>>> work,
-        Duration limit) {
+        Duration limit,
+        Duration maxSilence) {
       return cluster
           .network()
           .ask(
@@ -386,7 +461,8 @@ final class SimulatedPeerProcess {
               cluster.peer(to),
               responses,
               other -> work.apply(other.life().end),
-              limit.toNanos());
+              limit.toNanos(),
+              maxSilence.toNanos());
     }
   }
 
@@ -424,7 +500,22 @@ final class SimulatedPeerProcess {
     public List<List<RemoteWriteCompletionFutures>> send(
         ReplicaId replica, List<OperationLogged> operations, boolean await) {
       operations.forEach(taken -> cluster.stamped(replica, taken));
-      return copying.send(replica, operations, await);
+      return copying.send(
+          replica,
+          lacks(SafetyMechanism.RECEIPTS) ? withoutReceipts(operations) : operations,
+          await);
+    }
+
+    private static List<OperationLogged> withoutReceipts(List<OperationLogged> operations) {
+      return operations.stream()
+          .map(
+              taken ->
+                  new OperationLogged(
+                      taken.operation(),
+                      taken.stamp(),
+                      taken.update(),
+                      new WriteTag(taken.tag().epoch(), List.of())))
+          .toList();
     }
   }
 }

@@ -4,15 +4,15 @@ import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.data.collection.routing.ReadQuorum;
-import io.sampo.cluster.data.collection.routing.ShardWriteRequest;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.ReadOptions.Consistency;
 import io.sampo.storage.model.ShardId;
-import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;
@@ -44,10 +44,7 @@ final class SimulatedShardClients {
   }
 
   void byAnyPeer(Consumer<SimulatedPeer> request) {
-    var running = cluster.peers().stream().filter(SimulatedPeer::runs).toList();
-    if (!running.isEmpty()) {
-      by(any(running), request);
-    }
+    cluster.anyRunning(random).ifPresent(entry -> by(entry, request));
   }
 
   private static void by(SimulatedPeer entry, Consumer<SimulatedPeer> request) {
@@ -55,52 +52,38 @@ final class SimulatedShardClients {
   }
 
   void write() {
-    write(this::byAnyPeer);
+    cluster.anyRunning(random).ifPresent(this::write);
   }
 
   void write(SimulatedPeer entry) {
-    write(request -> by(entry, request));
+    var point = PointId.num(random.nextInt(POINTS));
+    var request = random.nextInt(3) == 0 ? delete(point) : upsert(point);
+    var _ = send(entry, point, request, cluster.writes().anyOptions(random.nextInt(4) > 0));
   }
 
   /** Sends a weakly ordered upsert with {@code wait=true}. Completes with its response. */
-  CompletableFuture<Void> upsert(SimulatedPeer entry) {
+  CompletableFuture<Boolean> upsert(SimulatedPeer entry) {
     var point = PointId.num(0);
-    var response = new CompletableFuture<Void>();
-    by(
-        entry,
-        _ ->
-            send(entry, point, upsert(point), WriteOptions.WAIT)
-                .thenAccept(response::complete)
-                .exceptionally(
-                    failure -> {
-                      response.completeExceptionally(failure);
-                      return null;
-                    }));
-    return response;
+    return send(entry, point, upsert(point), WriteOptions.WAIT);
   }
 
-  private static UpdateOperation upsert(PointId point) {
-    return new UpdateOperation.Upsert(List.of(new Point(point, Map.of(), Payload.EMPTY)));
+  private static UpdateRequest upsert(PointId point) {
+    return new UpdateRequest.Upsert(
+        List.of(new Point(point, Map.of(), Payload.EMPTY)),
+        UpdateRequest.UpdateMode.UPSERT,
+        null,
+        null);
   }
 
-  private void write(Consumer<Consumer<SimulatedPeer>> way) {
-    var point = PointId.num(random.nextInt(POINTS));
-    UpdateOperation update =
-        random.nextInt(3) == 0 ? new UpdateOperation.DeletePoints(List.of(point)) : upsert(point);
-    var ordering = any(List.of(WriteOptions.Ordering.values()));
-    var options = new WriteOptions(random.nextInt(4) > 0, ordering, null);
-    way.accept(entry -> send(entry, point, update, options));
+  private static UpdateRequest delete(PointId point) {
+    return new UpdateRequest.Delete(new PointSelector.Ids(List.of(point)), null);
   }
 
-  private CompletableFuture<Void> send(
-      SimulatedPeer entry, PointId point, UpdateOperation update, WriteOptions options) {
-    var write = cluster.book().begin(point, update);
-    return entry
-        .life()
-        .routes
-        .router(SHARD)
-        .write(new ShardWriteRequest.Schema(update), options)
-        .thenAccept(_ -> cluster.book().acknowledge(write, options.await()));
+  private CompletableFuture<Boolean> send(
+      SimulatedPeer entry, PointId point, UpdateRequest request, WriteOptions options) {
+    var write = new ClientWrite(point, request, options, cluster.time().nowNanos());
+    cluster.book().begin(write);
+    return cluster.writes().send(entry, write);
   }
 
   void read() {

@@ -2,8 +2,16 @@ package io.sampo.cluster.replication;
 
 /** Event counts summed over simulation runs. */
 record SimulationCounts(
-    long faults, long transfers, long reshardings, long acknowledged, long reads) {
-  static final SimulationCounts NONE = new SimulationCounts(0, 0, 0, 0, 0);
+    long faults,
+    long transfers,
+    long reshardings,
+    long acknowledged,
+    long reads,
+    long repetitions,
+    long contests,
+    long restores,
+    long rollbacks) {
+  static final SimulationCounts NONE = new SimulationCounts(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
   SimulationCounts plus(SimulationCounts more) {
     return new SimulationCounts(
@@ -11,12 +19,25 @@ record SimulationCounts(
         transfers + more.transfers,
         reshardings + more.reshardings,
         acknowledged + more.acknowledged,
-        reads + more.reads);
+        reads + more.reads,
+        repetitions + more.repetitions,
+        contests + more.contests,
+        restores + more.restores,
+        rollbacks + more.rollbacks);
   }
 
   @Override
   public String toString() {
-    return "%d faults, %d transfers, %d reshardings, %d writes acknowledged, %d reads"
-        .formatted(faults, transfers, reshardings, acknowledged, reads);
+    return "%d faults, %d transfers, %d reshardings, %d writes acknowledged, %d reads, %d repeated keys, %d contests checked, %d restores, %d rollbacks"
+        .formatted(
+            faults,
+            transfers,
+            reshardings,
+            acknowledged,
+            reads,
+            repetitions,
+            contests,
+            restores,
+            rollbacks);
   }
 }

@@ -8,20 +8,35 @@ import io.sampo.shard.port.RetainedWalReader;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Stamp;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** The durable replica data of a simulated peer, which survives process crashes. */
 public final class ModelledDisk implements RetainedWalReader {
   /** The WAL and last flush of one replica, and the state and points that they lead to. */
-  static final class Log {
+  final class Log {
     private final List<ReplicaEvent> events = new ArrayList<>();
     private ReplicaFsmState state = ReplicaFsmState.NEW;
     private ModelledPoints points = new ModelledPoints();
     private ReplicaImage flushed = new ReplicaImage(ReplicaFsmState.NEW, new ModelledPoints());
+
+    /** The shard incarnation that the files belong to. */
+    long incarnation;
+
+    private Log copy() {
+      var copy = new Log();
+      copy.events.addAll(events);
+      copy.state = state;
+      copy.points = points.copy();
+      copy.flushed = flushed;
+      copy.incarnation = incarnation;
+      return copy;
+    }
 
     ReplicaImage flushed() {
       return flushed;
@@ -48,6 +63,7 @@ public final class ModelledDisk implements RetainedWalReader {
       state = ReplicaStateMachine.evolve(state, event);
       if (event instanceof ReplicaEvent.OperationLogged(_, var stamp, var update, _)) {
         points.apply(stamp, update);
+        everLogged.add(stamp);
       }
     }
 
@@ -63,6 +79,7 @@ public final class ModelledDisk implements RetainedWalReader {
   public record ReplicaImage(ReplicaFsmState state, ModelledPoints points) {}
 
   private final TreeMap<String, Log> logs = new TreeMap<>();
+  private final Set<Stamp> everLogged = new HashSet<>();
   private final int keptEvents;
 
   /**
@@ -78,6 +95,16 @@ public final class ModelledDisk implements RetainedWalReader {
     return logs.computeIfAbsent(id.persistenceId(), _ -> new Log());
   }
 
+  /** Copies all replicas, and returns the action that puts the copies back, once. */
+  public Runnable backUp() {
+    var copies = new TreeMap<String, Log>();
+    logs.forEach((id, log) -> copies.put(id, log.copy()));
+    return () -> {
+      logs.clear();
+      logs.putAll(copies);
+    };
+  }
+
   void remove(ReplicaId id) {
     logs.remove(id.persistenceId());
   }
@@ -85,6 +112,11 @@ public final class ModelledDisk implements RetainedWalReader {
   /** Returns the replica's state according to its WAL, if the replica exists. */
   public Optional<ReplicaFsmState> logged(ReplicaId id) {
     return Optional.ofNullable(logs.get(id.persistenceId())).map(Log::state);
+  }
+
+  /** Returns true if the operation was appended to a WAL, which may have been deleted since. */
+  public boolean hasEverLogged(Stamp stamp) {
+    return everLogged.contains(stamp);
   }
 
   /** Returns the live points that replaying the replica's WAL yields. */

@@ -1,8 +1,6 @@
 package io.sampo.shard.actor;
 
 import io.sampo.storage.model.CollectionInfo;
-import io.sampo.storage.model.Condition;
-import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Stamp;
@@ -20,7 +18,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -56,11 +53,13 @@ final class ModelledEngine implements ShardEngine {
 
   @Override
   public Optional<Rejection> apply(long operation, Stamp stamp, UpdateOperation update) {
-    if (operation > applied) {
-      applied = operation;
-      points.apply(stamp, update);
+    if (operation <= applied) {
+      return Optional.empty();
     }
-    return Optional.empty();
+    applied = operation;
+    var missing = points.firstMissing(update);
+    points.apply(stamp, update);
+    return missing.map(Rejection.NotFound::point);
   }
 
   @Override
@@ -138,8 +137,7 @@ final class ModelledEngine implements ShardEngine {
         return request.respond((long) points.matching(count.filter()).size());
       }
       if (request instanceof ShardReadRequest.Retrieve retrieve) {
-        return request.respond(
-            points.matching(Filter.must(new Condition.HasId(Set.copyOf(retrieve.ids())))));
+        return request.respond(points.retrieve(retrieve.ids()));
       }
       if (request instanceof ShardReadRequest.ComputeDigest) {
         return request.respond(points.digest());

@@ -6,6 +6,7 @@ import io.sampo.storage.filter.PointIdShardingHash;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.PayloadKeyEdit;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PointWriteTimestamps;
@@ -13,16 +14,17 @@ import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.payload.Payloads;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An in-memory model of a replica's points, holding only the stamp and payload of each one's last
- * write.
- */
+/** An in-memory model of a replica's points, with their stamps and payloads but no vectors. */
 public final class ModelledPoints {
   private final TreeMap<PointId, PointWriteTimestamps> points = new TreeMap<>();
   private final Map<PointId, Payload> payloads = new HashMap<>();
@@ -40,26 +42,62 @@ public final class ModelledPoints {
       some.forEach(point -> join(point.id(), PointWriteTimestamps.put(stamp), point.payload()));
     } else if (update instanceof UpdateOperation.DeletePoints(var ids)) {
       ids.forEach(id -> join(id, PointWriteTimestamps.deleted(stamp), Payload.EMPTY));
+    } else if (update instanceof UpdateOperation.SetPayload(var ids, var payload, _)) {
+      ids.forEach(id -> setKeys(id, stamp, payload));
+    } else if (update instanceof UpdateOperation.PutPayloadKeys(var edits)) {
+      edits.forEach(edit -> setKeys(edit.id(), stamp, edit.set()));
     } else if (update instanceof UpdateOperation.MergePoints(var states)) {
       states.forEach(state -> join(state.id(), state.stamps(), state.payload()));
     } else if (update instanceof UpdateOperation.Reset) {
       points.clear();
+      payloads.clear();
     } else {
       throw new IllegalArgumentException("not modelled: " + update);
     }
   }
 
+  /** Returns a point whose payload the operation edits, and that does not exist. */
+  Optional<PointId> firstMissing(UpdateOperation update) {
+    var edited =
+        update instanceof UpdateOperation.PutPayloadKeys(var edits)
+            ? edits.stream().map(PayloadKeyEdit::id)
+            : update instanceof UpdateOperation.SetPayload set
+                ? set.ids().stream()
+                : Stream.<PointId>empty();
+    return edited
+        .filter(id -> !points.getOrDefault(id, PointWriteTimestamps.UNKNOWN).alive())
+        .findFirst();
+  }
+
+  private void setKeys(PointId id, Stamp stamp, Payload payload) {
+    join(id, PointWriteTimestamps.keys(Payloads.decode(payload).keySet(), stamp), payload);
+  }
+
+  /** Merges a write into a point. The last writer of each top-level key wins. */
   private void join(PointId id, PointWriteTimestamps stamps, Payload payload) {
-    if (stamps
-        .existence()
-        .isAfter(points.getOrDefault(id, PointWriteTimestamps.UNKNOWN).existence())) {
+    var known = points.getOrDefault(id, PointWriteTimestamps.UNKNOWN);
+    if (stamps.ofPayload().isAfter(known.latest())) {
       payloads.put(id, payload);
+    } else if (!stamps.isPlain() || !known.isPlain()) {
+      Map<String, @Nullable Object> merged =
+          new TreeMap<>(Payloads.decode(payloads.getOrDefault(id, Payload.EMPTY)));
+      merged.keySet().removeIf(key -> stamps.ofKey(key).isAfter(known.ofKey(key)));
+      Payloads.decode(payload)
+          .forEach(
+              (key, value) -> {
+                if (stamps.ofKey(key).isAfter(known.ofKey(key))) {
+                  merged.put(key, value);
+                }
+              });
+      payloads.put(id, Payloads.encode(merged));
     }
-    points.merge(id, stamps, PointWriteTimestamps::joined);
+    points.put(id, known.joined(stamps));
   }
 
   void forgetDeletions(long hltBelow) {
-    points.values().removeIf(stamps -> !stamps.alive() && stamps.existence().hlt() < hltBelow);
+    if (points.values().removeIf(stamps -> !stamps.alive() && stamps.latest().hlt() < hltBelow)) {
+      payloads.keySet().retainAll(points.keySet());
+    }
   }
 
   /** Returns the stamps of the point's last write, or null if the point is unknown. */
@@ -82,6 +120,14 @@ public final class ModelledPoints {
             .toList();
   }
 
+  /** Returns those of the points that are alive. */
+  List<PointRecord> retrieve(List<PointId> ids) {
+    return ids.stream()
+        .filter(id -> points.getOrDefault(id, PointWriteTimestamps.UNKNOWN).alive())
+        .map(id -> new PointRecord(id, payloads.get(id), null, null, null))
+        .toList();
+  }
+
   /** Returns the live points that match the filter. */
   public List<PointRecord> matching(Filter filter) {
     return points.entrySet().stream()
@@ -91,14 +137,19 @@ public final class ModelledPoints {
         .toList();
   }
 
-  private static boolean matches(PointId id, Filter filter) {
+  private boolean matches(PointId id, Filter filter) {
     return (filter.must() == null || filter.must().stream().allMatch(one -> matches(id, one)))
         && (filter.mustNot() == null
             || filter.mustNot().stream().noneMatch(one -> matches(id, one)));
   }
 
-  /** Evaluates a condition on point ids, the only kind that the simulation uses. */
-  private static boolean matches(PointId id, Condition condition) {
+  /** Evaluates the kinds of condition that the simulation uses. */
+  private boolean matches(PointId id, Condition condition) {
+    if (condition instanceof Condition.Field field
+        && field.match() instanceof Condition.Match.Int(var value)) {
+      return Objects.equals(
+          Payloads.decode(payloads.getOrDefault(id, Payload.EMPTY)).get(field.key().root()), value);
+    }
     return (condition instanceof Condition.HasId(var ids) && ids.contains(id))
         || (condition instanceof Condition.HashIn ranges
             && PointIdShardingHash.isIn(PointIdShardingHash.of(id), ranges))
@@ -111,7 +162,7 @@ public final class ModelledPoints {
     points.forEach(
         (id, stamps) -> {
           if (stamps.alive()) {
-            alive.put(id, stamps.existence());
+            alive.put(id, stamps.latest());
           }
         });
     return alive;

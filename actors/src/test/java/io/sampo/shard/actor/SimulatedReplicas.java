@@ -1,6 +1,7 @@
 package io.sampo.shard.actor;
 
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 
 /**
  * Replaces {@link LocalReplicaManager} in simulations: opens, updates and removes the replicas of
@@ -24,6 +26,7 @@ public final class SimulatedReplicas {
   private final ReplicaSettings settings;
   private final Scheduler process;
   private final LongSupplier diskNanos;
+  private final ToLongFunction<ReplicaId> incarnations;
   private final Map<ReplicaId, LocalReplicaAssignment> desired = new HashMap<>();
   private final Map<ReplicaId, SimulatedMailbox> running = new HashMap<>();
 
@@ -31,13 +34,16 @@ public final class SimulatedReplicas {
    * Creates a host without replicas.
    *
    * @param diskNanos supplies the duration of each disk write
+   * @param incarnations supplies a shard's incarnation in this peer's catalog
    */
   public SimulatedReplicas(
       ReplicaRegistry registry,
       ModelledDisk disk,
       ReplicaSettings settings,
       Scheduler process,
-      LongSupplier diskNanos) {
+      LongSupplier diskNanos,
+      ToLongFunction<ReplicaId> incarnations) {
+    this.incarnations = incarnations;
     this.registry = registry;
     this.disk = disk;
     this.settings = settings;
@@ -59,10 +65,30 @@ public final class SimulatedReplicas {
     for (var replica : want.replicas()) {
       boolean fresh = desired.put(replica.id(), replica) == null;
       if (fresh) {
-        process.later(Duration.ofNanos(20 * diskNanos.getAsLong()), () -> open(replica.id()));
+        openLater(replica.id());
+      } else if (registry.isSuperseded(replica.id())) {
+        setAside(replica);
       } else if (running.containsKey(replica.id())) {
         follow(replica);
       }
+    }
+  }
+
+  private void openLater(ReplicaId id) {
+    process.later(Duration.ofNanos(20 * diskNanos.getAsLong()), () -> open(id));
+  }
+
+  /** Takes a replica of an earlier incarnation out of service, and empties it for its recovery. */
+  private void setAside(LocalReplicaAssignment replica) {
+    var id = replica.id();
+    end(id);
+    if (replica.state() == ReplicaState.RECOVERY || replica.state() == ReplicaState.PARTIAL) {
+      registry.remove(id, new Rejection.ShardUnavailable("the shard was removed"));
+      disk.remove(id);
+      openLater(id);
+    } else {
+      registry.setAside(
+          id, new DamagedReplicaPlaceholder(replica.state(), ReplicaOpenFailure.SUPERSEDED));
     }
   }
 
@@ -71,7 +97,15 @@ public final class SimulatedReplicas {
     if (wanted == null || running.containsKey(id)) {
       return;
     }
+    if (disk.logged(id).isEmpty()) {
+      disk.log(id).incarnation = incarnations.applyAsLong(id);
+    }
     var log = disk.log(id);
+    registry.setIncarnation(id, log.incarnation);
+    if (registry.isSuperseded(id)) {
+      setAside(wanted);
+      return;
+    }
     var replica =
         registry.serve(
             id,
@@ -130,6 +164,9 @@ public final class SimulatedReplicas {
             () -> {
               if (running.remove(id, actor) && adopt.wanted().getAsBoolean()) {
                 disk.log(id).adopt(frozen);
+                if (!registry.isSuperseded(id)) {
+                  disk.log(id).incarnation = incarnations.applyAsLong(id);
+                }
               } else {
                 adopt.done().completeExceptionally(closed());
               }

@@ -105,6 +105,7 @@ public final class ShardLeadership {
    * @param seenEpoch the epoch by which the write was routed here
    * @return fails with a {@link StaleLeaderException} if another replica has claimed a later epoch
    */
+  @SuppressWarnings("ReferenceEquality") // only the caller that stored its future claims
   CompletionStage<Long> acquire(ReplicaId id, ReplicaHandle local, long seenEpoch) {
     var fresh = new CompletableFuture<Term>();
     var term =

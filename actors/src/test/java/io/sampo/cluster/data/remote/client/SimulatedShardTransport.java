@@ -29,6 +29,7 @@ import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import io.sampo.storage.shard.ShardReader;
 import io.sampo.transfer.port.ShardTransferClusterClient;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -47,13 +48,23 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
   public interface Network {
     /**
      * Runs {@code work} on the peer and returns its responses in order. A lost response fails its
-     * future.
+     * future, and so does a silence of the peer that exceeds {@code maxSilence} and the usual
+     * limit.
      */
     <T> List<CompletableFuture<T>> ask(
         PeerId to,
         int responses,
         Function<SimulatedShardServer, List<CompletionStage<T>>> work,
-        Duration limit);
+        Duration limit,
+        Duration maxSilence);
+
+    default <T> List<CompletableFuture<T>> ask(
+        PeerId to,
+        int responses,
+        Function<SimulatedShardServer, List<CompletionStage<T>>> work,
+        Duration limit) {
+      return ask(to, responses, work, limit, Duration.ZERO);
+    }
   }
 
   private final Network network;
@@ -97,7 +108,8 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
 
       @Override
       public ShardReader view(PeerId peer, ReplicaId replica) {
-        throw new UnsupportedOperationException();
+        return new RemoteShardReader(
+            (request, operation, limit, _) -> send(peer, replica, request, operation, limit));
       }
 
       @Override
@@ -112,7 +124,11 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
           Duration maxSilence) {
         return network
             .<UpdateResult>ask(
-                peer, 1, end -> List.of(end.write(replica, write, options, hops, handover)), limit)
+                peer,
+                1,
+                end -> List.of(end.write(replica, write, options, hops, handover)),
+                limit,
+                maxSilence)
             .getFirst()
             .exceptionally(
                 failure -> {
@@ -150,7 +166,8 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
     return why instanceof RejectedException rejected
         ? new RejectedException(rejected.rejection())
         : new NoResponseException(
-            new Rejection.Internal("peer " + peer + " cannot answer: " + why.getMessage()), true);
+            new Rejection.Internal("peer " + peer + " cannot answer: " + why.getMessage()),
+            !(why instanceof ConnectException));
   }
 
   @Override

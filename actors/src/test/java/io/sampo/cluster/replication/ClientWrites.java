@@ -1,0 +1,304 @@
+package io.sampo.cluster.replication;
+
+import io.sampo.shard.core.ReplicaStateMachine;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.PayloadKeyEdit;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends clients' updates through the real dispatcher, repeats those with an idempotency key, and
+ * checks what every update is promised:
+ *
+ * <ul>
+ *   <li>RunsOnce: it runs again only if faults keep its leader from all replicas with the first
+ *       run. All responses to one key agree.
+ *   <li>NoLateStart: it does not start after its client has a response.
+ *   <li>MinInSync: it is acknowledged only when {@code sampo_min_in_sync} replicas have it, and has
+ *       no effect if it is rejected for that setting.
+ * </ul>
+ */
+final class ClientWrites {
+  private static final long MILLI = 1_000_000;
+  private static final long CLIENT_TIMEOUT = 1_500 * MILLI;
+  private static final int MAX_REQUESTS = 3;
+
+  /** Peers need this long after a fault to hear from each other and to elect a coordinator. */
+  static final long SETTLING = 3_000 * MILLI;
+
+  private final SimulatedCluster cluster;
+  private final SplittableRandom random;
+  private final Map<PointId, List<Client>> clients = new HashMap<>();
+  private int keys;
+  private int repetitions;
+
+  ClientWrites(SimulatedCluster cluster, SplittableRandom random) {
+    this.cluster = cluster;
+    this.random = random;
+  }
+
+  /** Returns the number of requests that repeated an idempotency key. */
+  int repetitions() {
+    return repetitions;
+  }
+
+  /** Returns options with any ordering; some have an idempotency key. */
+  WriteOptions anyOptions(boolean await) {
+    var orderings = WriteOptions.Ordering.values();
+    return anyOptions(await, orderings[random.nextInt(orderings.length)]);
+  }
+
+  WriteOptions anyOptions(boolean await, WriteOptions.Ordering ordering) {
+    return new WriteOptions(await, ordering, null)
+        .withIdempotencyKey(random.nextInt(5) == 0 ? "key-" + ++keys : null);
+  }
+
+  /** Sends the write through any running peer. */
+  void send(ClientWrite write) {
+    cluster.anyRunning(random).ifPresent(entry -> send(entry, write));
+  }
+
+  /** Sends the write, and returns the response to its first request. */
+  CompletableFuture<Boolean> send(SimulatedPeer entry, ClientWrite write) {
+    var client = new Client(write);
+    clients.computeIfAbsent(write.point, _ -> new ArrayList<>()).add(client);
+    return client.request(entry);
+  }
+
+  /** Checks an operation that a leader has just stamped. */
+  void stamped(ReplicaId shard, OperationLogged taken) {
+    changedPoint(taken.update()).stream()
+        .flatMap(point -> clients.getOrDefault(point, List.of()).stream())
+        .filter(client -> client.write.isSourceOf(taken.update()))
+        .forEach(
+            client ->
+                client.ran(
+                    new ClientWrite.Run(
+                        shard,
+                        taken.stamp(),
+                        cluster.peer(taken.stamp().peer()).knows().index(),
+                        cluster.time().nowNanos())));
+  }
+
+  private static Optional<PointId> changedPoint(UpdateOperation operation) {
+    if (operation instanceof UpdateOperation.Upsert(var points)) {
+      return points.stream().findFirst().map(Point::id);
+    }
+    if (operation instanceof UpdateOperation.PutPayloadKeys(var edits)) {
+      return edits.stream()
+          .filter(edit -> !edit.set().isEmpty())
+          .findFirst()
+          .map(PayloadKeyEdit::id);
+    }
+    if (operation instanceof UpdateOperation.SetPayload set) {
+      return set.ids().stream().findFirst();
+    }
+    return operation instanceof UpdateOperation.DeletePoints(var ids)
+        ? ids.stream().findFirst()
+        : Optional.empty();
+  }
+
+  /** The requests of one write. */
+  private final class Client {
+    final ClientWrite write;
+    private int requests;
+    private int responses;
+
+    /** The latest clock of any peer at the last response. */
+    private long endedMillis;
+
+    Client(ClientWrite write) {
+      this.write = write;
+    }
+
+    CompletableFuture<Boolean> request(SimulatedPeer entry) {
+      int number = ++requests;
+      write.endedNanos = ClientWrite.NEVER;
+      cluster.trace("peer", entry.id(), "receives request", number, "of the", write);
+      var response = new CompletableFuture<Boolean>();
+      var life = entry.life();
+      life.process.run(
+          () ->
+              life.write(write.request, write.options)
+                  .whenComplete(
+                      (result, failure) ->
+                          cluster.check(() -> responded(number, result, failure, response))));
+      if (write.options.idempotencyKey() != null) {
+        cluster.time().after(CLIENT_TIMEOUT, () -> repeatUnless(number, response.isDone()));
+      }
+      return response;
+    }
+
+    private void repeatUnless(int after, boolean needless) {
+      if (!needless && requests == after && requests < MAX_REQUESTS) {
+        repetitions++;
+        cluster.anyRunning(random).ifPresent(this::request);
+      }
+    }
+
+    private void responded(
+        int number,
+        @Nullable UpdateResult result,
+        @Nullable Throwable failure,
+        CompletableFuture<Boolean> response) {
+      if (++responses == requests) {
+        write.endedNanos = cluster.time().nowNanos();
+        endedMillis =
+            cluster.peers().stream()
+                .mapToLong(peer -> peer.clock().toEpochMilli())
+                .max()
+                .orElseThrow();
+      }
+      var error = failure == null ? null : FutureExceptionUnwrapper.cause(failure);
+      if (error == null || isMissingPoint(error)) {
+        boolean applied = result != null && !Long.valueOf(0).equals(result.changed());
+        acknowledge(applied);
+        response.complete(applied);
+      } else {
+        failed(error);
+        response.completeExceptionally(error);
+      }
+      // A client also repeats a request that has succeeded, if the response was lost.
+      if (write.options.idempotencyKey() != null && (error != null || random.nextInt(3) == 0)) {
+        cluster.time().after(random.nextLong(3_000 * MILLI), () -> repeatUnless(number, false));
+      }
+    }
+
+    private boolean isMissingPoint(Throwable error) {
+      return error instanceof RejectedException rejected
+          && rejected.rejection().equals(Rejection.NotFound.point(write.point));
+    }
+
+    private void failed(Throwable error) {
+      cluster.trace("failed:", write, error.getMessage());
+      if (!(error instanceof RejectedException rejected)) {
+        throw new AssertionError("the %s fails with %s".formatted(write, error), error);
+      }
+      if (requests == 1
+          && !write.runs.isEmpty()
+          && !write.request.hasCondition()
+          && rejected.rejection().text().contains("has fewer than sampo_min_in_sync")) {
+        throw new AssertionError("MinInSync: the %s is rejected after it has run".formatted(write));
+      }
+    }
+
+    private void acknowledge(boolean applied) {
+      cluster.trace("acknowledged", write, applied);
+      if (write.isAcknowledged()) {
+        if (write.outcome.join() != applied && (isLinearizable() || wasCalm())) {
+          throw new AssertionError("RunsOnce: the responses to the %s differ".formatted(write));
+        }
+        return;
+      }
+      if (applied && write.runs.isEmpty() && !write.isDelete()) {
+        throw new AssertionError("the %s is acknowledged, and nobody stamped it".formatted(write));
+      }
+      long copies = cluster.peers().stream().filter(write::hasReached).count();
+      if (applied && !write.runs.isEmpty() && copies < minInSync()) {
+        throw new AssertionError("MinInSync: the %s has %d copies".formatted(write, copies));
+      }
+      write.acknowledgedNanos = cluster.time().nowNanos();
+      write.alone =
+          !isLinearizable()
+              && cluster.peers().stream()
+                  .anyMatch(
+                      peer ->
+                          peer.wasAloneSince(write.begunNanos)
+                              && (write.runs.isEmpty() || write.hasReached(peer)));
+
+      write.outcome.complete(applied);
+      write.listener.run();
+    }
+
+    void ran(ClientWrite.Run run) {
+      var earlier = List.copyOf(write.runs);
+      write.runs.add(run);
+      if (write.endedNanos != ClientWrite.NEVER && !hasStartedInTime(run)) {
+        throw new AssertionError(
+            "NoLateStart: the %s had its response at %d ms"
+                .formatted(write, write.endedNanos / MILLI));
+      }
+      var leader = cluster.peer(run.stamp().peer());
+      for (var first : earlier) {
+        for (var holder : cluster.peers()) {
+          if (holder.has(first.shard(), first.stamp()) && mustKnow(leader, run, holder, first)) {
+            throw new AssertionError(
+                "RunsOnce: the %s runs again, although peer %s has it"
+                    .formatted(write, holder.id()));
+          }
+        }
+      }
+    }
+
+    /**
+     * A condition starts before it is evaluated and stamped, and a pause may come between. Its
+     * timestamp then shows when it started. It has seen no later write.
+     */
+    private boolean hasStartedInTime(ClientWrite.Run run) {
+      var leader = cluster.peer(run.stamp().peer());
+      long millis = ReplicaStateMachine.millis(run.stamp().hlt());
+      long seenMillis =
+          ReplicaStateMachine.millis(leader.disk().logged(run.shard()).orElseThrow().latestHlt());
+      return (write.request.hasCondition() || write.request instanceof UpdateRequest.SetPayload)
+          && millis <= Math.max(endedMillis + 100, seenMillis);
+    }
+
+    /**
+     * Returns true if the leader could have found the first run on the holder. It does not ask
+     * replicas that are Dead or recovering. A linearizable shard discards the runs that its leader
+     * cannot find, which {@link PointContests} checks.
+     */
+    private boolean mustKnow(
+        SimulatedPeer leader, ClientWrite.Run run, SimulatedPeer holder, ClientWrite.Run first) {
+      if (holder == leader && first.shard().equals(run.shard())) {
+        return true;
+      }
+      long nanos = cluster.time().nowNanos() - write.begunNanos + SETTLING;
+
+      return !isLinearizable()
+          && !isOutOfSync(holder.id(), first)
+          && !isOutOfSync(first.stamp().peer(), first)
+          && cluster.network().isWholeFor(nanos)
+          && leader.committedFor(nanos)
+          && holder.committedFor(nanos);
+    }
+
+    private boolean isOutOfSync(PeerId peer, ClientWrite.Run run) {
+      return cluster
+          .consensus()
+          .collection()
+          .stateAt(peer, run.shard().shard())
+          .filter(state -> !state.mayLeadWrites())
+          .isPresent();
+    }
+
+    private boolean wasCalm() {
+      return cluster.isCalmFor(cluster.time().nowNanos() - write.begunNanos + SETTLING);
+    }
+  }
+
+  private boolean isLinearizable() {
+    return cluster.consensus().collection().config().settings().isLinearizable();
+  }
+
+  private int minInSync() {
+    return cluster.consensus().collection().config().settings().minInSync();
+  }
+}

@@ -1,0 +1,62 @@
+package io.sampo.cluster.replication;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointSelector;
+import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.WriteOptions;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** Writes that reach a replica long after they ran, which random runs seldom produce. */
+class LostMessageSimTest {
+  private static final long SECOND = 1_000_000_000;
+
+  @Test
+  void aWriteThatItsCrashedLeaderDidNotSendReachesAllReplicas() {
+    crashDuringWrite(Set.of());
+    assertThatThrownBy(() -> crashDuringWrite(Set.of(SafetyMechanism.ANTI_ENTROPY)))
+        .hasMessageContaining("ReplicasConverge");
+  }
+
+  private static void crashDuringWrite(Set<SafetyMechanism> lacking) {
+    var cluster = new SimulatedCluster(new SplittableRandom(1), 3, 1_000, 1, lacking, null);
+    var leader = cluster.peers().getFirst();
+    ReplicationSimulation.begin(cluster, 3, 1);
+    cluster.network().cut(leader.id(), cluster.peers().getLast().id());
+    leader.upsert(PointId.num(1), _ -> {});
+    cluster.pass(SECOND / 100);
+    leader.crash();
+    cluster.network().heal();
+    leader.start();
+    new ConvergenceCheck(cluster).await();
+  }
+
+  @Test
+  void anIsolatedUpsertDoesNotReviveAPointThatWasDeletedLater() {
+    deleteAfterIsolatedUpsert(Set.of());
+    assertThatThrownBy(() -> deleteAfterIsolatedUpsert(Set.of(SafetyMechanism.TOMBSTONES)))
+        .hasMessageMatching("(?s)(AckedWritesSurvive|ReplicasConverge|SameOperations).*");
+  }
+
+  private static void deleteAfterIsolatedUpsert(Set<SafetyMechanism> lacking) {
+    var random = new SplittableRandom(1);
+    var cluster = new SimulatedCluster(random, 3, 1_000, 1, lacking, null);
+    var isolated = cluster.peers().getFirst();
+    var point = PointId.num(0);
+    ReplicationSimulation.begin(cluster, 2, 1);
+    cluster.isolate(isolated);
+    var _ = new SimulatedShardClients(cluster, random).upsert(isolated);
+    cluster.pass(4 * SECOND);
+    var request = new UpdateRequest.Delete(new PointSelector.Ids(List.of(point)), null);
+    var delete = new ClientWrite(point, request, WriteOptions.WAIT, cluster.time().nowNanos());
+    cluster.book().begin(delete);
+    var _ = cluster.writes().send(cluster.peers().get(1), delete);
+    cluster.pass(15 * SECOND);
+    cluster.network().heal();
+    new ConvergenceCheck(cluster).await();
+  }
+}

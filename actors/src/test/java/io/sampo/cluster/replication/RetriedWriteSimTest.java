@@ -1,0 +1,178 @@
+package io.sampo.cluster.replication;
+
+import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.UpdateRequest.UpdateMode;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.model.WriteOptions.Ordering;
+import io.sampo.storage.schema.CollectionSetting;
+import io.sampo.transfer.model.TransferMethod;
+import io.sampo.transfer.model.TransferStage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Writes whose first attempt runs on a leader that is being replaced. */
+class RetriedWriteSimTest {
+  private static final long MILLI = 1_000_000;
+  private static final long SECOND = 1_000 * MILLI;
+  private static final PointId POINT = PointId.num(1);
+
+  private final SplittableRandom random = new SplittableRandom(1);
+  private final SimulatedCluster cluster =
+      new SimulatedCluster(random, 3, 1_000, 1, Set.of(), null);
+
+  @Test
+  void writesRunOnceAndInOrderWhileTheOnlyReplicaMoves() {
+    ReplicationSimulation.begin(cluster, 1, 1);
+    var clients = new SimulatedShardClients(cluster, random);
+    var contests = new PointContests(cluster, random);
+    cluster
+        .consensus()
+        .onStage(
+            stage -> {
+              for (int i = 0; stage == TransferStage.FINISHING && i < 12; i++) {
+                cluster.time().after(i * MILLI, clients::write);
+                cluster.time().after(i * MILLI, contests::start);
+              }
+            });
+
+    for (int move = 0; move < 3; move++) {
+      clients.ask(
+          new CatalogCommand.StartTransfer(
+              SHARD.collection(),
+              SHARD.shard(),
+              cluster.peers().get(move).id(),
+              cluster.peers().get((move + 1) % 3).id(),
+              false,
+              TransferMethod.SNAPSHOT));
+      cluster.pass(7 * SECOND);
+    }
+
+    var healing = new ConvergenceCheck(cluster);
+    healing.await();
+    contests.check(healing.points(SHARD).matching(Filter.ALL));
+    assertThat(contests.checked()).isEqualTo(36);
+  }
+
+  /** Some messages are slow, and a repetition's no-op can overtake the write that it stands for. */
+  @Test
+  void aRepeatedKeyIsAcknowledgedOnlyWhenAllReplicasHaveTheWrite() {
+    ReplicationSimulation.begin(cluster, 3, 1);
+    var responses = new ArrayList<CompletableFuture<Boolean>>();
+    for (int id = 0; id < 40; id++) {
+      var point = PointId.num(id);
+      var options = WriteOptions.WAIT.withIdempotencyKey("key-" + id);
+      for (var entry : cluster.peers()) {
+        responses.add(
+            send(entry, upsert(point, UpdateMode.UPSERT), options)
+                .thenApply(
+                    _ ->
+                        cluster.peers().stream()
+                            .allMatch(
+                                peer ->
+                                    peer.disk().points(SHARD).orElseThrow().containsKey(point))));
+      }
+      cluster.pass(50 * MILLI);
+    }
+    cluster.pass(3 * SECOND);
+
+    assertThat(responses).allMatch(response -> response.getNow(false));
+  }
+
+  @Test
+  void aDeposedLeadersClaimIsNeverReportedAsWon() {
+    ReplicationSimulation.begin(cluster, 3, 1);
+    var deposed = cluster.peers().getLast();
+    var other = cluster.peers().getFirst();
+    var strong = new WriteOptions(true, Ordering.STRONG, null);
+    var _ = send(deposed, insert(PointId.num(0)), strong);
+    cluster.pass(SECOND);
+
+    cluster.isolate(deposed);
+    var first = send(deposed, insert(POINT), strong.withIdempotencyKey("key"));
+    cluster.pass(4 * SECOND);
+    var winner = send(other, insert(POINT), WriteOptions.WAIT);
+    cluster.pass(4 * SECOND);
+    cluster.network().heal();
+    new ConvergenceCheck(cluster).await();
+    var repeated = send(other, insert(POINT), strong.withIdempotencyKey("key"));
+    cluster.pass(2 * SECOND);
+
+    assertThat(first).isCompletedExceptionally();
+    assertThat(winner.getNow(null).changed()).isOne();
+    assertThat(repeated)
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withMessageContaining("its result is unknown");
+  }
+
+  @Test
+  void aRetryThatFindsTooFewReplicasAdmitsThatTheWriteMayHaveRun() {
+    ReplicationSimulation.begin(cluster, 2, 1, Map.of(CollectionSetting.MIN_IN_SYNC.key(), 2L));
+    var leader = cluster.peers().getFirst();
+    var entry = cluster.peers().getLast();
+    cluster.network().cut(leader.id(), cluster.peers().get(1).id());
+    cluster.network().cut(leader.id(), entry.id());
+    cluster.pass(1_200 * MILLI);
+
+    var response = send(entry, upsert(POINT, UpdateMode.UPSERT), WriteOptions.WAIT);
+    cluster.pass(8 * SECOND);
+
+    assertThat(leader.disk().points(SHARD).orElseThrow()).containsKey(POINT);
+    assertThat(response)
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withMessageContaining("may still take effect");
+  }
+
+  @Test
+  void linearizableReadsContinueBelowTheMinimumOfReplicas() {
+    ReplicationSimulation.begin(
+        cluster,
+        2,
+        1,
+        Map.of(
+            CollectionSetting.MIN_IN_SYNC.key(),
+            2L,
+            CollectionSetting.CONSISTENCY.key(),
+            "linearizable"));
+    var survivor = cluster.peers().getFirst();
+    var _ = send(survivor, insert(POINT), WriteOptions.WAIT);
+    cluster.pass(SECOND);
+    cluster.peers().get(1).crash();
+    cluster.pass(4 * SECOND);
+
+    var found = survivor.life().retrieve(POINT).toCompletableFuture();
+    cluster.pass(8 * SECOND);
+
+    assertThat(found.getNow(List.of())).hasSize(1);
+  }
+
+  private static UpdateRequest insert(PointId id) {
+    return upsert(id, UpdateMode.INSERT_ONLY);
+  }
+
+  private static UpdateRequest upsert(PointId id, UpdateMode mode) {
+    return new UpdateRequest.Upsert(
+        List.of(new Point(id, Map.of(), Payload.EMPTY)), mode, null, null);
+  }
+
+  private static CompletableFuture<UpdateResult> send(
+      SimulatedPeer entry, UpdateRequest request, WriteOptions options) {
+    return entry.life().write(request, options).toCompletableFuture();
+  }
+}
