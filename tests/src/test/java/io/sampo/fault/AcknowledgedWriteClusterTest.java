@@ -292,28 +292,23 @@ class AcknowledgedWriteClusterTest {
     var collection = CollectionWithMetadata.create(cluster, 1, 2, 1, "{\"sampo_min_in_sync\": 2}");
     var survivor = collection.holders().getFirst();
     var victim = collection.holders().getLast();
-    long victimId = ShardCommands.id(victim);
     var probe =
         new PointWrite(Kind.DELETE, Set.of(99L), 0, 0).request(collection.name(), "wait=true");
     victim.kill();
+    // Until the survivor notices the kill, a write fails only after it was logged there.
     cluster.awaitTrue(
-        "a Dead replica",
+        "a rejection",
         LIMIT,
         () -> {
-          assertThat(probe.send(survivor.process().url(), LIMIT).isOk()).isFalse();
-          return cluster.running().stream()
-              .allMatch(
-                  peer ->
-                      collection
-                          .states(peer)
-                          .flatMap(states -> states.state(0, victimId))
-                          .equals(Optional.of("Dead")));
+          var response = probe.send(survivor.process().url(), LIMIT);
+          assertThat(response.isOk()).isFalse();
+          return response.toString().contains("has fewer than sampo_min_in_sync");
         });
 
     for (var peer : cluster.running()) {
       for (var options : List.of("wait=true", "wait=false")) {
         var upsert = new PointWrite(Kind.UPSERT, POINTS, 1, 0).request(collection.name(), options);
-        assertThat(status(upsert.send(peer.process().url(), LIMIT))).isGreaterThanOrEqualTo(400);
+        assertThat(status(upsert.send(peer.process().url(), LIMIT))).isEqualTo(503);
       }
     }
 
