@@ -131,7 +131,7 @@ public final class ShardCodec {
   }
 
   /** Fields that 0.2.0 lacks, in records whose other fields are written even if they are null. */
-  private interface OptionalFields {
+  interface OptionalFields {
     @JsonInclude(Include.NON_NULL)
     Long epoch();
 
