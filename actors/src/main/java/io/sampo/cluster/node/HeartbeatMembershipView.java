@@ -114,6 +114,11 @@ record HeartbeatMembershipView(
   }
 
   @Override
+  public boolean knowsClockOf(PeerId peer) {
+    return peer.equals(self) || liveness.hasHeardFrom(peer);
+  }
+
+  @Override
   public boolean hasQuorum() {
     long now = nanoTime.getAsLong();
     var voters = group.view().voters();

@@ -85,6 +85,11 @@ final class SimulatedPeerView implements ClusterMembershipView {
   }
 
   @Override
+  public boolean knowsClockOf(PeerId peer) {
+    return peer.equals(self.id()) || liveness.hasHeardFrom(peer);
+  }
+
+  @Override
   public boolean hasQuorum() {
     boolean majority = alive().size() > known().size() / 2;
     if (!majority) {

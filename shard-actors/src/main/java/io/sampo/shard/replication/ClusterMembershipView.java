@@ -56,6 +56,11 @@ public interface ClusterMembershipView {
   /** Returns true if the clock of peer {@code onClockOf} is estimated to be past {@code moment}. */
   boolean hasPassed(Instant moment, PeerId onClockOf);
 
+  /** Returns false until a heartbeat of that peer has shown how its clock differs from this one. */
+  default boolean knowsClockOf(PeerId peer) {
+    return true;
+  }
+
   /** Returns true if a quorum of voters has sent recent heartbeats. */
   boolean hasQuorum();
 

@@ -299,6 +299,11 @@ public final class PeerLivenessTracker {
         .orElse(moment);
   }
 
+  /** Returns true if this process has received a heartbeat of the peer, however long ago. */
+  public synchronized boolean hasHeardFrom(PeerId peer) {
+    return recordHeartbeat.keySet().stream().anyMatch(id -> new MemberId(id).peer().equals(peer));
+  }
+
   /** Returns the number of detected pauses of this process. */
   public synchronized long stalls() {
     return stalls;

@@ -400,8 +400,10 @@ final class LeaderWriteRouter {
     }
   }
 
+  /** A deadline on a clock that this peer does not know yet may have passed long ago. */
   private boolean hasExpired(Handover terms) {
-    return dependencies.peers().hasPassed(Instant.ofEpochMilli(terms.endMillis()), terms.giver());
+    return !dependencies.peers().knowsClockOf(terms.giver())
+        || dependencies.peers().hasPassed(Instant.ofEpochMilli(terms.endMillis()), terms.giver());
   }
 
   /** Waits until the peer that does not respond can no longer start the write. */
