@@ -8,6 +8,7 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateRequest.UpdateMode;
 import io.sampo.storage.model.UpdateResult;
@@ -18,12 +19,15 @@ import io.sampo.transfer.model.TransferMethod;
 import io.sampo.transfer.model.TransferStage;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes whose first attempt runs on a leader that is being replaced. */
 class RetriedWriteSimTest {
@@ -118,6 +122,64 @@ class RetriedWriteSimTest {
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .withMessageContaining("its result is unknown");
+  }
+
+  @Test
+  void aRestartedLeaderDoesNotStartAFailedWriteOfAPeerWhoseClockItDoesNotKnow() {
+    var skewed = new SimulatedCluster(random, 3, 1_000, 60_000, Set.of(), null);
+    var leader = skewed.peers().getFirst();
+    var entry =
+        skewed.peers().stream().max(Comparator.comparing(SimulatedPeer::clock)).orElseThrow();
+    assertThat(entry.clock()).isAfter(leader.clock().plusSeconds(10));
+    ReplicationSimulation.begin(skewed, 1, 1);
+    leader.crash();
+    skewed.network().cut(entry.id(), leader.id());
+    leader.start();
+    var responses = new ArrayList<CompletableFuture<UpdateResult>>();
+    for (int id = 0; id < 10; id++) {
+      responses.add(send(entry, upsert(PointId.num(id), UpdateMode.UPSERT), WriteOptions.WAIT));
+    }
+    skewed.pass(7 * SECOND);
+    assertThat(responses).allMatch(CompletableFuture::isCompletedExceptionally);
+
+    skewed.network().heal();
+    skewed.pass(2 * SECOND);
+
+    assertThat(leader.disk().points(SHARD).orElseThrow()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 4, 5})
+  void aRepeatedKeyOverridesAFirstAttemptFromAFastClock(int seed) {
+    var skewed = new SimulatedCluster(new SplittableRandom(seed), 3, 1_000, 15_000, Set.of(), null);
+    var byClock =
+        skewed.peers().stream().sorted(Comparator.comparing(SimulatedPeer::clock)).toList();
+    var fast = byClock.getLast();
+    var other = byClock.getFirst();
+    ReplicationSimulation.begin(skewed, 3, 1);
+    var _ = send(fast, insert(PointId.num(0)), WriteOptions.WAIT);
+    skewed.pass(16 * SECOND);
+    var keyed = WriteOptions.WAIT.withIdempotencyKey("key");
+
+    skewed.isolate(fast);
+    skewed.pass(2 * SECOND);
+    var _ = send(fast, upsert(POINT, UpdateMode.UPSERT), keyed);
+    skewed.pass(SECOND / 10);
+    var repeated = send(other, upsert(POINT, UpdateMode.UPSERT), keyed);
+    var deleted =
+        repeated.thenCompose(
+            _ ->
+                send(
+                    other,
+                    new UpdateRequest.Delete(new PointSelector.Ids(List.of(POINT)), null),
+                    WriteOptions.WAIT));
+    skewed.pass(8 * SECOND);
+    skewed.network().heal();
+    var healing = new ConvergenceCheck(skewed);
+    healing.await();
+
+    assertThat(deleted).isCompleted();
+    assertThat(healing.points(SHARD).alive()).doesNotContainKey(POINT);
   }
 
   @Test

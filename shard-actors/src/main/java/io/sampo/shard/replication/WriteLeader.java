@@ -9,12 +9,14 @@ import io.sampo.shard.model.WriteId;
 import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.StaleLeaderException;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -158,7 +160,7 @@ public final class WriteLeader {
             given.mayBegin(),
             new WriteTag(epoch, given.tag().receipts()),
             given.id(),
-            write.previous() == null ? 0 : latestClockMillis());
+            notBeforeMillis(id, write));
     if (epoch > 0) {
       return terms.and(() -> leadership.holds(id, local, epoch));
     }
@@ -166,11 +168,22 @@ public final class WriteLeader {
     return terms.and(() -> !sets.of(id).settings().isLinearizable() || !sets.hasOthers(id));
   }
 
-  /** Returns a time that is later than the timestamp of any earlier attempt. */
-  private long latestClockMillis() {
+  /** Returns a time that is later than the timestamp of any earlier attempt, or 0 for the first. */
+  private long notBeforeMillis(ReplicaId id, LeaderWrite write) {
+    if (write.previous() != null) {
+      return latestClockMillis(peers.known());
+    }
+    // Only the client knows whether it has sent this key before.
+    var writeId = write.terms().id();
+    return writeId != null && writeId.request().hasKey() && sets.hasOthers(id)
+        ? latestClockMillis(sets.of(id).states().keySet())
+        : 0;
+  }
+
+  private long latestClockMillis(Collection<PeerId> of) {
     var now = peers.bounded(peers.now());
     var latest =
-        peers.known().stream()
+        of.stream()
             .map(peers::clockOf)
             .reduce(now, BinaryOperator.maxBy(Comparator.naturalOrder()));
     return Math.min(
