@@ -1,6 +1,7 @@
 package io.sampo.cluster.replication;
 
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
@@ -19,8 +20,9 @@ final class ClientWrite {
    * An operation that a leader made of the update. There should be at most one.
    *
    * @param index the catalog index that the leader had applied
+   * @param alone whether the leader was cut off from the majority, in a shard that allows that
    */
-  record Run(ReplicaId shard, Stamp stamp, long index, long nanos) {}
+  record Run(ReplicaId shard, Stamp stamp, long index, boolean alone, long nanos) {}
 
   final PointId point;
   final UpdateRequest request;
@@ -58,7 +60,7 @@ final class ClientWrite {
     return acknowledgedNanos != NEVER;
   }
 
-  /** Returns the run that an acknowledgement stands for: the latest of those with most copies. */
+  /** Returns the run that an acknowledgement stands for: the latest with most in-sync copies. */
   Run acknowledgedRun(SimulatedCluster cluster) {
     return runs.reversed().stream()
         .max(
@@ -66,6 +68,14 @@ final class ClientWrite {
                 run ->
                     cluster.peers().stream()
                         .filter(peer -> peer.has(run.shard(), run.stamp()))
+                        .flatMap(
+                            peer ->
+                                cluster
+                                    .consensus()
+                                    .collection()
+                                    .stateAt(peer.id(), run.shard().shard())
+                                    .stream())
+                        .filter(ReplicaState::mayLeadWrites)
                         .count()))
         .orElseThrow(() -> new AssertionError("nobody stamped the " + this));
   }

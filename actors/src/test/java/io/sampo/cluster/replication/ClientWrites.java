@@ -84,6 +84,7 @@ final class ClientWrites {
 
   /** Checks an operation that a leader has just stamped. */
   void stamped(ReplicaId shard, OperationLogged taken) {
+    var leader = cluster.peer(taken.stamp().peer());
     changedPoint(taken.update()).stream()
         .flatMap(point -> clients.getOrDefault(point, List.of()).stream())
         .filter(client -> client.write.isSourceOf(taken.update()))
@@ -93,7 +94,8 @@ final class ClientWrites {
                     new ClientWrite.Run(
                         shard,
                         taken.stamp(),
-                        cluster.peer(taken.stamp().peer()).knows().index(),
+                        leader.knows().index(),
+                        !isLinearizable() && !cluster.consensus().hasMajority(leader),
                         cluster.time().nowNanos())));
   }
 

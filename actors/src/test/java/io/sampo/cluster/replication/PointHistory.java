@@ -117,8 +117,21 @@ final class PointHistory {
     writes.forEach((point, all) -> check(point, all, values.get(point), begunNanos));
   }
 
+  /**
+   * Returns the time after which new writes must supersede this one. Never, if a client has sent
+   * its key to both sides of a partition, and the minority has run it too.
+   */
+  private static long overwritableNanos(Write write) {
+    var sent = write.sent;
+    boolean ranOnBothSides =
+        sent.options.idempotencyKey() != null
+            && sent.runs.size() > 1
+            && sent.runs.stream().anyMatch(ClientWrite.Run::alone);
+    return ranOnBothSides ? ClientWrite.NEVER : write.bindsNanos();
+  }
+
   private void check(PointId point, List<Write> all, @Nullable Payload value, long begunNanos) {
-    long overwritable = of(point, value).mapToLong(Write::bindsNanos).max().orElse(0);
+    long overwritable = of(point, value).mapToLong(PointHistory::overwritableNanos).max().orElse(0);
     for (var write : all) {
       if (write.bindsNanos() < begunNanos && write.sent.begunNanos > overwritable) {
         throw new AssertionError(

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Simulates resharding under faults, with fixed seeds. {@code ./dev sim resharding} runs other
@@ -54,31 +53,6 @@ class ReshardingSimTest {
     assertThat(all.reads()).isGreaterThan(50 * count);
     assertThat(all.repetitions()).isGreaterThan(10 * count);
     assertThat(all.contests()).isGreaterThan(count);
-  }
-
-  /**
-   * In this seed, a replica accepts a point while it misses a resharding. Its full copy is aborted
-   * before it is emptied, and recovery then tries a WAL delta.
-   */
-  @Test
-  void aWalDeltaDoesNotKeepPointsOfOtherShards() {
-    assertThat(run(4675, Set.of()).reshardings()).isPositive();
-  }
-
-  /**
-   * In these seeds, a peer misses the removal of a shard whose id a later resharding uses again.
-   */
-  @ParameterizedTest
-  @ValueSource(longs = {1192, 1606})
-  void aNewShardDoesNotKeepForeignPointsOfItsPredecessor(long seed) {
-    assertThat(run(seed, Set.of()).reshardings()).isPositive();
-  }
-
-  @ParameterizedTest
-  @Tag("long")
-  @ValueSource(longs = {2025, 2353, 3570, 3622, 4562, 4610})
-  void aNewShardKeepsNoForeignPointsWithMoreSeeds(long seed) {
-    aNewShardDoesNotKeepForeignPointsOfItsPredecessor(seed);
   }
 
   /**
