@@ -94,7 +94,7 @@ final class ClientWrite {
    * Returns true if the operation was made of this update. Forwarded writes are not serialized
    * here, so it has the same instance of the payload or id.
    */
-  @SuppressWarnings("ReferenceEquality")
+  @SuppressWarnings("ReferenceEquality") // equal ids belong to different writes
   boolean isSourceOf(UpdateOperation operation) {
     if (request instanceof UpdateRequest.Upsert upsert) {
       return operation instanceof UpdateOperation.Upsert(var points)
