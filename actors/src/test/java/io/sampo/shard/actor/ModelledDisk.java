@@ -25,7 +25,10 @@ public final class ModelledDisk implements RetainedWalReader {
     private ModelledPoints points = new ModelledPoints();
     private ReplicaImage flushed = new ReplicaImage(ReplicaFsmState.NEW, new ModelledPoints());
 
-    /** The shard incarnation that the files belong to. */
+    /** The number of snapshots that have replaced the files. */
+ int installs;
+
+ /** The shard incarnation that the files belong to. */
     long incarnation;
 
     private Log copy() {
@@ -69,7 +72,8 @@ public final class ModelledDisk implements RetainedWalReader {
 
     /** Replaces this replica's points with those of another replica's snapshot. */
     void adopt(ReplicaImage frozen) {
-      state = state.adopting(frozen.state());
+      installs++;
+ state = state.adopting(frozen.state());
       points = frozen.points().copy();
       flushed = new ReplicaImage(state, points.copy());
     }

@@ -27,12 +27,14 @@ final class ModelledEngine implements ShardEngine {
   private final ModelledDisk.Log log;
   private final ModelledPoints points;
   private final Map<Path, ModelledDisk.ReplicaImage> frozen = new HashMap<>();
-  private long applied;
+  private final int installs;
+ private long applied;
   private int folders;
 
   /** Opens the engine at the state of the last flush. */
   ModelledEngine(ModelledDisk.Log log) {
     this.log = log;
+ this.installs = log.installs;
     this.points = log.flushed().points().copy();
     this.applied = log.flushed().state().lastOperation();
   }
@@ -98,7 +100,9 @@ final class ModelledEngine implements ShardEngine {
 
   @Override
   public CompletionStage<Long> flush(byte[] replicaState) {
-    log.flush(copy(replicaState));
+    if (installs == log.installs) { // a real engine is closed before its files are replaced
+      log.flush(copy(replicaState));
+    }
     return CompletableFuture.completedStage(flushedOperation());
   }
 
