@@ -39,6 +39,12 @@ class ReplicationSimTest {
     assertThat(all.rollbacks()).isGreaterThan(40);
   }
 
+  /** In this seed, a write runs on a replica that was just dropped, and is retried twice. */
+  @Test
+  void aRetryFindsItsFirstAttemptOnADroppedReplica() {
+    assertThat(run(6659, Set.of()).acknowledged()).isPositive();
+  }
+
   private static SimulationCounts runSeeds(long first, long count) {
     var all = SimulationCounts.NONE;
     for (long seed = first; seed < first + count; seed++) {

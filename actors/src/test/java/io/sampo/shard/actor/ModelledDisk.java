@@ -26,9 +26,9 @@ public final class ModelledDisk implements RetainedWalReader {
     private ReplicaImage flushed = new ReplicaImage(ReplicaFsmState.NEW, new ModelledPoints());
 
     /** The number of snapshots that have replaced the files. */
- int installs;
+    int installs;
 
- /** The shard incarnation that the files belong to. */
+    /** The shard incarnation that the files belong to. */
     long incarnation;
 
     private Log copy() {
@@ -73,7 +73,7 @@ public final class ModelledDisk implements RetainedWalReader {
     /** Replaces this replica's points with those of another replica's snapshot. */
     void adopt(ReplicaImage frozen) {
       installs++;
- state = state.adopting(frozen.state());
+      state = state.adopting(frozen.state());
       points = frozen.points().copy();
       flushed = new ReplicaImage(state, points.copy());
     }

@@ -28,13 +28,13 @@ final class ModelledEngine implements ShardEngine {
   private final ModelledPoints points;
   private final Map<Path, ModelledDisk.ReplicaImage> frozen = new HashMap<>();
   private final int installs;
- private long applied;
+  private long applied;
   private int folders;
 
   /** Opens the engine at the state of the last flush. */
   ModelledEngine(ModelledDisk.Log log) {
     this.log = log;
- this.installs = log.installs;
+    this.installs = log.installs;
     this.points = log.flushed().points().copy();
     this.applied = log.flushed().state().lastOperation();
   }

@@ -74,7 +74,7 @@ final class LeaderWriteRouter {
   /** The shard's epoch when the current candidates were chosen. */
   private volatile long seenEpoch;
 
-  /** The leader of the last attempt that may have started. */
+  /** The leader of an earlier attempt that may have started. */
   private volatile @Nullable PeerId previous;
 
   /** True after an attempt whose error does not rule out that it has run. */
@@ -245,10 +245,20 @@ final class LeaderWriteRouter {
         .whenComplete(
             (_, failure) -> {
               if (failure != null && condition.started) {
-                previous = dependencies.sets().self();
+                rememberAttempt(dependencies.sets().self());
                 mayHaveRun = true;
               }
             });
+  }
+
+  /**
+   * Records an attempt that may have started. The next leader asks all in-sync replicas for it, but
+   * a removed replica only if it is named.
+   */
+  private void rememberAttempt(PeerId leader) {
+    if (previous == null || stateOf(leader) == LeaderState.REMOVED) {
+      previous = leader;
+    }
   }
 
   private Rejection notLeading() {
@@ -309,7 +319,7 @@ final class LeaderWriteRouter {
     }
     var lost = error instanceof NoResponseException e ? e : null;
     if (lost == null || lost.mayHaveArrived()) {
-      previous = leaders.first();
+      rememberAttempt(leaders.first());
       mayHaveRun = mayHaveRun || !isTooFewInSync(error);
     }
     // A peer that routes the write itself may have passed it on to one that does not respond.
