@@ -4,6 +4,7 @@ import io.sampo.shard.actor.ReplicaLifecycleState.Stage;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.EngineFactory;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.Rejection;
@@ -256,7 +257,9 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     engines.claim(replica.folder(), id.collection());
     if (replica.state() != ReplicaState.INITIALIZING && engines.hasVanished(id, replica.folder())) {
       throw new StorageException(
-          new StorageFailure.Lost(replica.folder(), "the shard's files have vanished"));
+          new StorageFailure.Lost(
+              replica.folder(),
+              "the shard's files have vanished: there is no " + ShardSnapshotFileEntry.MANIFEST));
     }
     setup.registry().setIncarnation(id, engines.incarnation(id, replica.folder()));
     if (setup.registry().isSuperseded(id)) {
