@@ -162,7 +162,7 @@ class AcknowledgedWriteClusterTest {
   @Test
   void byDefaultAMinorityServesStaleReadsAndGrantsASecondClaim() {
     var cluster = clusters.sharedCuttable();
-    var collection = CollectionWithMetadata.create(cluster, 1, 3, 1, DEFAULT);
+    var collection = ReplicatedCollection.create(cluster, 1, 3, 1, DEFAULT);
     var isolated = cluster.peer(0);
     var connected = cluster.peer(1);
     cluster.network().isolate(isolated.number());
@@ -289,7 +289,7 @@ class AcknowledgedWriteClusterTest {
   @Test
   void tooFewInSyncReplicasRejectAWriteWithoutEffect() {
     var cluster = clusters.shared();
-    var collection = CollectionWithMetadata.create(cluster, 1, 2, 1, "{\"sampo_min_in_sync\": 2}");
+    var collection = ReplicatedCollection.create(cluster, 1, 2, 1, "{\"sampo_min_in_sync\": 2}");
     var survivor = collection.holders().getFirst();
     var victim = collection.holders().getLast();
     var probe =
@@ -321,7 +321,7 @@ class AcknowledgedWriteClusterTest {
   @Test
   void aMinorityRejectsLinearizableReadsAndWritesWhileTheMajorityServes() {
     var cluster = clusters.sharedCuttable();
-    var collection = CollectionWithMetadata.create(cluster, 1, 3, 1, LINEARIZABLE);
+    var collection = ReplicatedCollection.create(cluster, 1, 3, 1, LINEARIZABLE);
     var readPath = "/collections/%s/points/1?timeout=2".formatted(collection.name());
     var stray =
         new PointWrite(Kind.UPSERT, Set.of(2L), 1, 0)
@@ -348,8 +348,8 @@ class AcknowledgedWriteClusterTest {
   private static List<ReplicatedCollection> bothConsistencies(
       LocalCluster cluster, int shards, int copies, int factor) {
     return List.of(
-        CollectionWithMetadata.create(cluster, shards, copies, factor, DEFAULT),
-        CollectionWithMetadata.create(cluster, shards, copies, factor, LINEARIZABLE));
+        ReplicatedCollection.create(cluster, shards, copies, factor, DEFAULT),
+        ReplicatedCollection.create(cluster, shards, copies, factor, LINEARIZABLE));
   }
 
   /** Returns a request that inserts the point with the peer's number plus one, or gets 409. */

@@ -62,7 +62,7 @@ final class HistoryRound {
     this.settings = settings;
     this.history = history;
     this.collection =
-        CollectionWithMetadata.create(
+        ReplicatedCollection.create(
             cluster, settings.shards(), settings.copies(), settings.factor(), settings.metadata());
     this.nemesis = new Nemesis(collection, settings.faults(), settings.seed());
     // By default, timestamps order the writes, so a skewed clock may lose one.

@@ -18,16 +18,24 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
 
   /** Creates a collection and waits until all of its replicas are Active. */
   static ReplicatedCollection create(LocalCluster cluster, int shards, int copies, int factor) {
+    return create(cluster, shards, copies, factor, "null");
+  }
+
+  /** Creates the collection with the settings in {@code metadata}, which is JSON. */
+  static ReplicatedCollection create(
+      LocalCluster cluster, int shards, int copies, int factor, String metadata) {
     var collection = new ReplicatedCollection(cluster, cluster.newName(), shards, copies);
-    cluster.await(
+    cluster.awaitTrue(
         "collection",
-        ACTIVE_LIMIT,
+        HistoryRound.HANG_LIMIT,
         () -> {
-          var response = collection.ask(cluster.running().getFirst(), factor, CREATE_LIMIT);
-          return response.isOk()
-                  || (response instanceof RequestOutcome.Responded(int status, _) && status == 409)
-              ? Optional.of(response)
-              : Optional.empty();
+          var response =
+              collection.ask(cluster.running().getFirst(), factor, metadata, CREATE_LIMIT);
+          int status = response instanceof RequestOutcome.Responded given ? given.status() : 0;
+          if (status == 400 || status == 422) {
+            throw new AssertionError(response);
+          }
+          return status == 200 || status == 409;
         });
     collection.awaitActive();
     return collection;
@@ -55,12 +63,16 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
 
   /** Sends one create request to a peer, without retries. */
   RequestOutcome ask(Peer peer, int factor, Duration limit) {
+    return ask(peer, factor, "null", limit);
+  }
+
+  private RequestOutcome ask(Peer peer, int factor, String metadata, Duration limit) {
     return peer.send(
         "PUT",
         "/collections/" + name + "?timeout=" + limit.toSeconds(),
         Optional.of(
-            "{\"vectors\": {\"size\": %d, \"distance\": \"Euclid\"}, \"shard_number\": %d, \"replication_factor\": %d, \"write_consistency_factor\": %d}"
-                .formatted(PointReads.DIMENSION, shards, copies, factor)),
+            "{\"vectors\": {\"size\": %d, \"distance\": \"Euclid\"}, \"shard_number\": %d, \"replication_factor\": %d, \"write_consistency_factor\": %d, \"metadata\": %s}"
+                .formatted(PointReads.DIMENSION, shards, copies, factor, metadata)),
         limit);
   }
 

@@ -1,6 +1,5 @@
 package io.sampo.grpc.mapping;
 
-import com.google.protobuf.UnknownFieldSet;
 import io.sampo.cluster.data.collection.api.QueryError;
 import io.sampo.cluster.data.collection.api.QueryResult;
 import io.sampo.proto.Points;
@@ -14,8 +13,6 @@ import java.util.List;
 
 /** Maps points and update results to response messages. */
 public final class ResultMapper {
-  /** The number of {@code UpdateResult.changed}, far above those that Qdrant assigns. */
-  private static final int CHANGED_FIELD = 1000;
 
   private ResultMapper() {}
 
@@ -123,11 +120,7 @@ public final class ResultMapper {
                   case WAIT_TIMEOUT -> Points.UpdateStatus.WaitTimeout;
                 });
     OptionalProtoFieldMapper.set(update.operationId(), result::setOperationId);
-    if (update.changed() != null) {
-      var changed = UnknownFieldSet.Field.newBuilder().addVarint(update.changed()).build();
-      result.setUnknownFields(
-          UnknownFieldSet.newBuilder().addField(CHANGED_FIELD, changed).build());
-    }
+    OptionalProtoFieldMapper.set(update.changed(), result::setChanged);
     return result.build();
   }
 }

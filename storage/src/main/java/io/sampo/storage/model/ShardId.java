@@ -4,6 +4,6 @@ package io.sampo.storage.model;
 public record ShardId(int value) {
   @Override
   public String toString() {
-    return Integer.toString(value);
+    return Integer.toUnsignedString(value);
   }
 }
