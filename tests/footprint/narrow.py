@@ -4,7 +4,7 @@ import json
 import random
 from collections.abc import Iterator
 from contextlib import closing
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from http.client import HTTPConnection
 from statistics import median
 from typing import Any
@@ -71,7 +71,7 @@ BROAD = {
 
 
 def payload(row: int, values: random.Random) -> Json:
-    created = datetime.fromtimestamp(1_600_000_000 + values.randrange(10**8), timezone.utc)
+    created = datetime.fromtimestamp(1_600_000_000 + values.randrange(10**8), UTC)
     return {key: str(row % (POINTS // size)) for key, size in NARROW.items()} | {
         "half": values.choice(["even", "odd"]),
         "color": f"color {values.randrange(20)}",
