@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>RunsOnce: it runs again only if faults keep its leader from all replicas with the first
- *       run. All responses to one key agree.
+ *       run, or to override a plain write of a removed replica. All responses to one key agree.
  *   <li>NoLateStart: it does not start after its client has a response.
  *   <li>MinInSync: it is acknowledged only when {@code sampo_min_in_sync} replicas have it, and has
  *       no effect if it is rejected for that setting.
@@ -269,6 +269,9 @@ final class ClientWrites {
      */
     private boolean mustKnow(
         SimulatedPeer leader, ClientWrite.Run run, SimulatedPeer holder, ClientWrite.Run first) {
+      if (mustOverride(first)) {
+        return false;
+      }
       if (holder == leader && first.shard().equals(run.shard())) {
         return true;
       }
@@ -280,6 +283,19 @@ final class ClientWrites {
           && cluster.network().isWholeFor(nanos)
           && leader.committedFor(nanos)
           && holder.committedFor(nanos);
+    }
+
+    /**
+     * A removed replica may have stamped a plain write before one that was already acknowledged.
+     */
+    private boolean mustOverride(ClientWrite.Run first) {
+      return !write.request.hasCondition()
+          && write.options.idempotencyKey() == null
+          && cluster
+              .consensus()
+              .collection()
+              .stateAt(first.stamp().peer(), first.shard().shard())
+              .isEmpty();
     }
 
     private boolean isOutOfSync(PeerId peer, ClientWrite.Run run) {

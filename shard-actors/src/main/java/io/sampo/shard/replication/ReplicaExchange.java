@@ -28,8 +28,8 @@ record ReplicaExchange(
   /** The failure detector ends a request to a silent peer much sooner. */
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** Writes wait this long for the peer of a removed replica to learn of the removal. */
-  private static final Duration REMOVED_TIMEOUT = Duration.ofSeconds(2);
+  /** Writes wait this long for a replica that is not in sync, and whose failure changes nothing. */
+  private static final Duration OPTIONAL_TIMEOUT = Duration.ofSeconds(2);
 
   /**
    * Fences the peers' replicas with this peer's metadata, fetches what the in-sync ones have, and
@@ -89,9 +89,25 @@ record ReplicaExchange(
       return CompletableFuture.completedFuture(null);
     }
     return client
-        .fence(peer, id, sets.index(), REMOVED_TIMEOUT)
+        .fence(peer, id, sets.index(), OPTIONAL_TIMEOUT)
         .thenCompose(_ -> catchUp.from(peer, id))
         .handle((_, _) -> null);
+  }
+
+  /**
+   * Has replicas that are being filled fetch what they lack, since one may have become Active
+   * already. Never fails, because the others get the operations from their transfers.
+   */
+  CompletionStage<Void> offer(ReplicaId id, List<PeerId> peers) {
+    return CompletableFuture.allOf(
+        peers.stream()
+            .map(
+                peer ->
+                    client
+                        .requestCatchUp(peer, id, OPTIONAL_TIMEOUT)
+                        .exceptionally(_ -> false)
+                        .toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
   }
 
   private CompletionStage<Boolean> pull(PeerId peer, ReplicaId id) {

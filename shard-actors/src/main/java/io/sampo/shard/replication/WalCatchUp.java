@@ -8,6 +8,7 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WalDelta;
+import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
@@ -126,7 +127,7 @@ public final class WalCatchUp {
                                 new ReplicaWriteRequest.Copied(
                                     operation.stamp(), operation.update()),
                                 false,
-                                terms.withTag(operation.tag()))
+                                terms.withTag(tag(source, id, operation)))
                             .here()
                             .logged()
                             .toCompletableFuture())
@@ -156,6 +157,24 @@ public final class WalCatchUp {
             .filter(tag -> tag.epoch() < set.leader().epoch())
             .flatMap(tag -> tag.receipts().stream())
             .toList();
+  }
+
+  /**
+   * Returns the tag to log with a fetched operation. A removed replica misses acknowledged writes,
+   * so its timestamp may lose against one of them. Without its receipt, the pending retry of a
+   * plain write overrides that attempt instead of standing for it.
+   */
+  private WriteTag tag(PeerId source, ReplicaId id, OperationLogged operation) {
+    var tag = operation.tag();
+    return operation.stamp().peer().equals(source) && !sets.of(id).states().containsKey(source)
+        ? new WriteTag(
+            tag.epoch(),
+            tag.receipts().stream()
+                .filter(
+                    receipt ->
+                        receipt.id().request().hasKey() || receipt.effect().changed() != null)
+                .toList())
+        : tag;
   }
 
   /**

@@ -126,7 +126,16 @@ public final class WriteLeader {
                     : exchange.run(
                         id, local, others.stream().filter(sets.of(id)::isInSync).toList()))
         // Without a majority, a replica that fails stays disabled, and the write's rules decide.
-        .exceptionally(_ -> false);
+        .exceptionally(_ -> false)
+        .thenCompose(
+            _ ->
+                local.receipts(writeId.request()).isEmpty()
+                    ? CompletableFuture.completedFuture(null)
+                    : exchange.offer(
+                        id,
+                        ReplicaRoutingAndConsistencyRules.targets(sets.of(id)).stream()
+                            .filter(peer -> !others.contains(peer))
+                            .toList()));
   }
 
   /** Returns the epoch in which to lead the write, or 0 if it needs none. */
