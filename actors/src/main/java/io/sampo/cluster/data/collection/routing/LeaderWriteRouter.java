@@ -156,7 +156,37 @@ final class LeaderWriteRouter {
     }
     seenEpoch = set.leader().epoch();
     failedElsewhere = Optional.empty();
-    return tryLeader(WriteLeaderCandidateQueue.of(order));
+    var leaders = WriteLeaderCandidateQueue.of(order);
+    var highest = set.states().lastKey();
+    return ordering(set) == Ordering.STRONG
+            && !order.contains(highest)
+            && !highest.equals(set.self())
+        ? requireRunning(highest).thenCompose(_ -> tryLeader(leaders))
+        : tryLeader(leaders);
+  }
+
+  /**
+   * Fails a strongly ordered write if the highest peer does not respond. Its heartbeats can be
+   * recent although it has crashed and its replica is Dead.
+   */
+  private CompletionStage<?> requireRunning(PeerId highest) {
+    return dependencies
+        .others()
+        .visibility(highest, id)
+        .handle(
+            (_, failure) -> {
+              if (failure != null
+                  && FutureExceptionUnwrapper.cause(failure) instanceof NoResponseException lost) {
+                throw new RejectedException(strongFailure(highest, lost.rejection().text()));
+              }
+              return null;
+            });
+  }
+
+  private static Rejection strongFailure(PeerId leader, String cause) {
+    return new Rejection.Internal(
+        "Failed to apply update with Strong ordering via leader peer %s: %s"
+            .formatted(leader, cause));
   }
 
   /** Returns the ordering by which the leader is chosen. */
@@ -362,10 +392,7 @@ final class LeaderWriteRouter {
         dependencies
             .deactivation()
             .deactivate(id, leaders.first(), "it failed to lead a write: " + cause);
-        yield reject(
-            new Rejection.Internal(
-                "Failed to apply update with Strong ordering via leader peer %s: %s"
-                    .formatted(leaders.first(), cause)));
+        yield reject(strongFailure(leaders.first(), cause));
       }
       case FAIL -> CompletableFuture.failedFuture(error);
     };

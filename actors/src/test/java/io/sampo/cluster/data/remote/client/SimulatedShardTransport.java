@@ -28,6 +28,7 @@ import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import io.sampo.storage.shard.ShardReader;
+import io.sampo.storage.shard.WriteVisibilityWatermark;
 import io.sampo.transfer.port.ShardTransferClusterClient;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -104,6 +105,12 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
       @Override
       public CompletionStage<ReplicaStatusAndCounts> stats(PeerId peer, ReplicaId replica) {
         throw new UnsupportedOperationException();
+      }
+
+      /** No simulated point waits for an index. */
+      @Override
+      public CompletionStage<WriteVisibilityWatermark> visibility(PeerId peer, ReplicaId replica) {
+        return CompletableFuture.completedFuture(WriteVisibilityWatermark.ALL);
       }
 
       @Override
