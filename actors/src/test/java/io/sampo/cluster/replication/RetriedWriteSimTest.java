@@ -202,6 +202,22 @@ class RetriedWriteSimTest {
   }
 
   @Test
+  void tooFewLiveReplicasRejectAWriteBeforeAnyIsDead() {
+    ReplicationSimulation.begin(cluster, 2, 1, Map.of(CollectionSetting.MIN_IN_SYNC.key(), 2L));
+    cluster.peers().get(1).crash();
+    cluster.pass(4 * SECOND);
+
+    var response =
+        send(cluster.peers().getFirst(), upsert(POINT, UpdateMode.UPSERT), WriteOptions.WAIT);
+    cluster.pass(12 * SECOND);
+
+    assertThat(response)
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withMessageContaining("has fewer than sampo_min_in_sync");
+  }
+
+  @Test
   void linearizableReadsContinueBelowTheMinimumOfReplicas() {
     ReplicationSimulation.begin(
         cluster,

@@ -154,6 +154,11 @@ final class LeaderWriteRouter {
           new Rejection.Internal(
               "The replica set for shard %s has no active replica".formatted(id.shard())));
     }
+    // A write that is sent to a peer that is down could not be reported as having no effect.
+    if (write instanceof ShardWriteRequest.Points
+        && !ReplicaRoutingAndConsistencyRules.hasMinInSync(set, dependencies.peers()::isAlive)) {
+      return retryLater(ReplicaRoutingAndConsistencyRules.tooFewInSync(id, set));
+    }
     seenEpoch = set.leader().epoch();
     failedElsewhere = Optional.empty();
     var leaders = WriteLeaderCandidateQueue.of(order);

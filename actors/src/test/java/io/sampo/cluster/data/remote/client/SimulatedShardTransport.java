@@ -107,7 +107,7 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
         throw new UnsupportedOperationException();
       }
 
-      /** No simulated point waits for an index. */
+      // No simulated point waits for an index.
       @Override
       public CompletionStage<WriteVisibilityWatermark> visibility(PeerId peer, ReplicaId replica) {
         return CompletableFuture.completedFuture(WriteVisibilityWatermark.ALL);
