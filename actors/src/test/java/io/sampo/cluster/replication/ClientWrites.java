@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>RunsOnce: it runs again only if faults keep its leader from all replicas with the first
- *       run, or to override a plain write of a removed replica. All responses to one key agree.
+ *       run, or to override a plain write of a removed or Dead replica. All responses to one key
+ *       agree.
  *   <li>NoLateStart: it does not start after its client has a response.
  *   <li>MinInSync: it is acknowledged only when {@code sampo_min_in_sync} replicas have it, and has
  *       no effect if it is rejected for that setting.
@@ -95,6 +96,7 @@ final class ClientWrites {
                         shard,
                         taken.stamp(),
                         leader.knows().index(),
+                        isOutOfSync(leader.id(), shard),
                         !isLinearizable() && !cluster.consensus().hasMajority(leader),
                         cluster.time().nowNanos())));
   }
@@ -278,38 +280,38 @@ final class ClientWrites {
       long nanos = cluster.time().nowNanos() - write.begunNanos + SETTLING;
 
       return !isLinearizable()
-          && !isOutOfSync(holder.id(), first)
-          && !isOutOfSync(first.stamp().peer(), first)
+          && !isOutOfSync(holder.id(), first.shard())
+          && !isOutOfSync(first.stamp().peer(), first.shard())
           && cluster.network().isWholeFor(nanos)
           && leader.committedFor(nanos)
           && holder.committedFor(nanos);
     }
 
     /**
-     * A removed replica may have stamped a plain write before one that was already acknowledged.
+     * A removed or Dead replica may have stamped a plain write before one that was already
+     * acknowledged.
      */
     private boolean mustOverride(ClientWrite.Run first) {
       return !write.request.hasCondition()
           && write.options.idempotencyKey() == null
-          && cluster
-              .consensus()
-              .collection()
-              .stateAt(first.stamp().peer(), first.shard().shard())
-              .isEmpty();
-    }
-
-    private boolean isOutOfSync(PeerId peer, ClientWrite.Run run) {
-      return cluster
-          .consensus()
-          .collection()
-          .stateAt(peer, run.shard().shard())
-          .filter(state -> !state.mayLeadWrites())
-          .isPresent();
+          && (first.deposed()
+              || cluster
+                  .consensus()
+                  .wasRemovedSince(first.index(), first.stamp().peer(), first.shard().shard()));
     }
 
     private boolean wasCalm() {
       return cluster.isCalmFor(cluster.time().nowNanos() - write.begunNanos + SETTLING);
     }
+  }
+
+  private boolean isOutOfSync(PeerId peer, ReplicaId replica) {
+    return cluster
+        .consensus()
+        .collection()
+        .stateAt(peer, replica.shard())
+        .filter(state -> !state.mayLeadWrites())
+        .isPresent();
   }
 
   private boolean isLinearizable() {

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Simulates a replicated shard under faults, with fixed seeds. {@code ./dev sim replicas} runs
@@ -43,6 +44,13 @@ class ReplicationSimTest {
   @Test
   void aRetryFindsItsFirstAttemptOnADroppedReplica() {
     assertThat(run(6659, Set.of()).acknowledged()).isPositive();
+  }
+
+  /** In these seeds, a Dead replica stamps a write below one that was acknowledged without it. */
+  @ParameterizedTest
+  @ValueSource(longs = {3620, 5962})
+  void aRetryOverridesItsFirstAttemptOnADeadReplica(long seed) {
+    assertThat(run(seed, Set.of()).acknowledged()).isPositive();
   }
 
   private static SimulationCounts runSeeds(long first, long count) {

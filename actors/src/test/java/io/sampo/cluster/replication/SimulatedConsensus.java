@@ -19,6 +19,7 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.model.TransferStage;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +53,10 @@ final class SimulatedConsensus {
   private @Nullable CoordinatorHost host;
   private Consumer<CatalogEvent> listener = _ -> {};
   private Consumer<TransferStage> stages = _ -> {};
+
+  /** The catalog before each change, oldest first. */
+  private final List<CatalogState> history = new ArrayList<>();
+
   private int transfers;
   private boolean supportsReshardingStates = true;
   private int looksWithout;
@@ -70,6 +76,14 @@ final class SimulatedConsensus {
   /** Returns the committed catalog entry of the only collection. */
   CollectionEntry collection() {
     return latest.resolve("c").orElseThrow();
+  }
+
+  /** Returns true if the peer had no replica of the shard at some point from the index on. */
+  boolean wasRemovedSince(long index, PeerId peer, ShardId shard) {
+    return Stream.concat(history.stream(), Stream.of(latest))
+        .filter(state -> state.index() >= index)
+        .flatMap(state -> state.resolve("c").stream())
+        .anyMatch(entry -> entry.stateAt(peer, shard).isEmpty());
   }
 
   /** Returns the number of transfers started. */
@@ -169,6 +183,7 @@ final class SimulatedConsensus {
 
   private void agree(CatalogChange change) {
     var before = latest;
+    history.add(before);
     cluster.trace(change.events(), change.outcome());
     latest = CatalogStateMachine.evolve(before, change);
     for (var event : change.events()) {

@@ -160,13 +160,13 @@ public final class WalCatchUp {
   }
 
   /**
-   * Returns the tag to log with a fetched operation. A removed replica misses acknowledged writes,
-   * so its timestamp may lose against one of them. Without its receipt, the pending retry of a
-   * plain write overrides that attempt instead of standing for it.
+   * Returns the tag to log with a fetched operation. A Dead or removed replica misses acknowledged
+   * writes, so its timestamp may lose against one of them. Without its receipt, the pending retry
+   * of a plain write overrides that attempt instead of standing for it.
    */
   private WriteTag tag(PeerId source, ReplicaId id, OperationLogged operation) {
     var tag = operation.tag();
-    return operation.stamp().peer().equals(source) && !sets.of(id).states().containsKey(source)
+    return operation.stamp().peer().equals(source) && !sets.of(id).isInSync(source)
         ? new WriteTag(
             tag.epoch(),
             tag.receipts().stream()
