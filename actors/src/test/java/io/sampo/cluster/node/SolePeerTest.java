@@ -1,11 +1,13 @@
 package io.sampo.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.control.coordinator.CollectionSupervisorShardRegion;
 import io.sampo.cluster.control.membership.ClusterStatus;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
+import io.sampo.cluster.operations.balance.BalanceMode;
 import io.sampo.cluster.operations.balance.BalanceSettings;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.telemetry.TestInstruments;
@@ -16,6 +18,8 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -116,6 +120,38 @@ class SolePeerTest {
   /** Writes a metadata key, which succeeds only if the peer runs the coordinator. */
   private static void put(Running peer, String key) {
     assertThat(get(peer.node().cluster().putMetadata(key, "1", true, PATIENCE))).isTrue();
+  }
+
+  @Test
+  void clientsCannotChangeReservedMetadataKeys() {
+    try (var peer = start(false)) {
+      var cluster = peer.node().cluster();
+      get(cluster.balance(BalanceMode.PLAN));
+      var before = peer.node().catalog().keys();
+      for (var name :
+          List.of(
+              "balance",
+              "quotas",
+              "drain/" + SELF,
+              "peer/" + SELF,
+              "replicas/x",
+              "backups/schedules/s",
+              "backups/runs/s")) {
+        for (var json : Arrays.asList("true", "null", null)) {
+          for (boolean wait : new boolean[] {true, false}) {
+            assertThatThrownBy(
+                    () -> get(cluster.putMetadata("sampo/" + name, json, wait, PATIENCE)))
+                .hasMessageContaining("`sampo/` are reserved");
+          }
+        }
+      }
+      assertThatThrownBy(() -> put(peer, "sampo/future")).hasMessageContaining("reserved");
+      assertThat(get(cluster.putMetadata("sampo/left-over", null, true, PATIENCE))).isTrue();
+      assertThat(peer.node().catalog().keys()).isEqualTo(before).containsKey("sampo/balance");
+
+      put(peer, "sampo");
+      put(peer, "my/sampo/key");
+    }
   }
 
   @Test

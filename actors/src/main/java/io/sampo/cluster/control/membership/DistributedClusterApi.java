@@ -46,6 +46,9 @@ public final class DistributedClusterApi implements ClusterApi {
   private static final Duration TELEMETRY_TIMEOUT = Duration.ofSeconds(10);
   private static final int LEVEL_OF_REPLICAS = 3;
 
+  /** The metadata keys in which the server stores its own state start with this. */
+  private static final String RESERVED_PREFIX = "sampo/";
+
   private final Dependencies dependencies;
   private final VoterRemovalWaiter voterRemoval;
 
@@ -171,9 +174,14 @@ public final class DistributedClusterApi implements ClusterApi {
   @Override
   public List<String> metadataKeys() {
     return dependencies.metadata().catalog().state().keys().keySet().stream()
-        .filter(key -> !key.equals(CatalogQuotaStore.KEY) && !Balancer.isOwn(key))
-        .filter(key -> !StoredBackupSchedule.isOwn(key))
+        .filter(key -> !isInternal(key))
         .toList();
+  }
+
+  private static boolean isInternal(String key) {
+    return key.equals(CatalogQuotaStore.KEY)
+        || Balancer.isOwn(key)
+        || StoredBackupSchedule.isOwn(key);
   }
 
   @Override
@@ -185,6 +193,14 @@ public final class DistributedClusterApi implements ClusterApi {
   public CompletionStage<Boolean> putMetadata(
       String key, @Nullable String json, boolean wait, @Nullable Duration timeout) {
     var value = json == null || json.strip().equals("null") ? null : json;
+    // A client may still delete a key of its own that it stored here with an earlier release.
+    if (key.startsWith(RESERVED_PREFIX) && (value != null || isInternal(key))) {
+      return rejected(
+          new Rejection.BadRequest(
+              ("Metadata keys that start with `%s` are reserved for the server. To change its"
+                      + " state, use /cluster/plan, /cluster/peer, /quotas or /backups/schedules")
+                  .formatted(RESERVED_PREFIX)));
+    }
     var done = dependencies.gateway().execute(new CatalogCommand.SetKey(key, value), timeout);
     if (!wait) {
       return CompletableFuture.completedFuture(true);

@@ -81,7 +81,7 @@ public record StoredBackupSchedule(String name, Definition definition, Optional<
                     name, found, lastRun.filter(run -> found.id().equals(run.id()))));
   }
 
-  /** Ignores an invalid value, which the metadata API can write to any key. */
+  /** Ignores an invalid value, which earlier releases let clients store as a metadata key. */
   private static <T> Optional<T> read(CatalogState state, String key, Class<T> type) {
     try {
       return Optional.ofNullable(state.keys().get(key))

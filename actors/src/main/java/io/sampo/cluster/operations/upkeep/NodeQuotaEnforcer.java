@@ -28,6 +28,8 @@ public final class NodeQuotaEnforcer {
   private final Supplier<ResourceUsage> meter;
   private final LongSupplier nanoTime;
 
+  private Optional<String> parsedText = Optional.empty();
+  private QuotaConfig parsed;
   private @Nullable ResourceUsage usage;
   private long measuredAt;
   private ResourceQuotaState memory = new ResourceQuotaState(Resource.MEMORY, false);
@@ -56,24 +58,34 @@ public final class NodeQuotaEnforcer {
   public NodeQuotaEnforcer(
       QuotaConfig initial, Store store, Supplier<ResourceUsage> meter, LongSupplier nanoTime) {
     this.initial = initial;
+    this.parsed = initial;
     this.store = store;
     this.meter = meter;
     this.nanoTime = nanoTime;
   }
 
-  QuotaConfig config() {
-    return store
-        .read()
-        .flatMap(
-            text -> {
-              try {
-                return Optional.of(JSON.readValue(text, QuotaConfig.class));
-              } catch (JsonProcessingException e) {
-                LOG.warn("Cannot parse the stored quota configuration: {}", e.getOriginalMessage());
-                return Optional.empty();
-              }
-            })
-        .orElse(initial);
+  /** Parses each stored value once, so that an invalid one is not logged for every write. */
+  synchronized QuotaConfig config() {
+    var stored = store.read();
+    if (!stored.equals(parsedText)) {
+      parsed = stored.flatMap(NodeQuotaEnforcer::parse).orElse(initial);
+      parsedText = stored;
+    }
+    return parsed;
+  }
+
+  /** Ignores an invalid value, which earlier releases let clients store as a metadata key. */
+  private static Optional<QuotaConfig> parse(String text) {
+    try {
+      var config = JSON.readValue(text, QuotaConfig.class);
+      if (config != null && config.hasValidLimits()) {
+        return Optional.of(config);
+      }
+    } catch (JsonProcessingException e) {
+      LOG.debug("Cannot parse the stored quota configuration", e);
+    }
+    LOG.warn("Ignoring the stored quota configuration, which is invalid. PUT /quotas replaces it.");
+    return Optional.empty();
   }
 
   /** Replaces the quota configuration on all nodes. */

@@ -23,6 +23,17 @@ public record QuotaConfig(
 
   private static final int DEFAULT_MARGIN = 5;
 
+  /** Returns true if the percentages are in the ranges that the API accepts. */
+  boolean hasValidLimits() {
+    return isPercent(maxResidentMemoryPercent, 1)
+        && isPercent(maxDiskUsagePercent, 1)
+        && isPercent(releaseMarginPercent, 0);
+  }
+
+  private static boolean isPercent(@Nullable Integer value, int min) {
+    return value == null || (value >= min && value <= 100);
+  }
+
   int margin() {
     return releaseMarginPercent == null ? DEFAULT_MARGIN : releaseMarginPercent;
   }

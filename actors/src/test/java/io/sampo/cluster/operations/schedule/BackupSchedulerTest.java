@@ -135,6 +135,22 @@ class BackupSchedulerTest implements BackupScheduler.Steps {
     assertThat(schedules.list()).map(ScheduleStatus::name).containsExactly("nightly");
   }
 
+  @Test
+  void anInvalidStoredRunDoesNotSuspendItsSchedule() {
+    var id = StoredBackupSchedule.find(catalog.state(), "nightly").orElseThrow().definition().id();
+    var run = "{\"id\": \"" + id + "\", \"atMillis\": %d, \"good\": {\"startedMillis\": %<d}}";
+    for (var json :
+        List.of(
+            "null", "[1]", "{}", run.formatted(Long.MAX_VALUE), run.formatted(Long.MIN_VALUE))) {
+      runs.getLast().complete("a");
+      int before = runs.size();
+      propose(new CatalogCommand.SetKey("sampo/backups/runs/nightly", json));
+
+      assertThat(status().name()).isEqualTo("nightly");
+      assertThat(poll()).as(json).isEqualTo(before + 1);
+    }
+  }
+
   @Override
   public CompletionStage<String> backUp(StoredBackupSchedule schedule) {
     runs.add(new CompletableFuture<>());

@@ -76,6 +76,25 @@ class NodeQuotaEnforcerTest {
   }
 
   @Test
+  void anInvalidStoredConfigurationIsIgnoredUntilItIsReplaced() {
+    for (var json :
+        List.of(
+            "null",
+            "[1]",
+            "{\"other\": 1}",
+            "{\"enabled\": true, \"max_disk_usage_percent\": 0}",
+            "{\"enabled\": true, \"max_disk_usage_percent\": 101}",
+            "{\"enabled\": true, \"max_resident_memory_percent\": -1}",
+            "{\"enabled\": true, \"release_margin_percent\": 1000}")) {
+      kept = json;
+      assertThat(rejectionAt(10)).as(json).isEmpty();
+      assertThat(rejectionAt(95)).as(json).isPresent();
+    }
+    quotas.change(QuotaConfig.NONE);
+    assertThat(rejectionAt(95)).isEmpty();
+  }
+
+  @Test
   void aCollectionMayHaveALimitOfItsOwn() {
     quotas.change(QuotaConfig.NONE);
     memory = 30;
