@@ -6,7 +6,8 @@ declare namespace Api {
   interface Access {
     auth_required: boolean;
     global: "m" | "r" | null;
-    collections: Record<string, "r" | "prw" | "rw">;
+    collections: Record<string, "r" | "prw" | "rw" | "kr" | "krw">;
+    shard_keys?: Record<string, Id[]>;
   }
 
   interface Overview {

@@ -1,5 +1,7 @@
 // What the credential allows. The server enforces it; views use it to hide what would fail.
+import { names } from "../ui/format.js";
 import { request } from "./client.js";
+import { asText } from "./json.js";
 
 /** @type {Api.Access} */
 let access = { auth_required: true, global: null, collections: {} };
@@ -21,12 +23,17 @@ export const can = {
   manage: () => access.global === "m",
   readAll: () => access.global != null,
   /**
+   * Whether all shard keys can be read.
+   * @param {string} collection
+   */
+  readCollection: (collection) => can.readAll() || has(collection, "r", "prw", "rw"),
+  /**
    * Whether snapshots can be listed.
    * @param {string} collection
    */
   inspect: (collection) => can.readAll() || has(collection, "r", "rw"),
   /** @param {string} collection */
-  changePoints: (collection) => can.manage() || has(collection, "prw", "rw"),
+  changePoints: (collection) => can.manage() || has(collection, "prw", "rw", "krw"),
   /**
    * Whether payload indexes and snapshots can be changed.
    * @param {string} collection
@@ -37,5 +44,11 @@ export const can = {
 export function describeAccess() {
   if (!access.auth_required) return "No API key is set";
   if (can.manage()) return "Full access";
-  return can.readAll() ? "Read-only access" : "Access to some collections";
+  if (can.readAll()) return "Read-only access";
+  const keys = new Set(
+    Object.values(access.shard_keys ?? {})
+      .flat()
+      .map(asText),
+  );
+  return keys.size > 0 ? `Tenant access: ${names([...keys], 3)}` : "Access to some collections";
 }

@@ -50,10 +50,10 @@ export function CollectionDetails({ overview, collection }) {
         div("stack", vectorsCard(info.config), settingsCard(name, info.config)),
         div(
           "stack",
-          h(Optimizer, { name }),
+          can.readCollection(name) && h(Optimizer, { name }),
           indexesCard(name, info),
           aliasesCard(collection),
-          h(MemoryReport, { name }),
+          can.readCollection(name) && h(MemoryReport, { name }),
         ),
       ),
     ]),

@@ -2,6 +2,7 @@ package io.sampo.grpc;
 
 import io.grpc.ServiceDescriptor;
 import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.data.access.TenantPointsApi;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.snapshot.SnapshotsApi;
@@ -99,8 +100,9 @@ public final class GrpcServer {
     var names = SERVICES.stream().map(ServiceDescriptor::getName).collect(Collectors.toSet());
     var methods = new ArrayList<GrpcMethod>();
     methods.addAll(CollectionsService.methods(collections, cluster));
-    methods.addAll(PointsService.methods(collections, points));
-    methods.addAll(QueryService.methods(points));
+    var pointsByRights = TenantPointsApi.byRights(points, collections);
+    methods.addAll(PointsService.methods(collections, pointsByRights));
+    methods.addAll(QueryService.methods(pointsByRights));
     if (settings.clientSecurity().reportsUsage()) {
       methods.replaceAll(HardwareUsageInterceptor::of);
     }

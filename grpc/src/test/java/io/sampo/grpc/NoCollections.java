@@ -22,6 +22,7 @@ import io.sampo.storage.schema.NewVector;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,16 @@ final class NoCollections implements CollectionsApi {
   @Override
   public CompletionStage<CollectionInfo> info(String collection) {
     return missing(collection);
+  }
+
+  @Override
+  public CompletionStage<CollectionInfo> info(String collection, Set<ShardKey> keys) {
+    return missing(collection);
+  }
+
+  @Override
+  public List<ShardKey> activeShardKeys(String collection, Set<ShardKey> among) {
+    return List.of();
   }
 
   @Override

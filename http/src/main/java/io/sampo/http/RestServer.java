@@ -1,6 +1,7 @@
 package io.sampo.http;
 
 import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.data.access.TenantPointsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
 import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
@@ -62,7 +63,7 @@ public final class RestServer {
     routes.addAll(
         HealthAndVersionRoutes.of(settings.identity(), settings.serving(), apis.cluster()));
     routes.addAll(CollectionRoutes.of(apis.collections()));
-    routes.addAll(PointRoutes.of(apis.points()));
+    routes.addAll(PointRoutes.of(TenantPointsApi.byRights(apis.points(), apis.collections())));
     routes.addAll(LocalShardRoutes.of(apis.points()));
     routes.addAll(ClusterRoutes.of(apis.cluster()));
     routes.addAll(ShardRoutes.of(apis.collections(), apis.cluster()));
@@ -85,13 +86,16 @@ public final class RestServer {
     return bind(system, settings, routes, Optional.empty(), telemetry.rest());
   }
 
-  /** Starts a server with only the point routes. The stage completes when the port is bound. */
+  /**
+   * Starts a server with only the point routes, for the warm-up. It does not restrict tokens to
+   * their shard keys. The stage completes when the port is bound.
+   */
   public static CompletionStage<ServerBinding> startPoints(
       ActorSystem<?> system,
       RestSettings settings,
       PointsApi points,
       ResponseMetricsRecorder responses) {
-    return bind(system, settings, PointRoutes.of(points), Optional.empty(), responses);
+    return bind(system, settings, PointRoutes.of(_ -> points), Optional.empty(), responses);
   }
 
   private static CompletionStage<ServerBinding> bind(

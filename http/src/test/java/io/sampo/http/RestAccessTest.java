@@ -2,6 +2,8 @@ package io.sampo.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.auth0.jwt.JWT;
+import com.auth0.jwt.algorithms.Algorithm;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.data.access.ApiKeyAuthenticator;
 import io.sampo.cluster.data.access.ClientSecuritySettings;
@@ -28,6 +30,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -36,6 +39,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests authentication and authorization on every route. */
 class RestAccessTest {
@@ -57,6 +62,20 @@ class RestAccessTest {
           "GET /profiler/slow_requests",
           "GET /debugger");
 
+  /**
+   * The routes that admit a token bound to shard keys, besides the open ones. Each must restrict
+   * its response, which {@code TenantTokenTest} checks.
+   */
+  private static final Pattern FOR_TENANTS =
+      Pattern.compile(
+          "GET /(openapi.json|access|collections|aliases|issues|telemetry"
+              + "|cluster/(overview|events|telemetry))"
+              + "|GET C(|/exists|/aliases|/shards|/points/\\{id})"
+              + "|PUT C/points(|/vectors|/payload)"
+              + "|POST C/(facet|points(|/delete|/vectors/delete|/payload(|/delete|/clear)|/batch"
+              + "|/scroll|/count|/(query|search|recommend)(|/batch|/groups)|/discover(|/batch)"
+              + "|/search/matrix/(pairs|offsets)))");
+
   private static final ResponseMetricsRecorder RESPONSES =
       new ResponseMetricsRecorder(InstantSource.system());
   private static final FakeCluster CLUSTER = new FakeCluster();
@@ -75,7 +94,7 @@ class RestAccessTest {
           System::nanoTime,
           "",
           ClientSecuritySettings.of(
-              ApiKeyAuthenticator.of(List.of("full", "next"), Optional.of("reader"), false)));
+              ApiKeyAuthenticator.of(List.of("full", "next"), Optional.of("reader"), true)));
 
   private static ActorSystem<Void> system = start();
   private static int port;
@@ -127,6 +146,23 @@ class RestAccessTest {
       }
     }
     assertThat(names).containsAll(OPEN).hasSizeGreaterThan(60);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kr", "krw"})
+  void everyRouteDeniesATenantTokenUnlessItIsListed(String level) throws Exception {
+    var entry = Map.of("collection", "collection_name", "access", level, "shard_keys", List.of(1));
+    var token = JWT.create().withClaim("access", List.of(entry)).sign(Algorithm.HMAC256("full"));
+    for (var route : routes()) {
+      var name = route.name();
+      boolean allowed =
+          OPEN.contains(name)
+              || FOR_TENANTS.matcher(name.replace("/collections/{collection_name}", "C")).matches();
+      allowed &= level.equals("krw") || name.startsWith("GET ") || REQUESTS.matcher(name).matches();
+      int status = ask(name, token).statusCode();
+      assertThat(status).as(name).isNotEqualTo(401);
+      assertThat(status == 403).as(name).isEqualTo(!allowed);
+    }
   }
 
   @Test

@@ -7,13 +7,16 @@ import io.sampo.cluster.data.access.AuditEvent;
 import io.sampo.cluster.data.access.Credentials;
 import io.sampo.cluster.data.access.ErrorTextTruncator;
 import io.sampo.node.config.ServiceSettings;
+import io.sampo.storage.model.ShardKey;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +50,7 @@ record AuditLineEncoder(ServiceSettings.Audit settings) {
       out.writeNumberField("status", event.status());
       write(out, "client", client(request));
       write(out, "shown", credentials.kind().name().toLowerCase(Locale.ROOT));
+      write(out, event.shardKeys());
       out.writeEndObject();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -60,6 +64,26 @@ record AuditLineEncoder(ServiceSettings.Audit settings) {
     if (value != null) {
       out.writeStringField(name, ErrorTextTruncator.abbreviate(value, MAX_FIELD_BYTES));
     }
+  }
+
+  /** Writes the token's first shard keys, up to the length limit of a field. */
+  private static void write(JsonGenerator out, Set<ShardKey> keys) throws IOException {
+    if (keys.isEmpty()) {
+      return;
+    }
+    out.writeArrayFieldStart("shard_keys");
+    int bytes = 0;
+    for (var key : keys) {
+      bytes += key.shown().getBytes(StandardCharsets.UTF_8).length + 1;
+      if (bytes > MAX_FIELD_BYTES) {
+        break;
+      }
+      switch (key) {
+        case ShardKey.Name(var name) -> out.writeString(name);
+        case ShardKey.Num _ -> out.writeNumber(key.shown());
+      }
+    }
+    out.writeEndArray();
   }
 
   /** Returns a trusted proxy's whole header, or else the address in the form of RFC 5952. */

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.data.access.AuditEvent;
 import io.sampo.node.config.ServiceSettings;
 import io.sampo.node.config.ServiceSettings.AuditOutput;
+import io.sampo.storage.model.ShardKey;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -22,9 +23,11 @@ import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,7 +52,7 @@ class JsonAuditLogTest {
     var request =
         new AuditEvent.Request(
             "PUT /x", "/x", Optional.of(from), name -> Optional.ofNullable(headers.get(name)));
-    log.record(new AuditEvent(request, "count", "None", "c\n1", 200, null));
+    log.record(new AuditEvent(request, "count", "None", "c\n1", Set.of(), 200, null));
   }
 
   private List<Path> files() throws IOException {
@@ -102,10 +105,24 @@ class JsonAuditLogTest {
               text,
               Optional.empty(),
               name -> Optional.of(name.equals("api-key") ? token : text));
-      log.record(new AuditEvent(request, text, "Jwt", text, 7, text));
+      log.record(
+          new AuditEvent(request, text, "Jwt", text, Set.of(new ShardKey.Name(text)), 7, text));
     }
     assertThat(lines().getFirst().toString()).contains("subject").hasSizeLessThan(5_000);
     assertThat(lines().getFirst().path("tracing_id").asText()).hasSize(256);
+  }
+
+  @Test
+  void theShardKeysOfATokenKeepTheirTypes() throws Exception {
+    var keys = new LinkedHashSet<ShardKey>(List.of(new ShardKey.Name("7"), new ShardKey.Num(-1)));
+    try (var log = open(7, true)) {
+      var request = new AuditEvent.Request("o", "/", Optional.empty(), _ -> Optional.empty());
+      log.record(new AuditEvent(request, "count", "Jwt", "c", Set.of(), 200, null));
+      log.record(new AuditEvent(request, "count", "Jwt", "c", keys, 200, null));
+    }
+    assertThat(lines())
+        .extracting(line -> line.path("shard_keys").toString())
+        .containsExactly("", "[\"7\",18446744073709551615]");
   }
 
   @Test
@@ -129,8 +146,8 @@ class JsonAuditLogTest {
         new AuditEvent.Request(
             "GET /x", "/x", Optional.of(InetAddress.ofLiteral("::1")), _ -> Optional.empty());
     try (var log = JsonAuditLog.open(settings, InstantSource.fixed(NOW))) {
-      log.record(new AuditEvent(request, "count", "Jwt", null, 200, null));
-      log.record(new AuditEvent(request, null, "None", null, 401, "Unauthorized"));
+      log.record(new AuditEvent(request, "count", "Jwt", null, Set.of(), 200, null));
+      log.record(new AuditEvent(request, null, "None", null, Set.of(), 401, "Unauthorized"));
     }
 
     assertThat(lines()).extracting(line -> line.has("api")).containsExactly(false, true);

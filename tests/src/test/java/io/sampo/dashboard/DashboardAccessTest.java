@@ -87,6 +87,16 @@ class DashboardAccessTest {
   }
 
   @Test
+  void aTenantTokenSeesNoStatisticsOfTheWholeCollection() {
+    var entry = Map.of("collection", SAMPLE, "access", "krw", "shard_keys", List.of("acme"));
+    var page =
+        signIn(JWT.create().withClaim("access", List.of(entry)).sign(Algorithm.HMAC256(KEY)));
+    page.shows("Tenant access: acme").click(SAMPLE).shows("Payload indexes");
+    page.lacks("600", "Memory and disk", "Add index", "Loading", "Cannot");
+    page.click("Backups").shows("No access");
+  }
+
+  @Test
   void aSnapshotIsDownloadedWithTheKeyAndUploadedAgain() {
     var page = signIn(KEY).click("Backups").click("New snapshot");
     browser.confirm("Create");

@@ -247,7 +247,7 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
         GrpcTimeoutHeader.of(request),
         header(request, "user-agent"),
         header(request, ReadOptions.AFFINITY_HEADER),
-        method.access() == RequiredAccess.READ
+        method.access() == RequiredAccess.READ_SCOPED
             ? MissingShards.ifAllowed(header(request, MissingShards.ALLOW_HEADER))
             : null,
         new WriteHeaders(

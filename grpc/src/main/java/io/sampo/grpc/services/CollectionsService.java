@@ -39,10 +39,12 @@ public final class CollectionsService {
   public static List<GrpcMethod> methods(CollectionsApi collections, ClusterApi cluster) {
     var service = new CollectionsService(collections, cluster);
     return List.of(
-        GrpcMethod.unary(RequiredAccess.READ, CollectionsGrpc.getGetMethod(), service::get),
+        GrpcMethod.unary(RequiredAccess.READ_SCOPED, CollectionsGrpc.getGetMethod(), service::get),
         GrpcMethod.unary(RequiredAccess.ANY, CollectionsGrpc.getListMethod(), service::list),
         GrpcMethod.unary(
-            RequiredAccess.READ, CollectionsGrpc.getCollectionExistsMethod(), service::exists),
+            RequiredAccess.READ_SCOPED,
+            CollectionsGrpc.getCollectionExistsMethod(),
+            service::exists),
         GrpcMethod.unary(RequiredAccess.MANAGE, CollectionsGrpc.getCreateMethod(), service::create),
         GrpcMethod.unary(RequiredAccess.MANAGE, CollectionsGrpc.getUpdateMethod(), service::update),
         GrpcMethod.unary(RequiredAccess.MANAGE, CollectionsGrpc.getDeleteMethod(), service::delete),
@@ -53,11 +55,13 @@ public final class CollectionsService {
         GrpcMethod.unary(
             RequiredAccess.ANY, CollectionsGrpc.getListAliasesMethod(), service::listAliases),
         GrpcMethod.unary(
-            RequiredAccess.READ,
+            RequiredAccess.READ_SCOPED,
             CollectionsGrpc.getListCollectionAliasesMethod(),
             service::listCollectionAliases),
         GrpcMethod.unary(
-            RequiredAccess.READ, CollectionsGrpc.getListShardKeysMethod(), service::listShardKeys),
+            RequiredAccess.READ_SCOPED,
+            CollectionsGrpc.getListShardKeysMethod(),
+            service::listShardKeys),
         GrpcMethod.unary(
             RequiredAccess.INSPECT,
             CollectionsGrpc.getCollectionClusterInfoMethod(),
@@ -78,10 +82,10 @@ public final class CollectionsService {
 
   private CompletionStage<Collections.GetCollectionInfoResponse> get(
       Call<Collections.GetCollectionInfoRequest> call) {
-    var request = call.message();
-    PointRequestValidator.collectionName(request.getCollectionName());
-    return collections
-        .info(request.getCollectionName())
+    String name = call.message().getCollectionName();
+    PointRequestValidator.collectionName(name);
+    var keys = call.rights().shardKeys(name);
+    return (keys.isPresent() ? collections.info(name, keys.get()) : collections.info(name))
         .thenApply(
             info ->
                 Collections.GetCollectionInfoResponse.newBuilder()
@@ -94,7 +98,7 @@ public final class CollectionsService {
       Call<Collections.ListCollectionsRequest> call) {
     var response = Collections.ListCollectionsResponse.newBuilder();
     collections.list().stream()
-        .filter(call.rights()::sees)
+        .filter(call.rights()::lists)
         .forEach(name -> response.addCollectionsBuilder().setName(name));
     return CompletableFuture.completedFuture(response.setTime(call.seconds()).build());
   }
@@ -182,7 +186,7 @@ public final class CollectionsService {
   private static Collections.ListAliasesResponse aliases(Call<?> call, List<Alias> aliases) {
     return Collections.ListAliasesResponse.newBuilder()
         .addAllAliases(
-            aliases.stream().filter(call.rights()::sees).map(CollectionInfoMapper::alias).toList())
+            aliases.stream().filter(call.rights()::lists).map(CollectionInfoMapper::alias).toList())
         .setTime(call.seconds())
         .build();
   }
@@ -193,9 +197,8 @@ public final class CollectionsService {
     String name = call.message().getCollectionName();
     PointRequestValidator.collectionName(name);
     var response = Collections.ListShardKeysResponse.newBuilder();
-    collections
-        .shardKeys(name)
-        .orElse(List.of())
+    call.rights()
+        .visibleKeys(name, collections.shardKeys(name).orElse(List.of()))
         .forEach(key -> response.addShardKeysBuilder().setKey(ShardKeyMapper.key(key)));
     return CompletableFuture.completedFuture(response.setTime(call.seconds()).build());
   }

@@ -2,6 +2,7 @@ package io.sampo.grpc.services;
 
 import com.google.protobuf.Message;
 import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.data.access.Rights;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.grpc.call.Call;
@@ -26,6 +27,7 @@ import io.sampo.storage.model.UpdateResult;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * The methods of {@code qdrant.Points} that write, get, scroll and count points, and manage payload
@@ -33,15 +35,17 @@ import java.util.concurrent.CompletionStage;
  */
 public final class PointsService {
   private final CollectionsApi collections;
-  private final PointsApi points;
+  private final Function<Rights, PointsApi> apis;
 
-  private PointsService(CollectionsApi collections, PointsApi points) {
+  private PointsService(CollectionsApi collections, Function<Rights, PointsApi> apis) {
     this.collections = collections;
-    this.points = points;
+    this.apis = apis;
   }
 
-  public static List<GrpcMethod> methods(CollectionsApi collections, PointsApi points) {
-    var service = new PointsService(collections, points);
+  /** Returns the methods; {@code apis} gives the points API for the rights of a client. */
+  public static List<GrpcMethod> methods(
+      CollectionsApi collections, Function<Rights, PointsApi> apis) {
+    var service = new PointsService(collections, apis);
     return List.of(
         new GrpcMethod.Unary<>(
             PointsGrpc.getUpsertMethod().getFullMethodName(),
@@ -93,9 +97,9 @@ public final class PointsService {
             RequiredAccess.CHANGE_COLLECTION,
             PointsGrpc.getDeleteVectorNameMethod(),
             service::deleteVectorName),
-        GrpcMethod.unary(RequiredAccess.READ, PointsGrpc.getGetMethod(), service::get),
-        GrpcMethod.unary(RequiredAccess.READ, PointsGrpc.getScrollMethod(), service::scroll),
-        GrpcMethod.unary(RequiredAccess.READ, PointsGrpc.getCountMethod(), service::count));
+        GrpcMethod.unary(RequiredAccess.READ_SCOPED, PointsGrpc.getGetMethod(), service::get),
+        GrpcMethod.unary(RequiredAccess.READ_SCOPED, PointsGrpc.getScrollMethod(), service::scroll),
+        GrpcMethod.unary(RequiredAccess.READ_SCOPED, PointsGrpc.getCountMethod(), service::count));
   }
 
   private CompletionStage<PointsOperationResponse> upsert(Call<DecodedUpsertRequest> call) {
@@ -158,7 +162,7 @@ public final class PointsService {
     PointRequestValidator.updateBatch(m);
     var updates = UpdateMapper.batch(m);
     updates.forEach(call.audit()::add);
-    return points
+    return apis.apply(call.rights())
         .updateBatch(m.getCollectionName(), updates, RequestOptionsMapper.update(call))
         .thenApply(
             results ->
@@ -219,7 +223,9 @@ public final class PointsService {
   private CompletionStage<PointsOperationResponse> update(
       Call<? extends Message> call, String collection, UpdateRequest operation) {
     call.audit().add(operation);
-    return changed(call, points.update(collection, operation, RequestOptionsMapper.update(call)));
+    return changed(
+        call,
+        apis.apply(call.rights()).update(collection, operation, RequestOptionsMapper.update(call)));
   }
 
   /** Builds an update's response. Its {@code usage} is empty unless usage reporting is on. */
@@ -237,7 +243,7 @@ public final class PointsService {
   private CompletionStage<Points.GetResponse> get(Call<Points.GetPoints> call) {
     var m = call.message();
     PointRequestValidator.get(m);
-    return points
+    return apis.apply(call.rights())
         .retrieve(
             m.getCollectionName(), ReadRequestMapper.retrieve(m), RequestOptionsMapper.read(call))
         .thenApply(
@@ -255,7 +261,7 @@ public final class PointsService {
   private CompletionStage<Points.ScrollResponse> scroll(Call<Points.ScrollPoints> call) {
     var m = call.message();
     PointRequestValidator.scroll(m);
-    return points
+    return apis.apply(call.rights())
         .scroll(m.getCollectionName(), ReadRequestMapper.scroll(m), RequestOptionsMapper.read(call))
         .thenApply(
             page ->
@@ -268,7 +274,7 @@ public final class PointsService {
   private CompletionStage<Points.CountResponse> count(Call<Points.CountPoints> call) {
     var m = call.message();
     PointRequestValidator.count(m);
-    return points
+    return apis.apply(call.rights())
         .count(m.getCollectionName(), ReadRequestMapper.count(m), RequestOptionsMapper.read(call))
         .thenApply(
             count ->

@@ -3,6 +3,7 @@ package io.sampo.grpc.services;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.data.access.Rights;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.api.QueryBatchRequest;
 import io.sampo.cluster.data.collection.api.QueryResult;
@@ -30,38 +31,49 @@ import java.util.function.Function;
 
 /** The methods of {@code qdrant.Points} that search, group, facet and compute distance matrices. */
 public final class QueryService {
-  private final PointsApi points;
+  private final Function<Rights, PointsApi> apis;
 
-  private QueryService(PointsApi points) {
-    this.points = points;
+  private QueryService(Function<Rights, PointsApi> apis) {
+    this.apis = apis;
   }
 
-  public static List<GrpcMethod> methods(PointsApi points) {
-    var service = new QueryService(points);
+  /** Returns the methods; {@code apis} gives the points API for the rights of a client. */
+  public static List<GrpcMethod> methods(Function<Rights, PointsApi> apis) {
+    var service = new QueryService(apis);
     return List.of(
-        GrpcMethod.unary(RequiredAccess.READ, PointsGrpc.getQueryMethod(), service::query),
+        GrpcMethod.unary(RequiredAccess.READ_SCOPED, PointsGrpc.getQueryMethod(), service::query),
         GrpcMethod.unary(
-            RequiredAccess.READ, PointsGrpc.getQueryBatchMethod(), service::queryBatch),
+            RequiredAccess.READ_SCOPED, PointsGrpc.getQueryBatchMethod(), service::queryBatch),
         GrpcMethod.unary(
-            RequiredAccess.READ, PointsGrpc.getQueryGroupsMethod(), service::queryGroups),
-        GrpcMethod.unary(RequiredAccess.READ, PointsGrpc.getSearchMethod(), service::search),
+            RequiredAccess.READ_SCOPED, PointsGrpc.getQueryGroupsMethod(), service::queryGroups),
+        GrpcMethod.unary(RequiredAccess.READ_SCOPED, PointsGrpc.getSearchMethod(), service::search),
         GrpcMethod.unary(
-            RequiredAccess.READ, PointsGrpc.getSearchBatchMethod(), service::searchBatch),
+            RequiredAccess.READ_SCOPED, PointsGrpc.getSearchBatchMethod(), service::searchBatch),
         GrpcMethod.unary(
-            RequiredAccess.READ, PointsGrpc.getSearchGroupsMethod(), service::searchGroups),
-        GrpcMethod.unary(RequiredAccess.READ, PointsGrpc.getRecommendMethod(), service::recommend),
+            RequiredAccess.READ_SCOPED, PointsGrpc.getSearchGroupsMethod(), service::searchGroups),
         GrpcMethod.unary(
-            RequiredAccess.READ, PointsGrpc.getRecommendBatchMethod(), service::recommendBatch),
+            RequiredAccess.READ_SCOPED, PointsGrpc.getRecommendMethod(), service::recommend),
         GrpcMethod.unary(
-            RequiredAccess.READ, PointsGrpc.getRecommendGroupsMethod(), service::recommendGroups),
-        GrpcMethod.unary(RequiredAccess.READ, PointsGrpc.getDiscoverMethod(), service::discover),
+            RequiredAccess.READ_SCOPED,
+            PointsGrpc.getRecommendBatchMethod(),
+            service::recommendBatch),
         GrpcMethod.unary(
-            RequiredAccess.READ, PointsGrpc.getDiscoverBatchMethod(), service::discoverBatch),
-        GrpcMethod.unary(RequiredAccess.READ, PointsGrpc.getFacetMethod(), service::facet),
+            RequiredAccess.READ_SCOPED,
+            PointsGrpc.getRecommendGroupsMethod(),
+            service::recommendGroups),
         GrpcMethod.unary(
-            RequiredAccess.READ, PointsGrpc.getSearchMatrixPairsMethod(), service::pairs),
+            RequiredAccess.READ_SCOPED, PointsGrpc.getDiscoverMethod(), service::discover),
         GrpcMethod.unary(
-            RequiredAccess.READ, PointsGrpc.getSearchMatrixOffsetsMethod(), service::offsets));
+            RequiredAccess.READ_SCOPED,
+            PointsGrpc.getDiscoverBatchMethod(),
+            service::discoverBatch),
+        GrpcMethod.unary(RequiredAccess.READ_SCOPED, PointsGrpc.getFacetMethod(), service::facet),
+        GrpcMethod.unary(
+            RequiredAccess.READ_SCOPED, PointsGrpc.getSearchMatrixPairsMethod(), service::pairs),
+        GrpcMethod.unary(
+            RequiredAccess.READ_SCOPED,
+            PointsGrpc.getSearchMatrixOffsetsMethod(),
+            service::offsets));
   }
 
   private static LegacyQueryValidator validator(Call<?> call) {
@@ -125,7 +137,7 @@ public final class QueryService {
       String collection,
       QueryRequest query,
       Function<List<Points.ScoredPoint>, A> buildResponse) {
-    return points
+    return apis.apply(call.rights())
         .query(collection, query, RequestOptionsMapper.read(call))
         .thenApply(
             hits ->
@@ -208,7 +220,7 @@ public final class QueryService {
       String collection,
       QueryBatchRequest queries,
       Function<List<Points.BatchResult>, A> buildResponse) {
-    return points
+    return apis.apply(call.rights())
         .queryBatch(collection, queries, RequestOptionsMapper.read(call))
         .thenApply(
             batch ->
@@ -270,7 +282,7 @@ public final class QueryService {
       String collection,
       GroupRequest request,
       Function<Points.GroupsResult, A> buildResponse) {
-    return points
+    return apis.apply(call.rights())
         .queryGroups(collection, request, RequestOptionsMapper.read(call))
         .thenApply(
             groups -> {
@@ -287,7 +299,7 @@ public final class QueryService {
   private CompletionStage<Points.FacetResponse> facet(Call<Points.FacetCounts> call) {
     var m = call.message();
     SearchRequestValidator.facet(m);
-    return points
+    return apis.apply(call.rights())
         .facet(m.getCollectionName(), AggregationMapper.facet(m), RequestOptionsMapper.read(call))
         .thenApply(hits -> ResponseHeapEstimator.reserveFacet(call.memory(), hits))
         .thenApply(
@@ -325,7 +337,8 @@ public final class QueryService {
   private CompletionStage<DistanceMatrix> matrix(Call<Points.SearchMatrixPoints> call) {
     var m = call.message();
     SearchRequestValidator.matrix(m);
-    return points.matrix(
-        m.getCollectionName(), AggregationMapper.matrix(m), RequestOptionsMapper.read(call));
+    return apis.apply(call.rights())
+        .matrix(
+            m.getCollectionName(), AggregationMapper.matrix(m), RequestOptionsMapper.read(call));
   }
 }

@@ -29,8 +29,8 @@ public final class CollectionRoutes {
     var routes = new CollectionRoutes(collections);
     return List.of(
         Route.withoutBody(RequiredAccess.ANY, "GET", "/collections", routes::list),
-        Route.withoutBody(RequiredAccess.READ, "GET", ONE, routes::info),
-        Route.withoutBody(RequiredAccess.READ, "GET", ONE + "/exists", routes::exists),
+        Route.withoutBody(RequiredAccess.READ_SCOPED, "GET", ONE, routes::info),
+        Route.withoutBody(RequiredAccess.READ_SCOPED, "GET", ONE + "/exists", routes::exists),
         Route.withoutBody(
             RequiredAccess.READ, "GET", ONE + "/optimizations", routes::optimizations),
         Route.withBody(RequiredAccess.MANAGE, "PUT", ONE, routes::create),
@@ -39,7 +39,7 @@ public final class CollectionRoutes {
         Route.withBody(
             RequiredAccess.MANAGE, "POST", "/collections/aliases", routes::changeAliases),
         Route.withoutBody(RequiredAccess.ANY, "GET", "/aliases", routes::aliases),
-        Route.withoutBody(RequiredAccess.READ, "GET", ONE + "/aliases", routes::aliasesOf),
+        Route.withoutBody(RequiredAccess.READ_SCOPED, "GET", ONE + "/aliases", routes::aliasesOf),
         Route.withBody(
             RequiredAccess.CHANGE_COLLECTION, "PUT", ONE + "/index", routes::createIndex),
         Route.withoutBody(
@@ -60,13 +60,16 @@ public final class CollectionRoutes {
   }
 
   private CompletionStage<RestResponse> list(RestCall call) {
-    var names = collections.list().stream().filter(call.rights()::sees).toList();
+    var names = collections.list().stream().filter(call.rights()::lists).toList();
     return RestResponseFactory.now(out -> CollectionInfoWriter.names(names, out));
   }
 
   private CompletionStage<RestResponse> info(RestCall call) {
+    var name = RequestParamParser.collection(call);
+    var keys = call.rights().shardKeys(name);
     return RestResponseFactory.later(
-        collections.info(RequestParamParser.collection(call)), CollectionInfoWriter::info);
+        keys.isPresent() ? collections.info(name, keys.get()) : collections.info(name),
+        CollectionInfoWriter::info);
   }
 
   private CompletionStage<RestResponse> exists(RestCall call) {
@@ -109,14 +112,14 @@ public final class CollectionRoutes {
   }
 
   private CompletionStage<RestResponse> aliases(RestCall call) {
-    var aliases = collections.aliases().stream().filter(call.rights()::sees).toList();
+    var aliases = collections.aliases().stream().filter(call.rights()::lists).toList();
     return RestResponseFactory.now(out -> CollectionInfoWriter.aliases(aliases, out));
   }
 
   private CompletionStage<RestResponse> aliasesOf(RestCall call) {
     var aliases =
         collections.aliases(RequestParamParser.collection(call)).stream()
-            .filter(call.rights()::sees)
+            .filter(call.rights()::lists)
             .toList();
     return RestResponseFactory.now(out -> CollectionInfoWriter.aliases(aliases, out));
   }

@@ -21,25 +21,29 @@ public final class LocalShardRoutes {
   public static List<Route> of(PointsApi points) {
     return List.of(
         read(
+            points,
             "",
             PointReadRequestReader::retrieve,
-            points::retrievePages,
+            PointsApi::retrievePages,
             PagedResultWriter::records),
         read(
+            points,
             "/scroll",
             PointReadRequestReader::scroll,
-            points::scrollPages,
+            PointsApi::scrollPages,
             PagedResultWriter::scroll),
         read(
+            points,
             "/count",
             PointReadRequestReader::count,
-            points::count,
+            PointsApi::count,
             count -> JsonFragmentWriter.of(out -> CollectionInfoWriter.count(count, out))));
   }
 
   private record Body<Q>(Q request, @Nullable ShardId owner) {}
 
   private static <Q, A> Route read(
+      PointsApi points,
       String path,
       RequestBodyParser.Parser<Q> parser,
       PointRoutes.Finder<Q, A> finder,
@@ -60,7 +64,7 @@ public final class LocalShardRoutes {
                           parser.read(json, at), PointReadRequestReader.hashRingFilter(json)));
           var local = options.restrictedTo(new ReadOptions.LocalShard(shard, body.owner()));
           return PointRoutes.pages(
-              finder.find(collection, body.request(), local).thenApply(writer), local);
+              finder.find(points, collection, body.request(), local).thenApply(writer), local);
         });
   }
 }

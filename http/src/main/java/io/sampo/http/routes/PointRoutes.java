@@ -1,6 +1,7 @@
 package io.sampo.http.routes;
 
 import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.data.access.Rights;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.api.QueryBatchRequest;
 import io.sampo.cluster.data.query.LegacyQueryValidator;
@@ -32,14 +33,15 @@ public final class PointRoutes {
   private static final String ONE = "/collections/{collection_name}";
   private static final String POINTS = ONE + "/points";
 
-  private final PointsApi points;
+  private final Function<Rights, PointsApi> apis;
 
-  private PointRoutes(PointsApi points) {
-    this.points = points;
+  private PointRoutes(Function<Rights, PointsApi> apis) {
+    this.apis = apis;
   }
 
-  public static List<Route> of(PointsApi points) {
-    var routes = new PointRoutes(points);
+  /** Returns the routes; {@code apis} gives the points API for the rights of a client. */
+  public static List<Route> of(Function<Rights, PointsApi> apis) {
+    var routes = new PointRoutes(apis);
     return List.of(
         routes.update("PUT", "", PointUpdateRequestReader::upsert),
         routes.update("POST", "/delete", PointUpdateRequestReader::delete),
@@ -51,45 +53,45 @@ public final class PointRoutes {
         routes.update("POST", "/payload/clear", PointUpdateRequestReader::clearPayload),
         Route.withBody(
             RequiredAccess.CHANGE_POINTS, "POST", POINTS + "/batch", routes::updateBatch),
-        Route.withoutBody(RequiredAccess.READ, "GET", POINTS + "/{id}", routes::get),
-        Route.withBody(RequiredAccess.READ, "POST", POINTS, routes::retrieve),
-        read(
+        Route.withoutBody(RequiredAccess.READ_SCOPED, "GET", POINTS + "/{id}", routes::get),
+        Route.withBody(RequiredAccess.READ_SCOPED, "POST", POINTS, routes::retrieve),
+        routes.read(
             "/scroll",
             PointReadRequestReader::scroll,
-            points::scrollPages,
+            PointsApi::scrollPages,
             PagedResultWriter::scroll),
-        read(
+        routes.read(
             "/count",
             PointReadRequestReader::count,
-            points::count,
+            PointsApi::count,
             count -> JsonFragmentWriter.of(out -> CollectionInfoWriter.count(count, out))),
-        read("/query", QueryReader::query, points::queryPages, PagedResultWriter::query),
-        read(
+        routes.read("/query", QueryReader::query, PointsApi::queryPages, PagedResultWriter::query),
+        routes.read(
             "/query/batch",
             QueryReader::batch,
-            points::queryBatchPages,
+            PointsApi::queryBatchPages,
             PagedResultWriter::queries),
-        read(
+        routes.read(
             "/query/groups",
             AggregationRequestReader::queryGroups,
-            points::queryGroupsPages,
+            PointsApi::queryGroupsPages,
             PagedResultWriter::groups),
         routes.groups("/search/groups", AggregationRequestReader::searchGroups),
         routes.groups("/recommend/groups", AggregationRequestReader::recommendGroups),
-        read(
+        routes.read(
             "/search/matrix/pairs",
             AggregationRequestReader::matrix,
-            points::matrixPages,
+            PointsApi::matrixPages,
             PagedResultWriter::pairs),
-        read(
+        routes.read(
             "/search/matrix/offsets",
             AggregationRequestReader::matrix,
-            points::matrixPages,
+            PointsApi::matrixPages,
             PagedResultWriter::offsets),
-        found(
+        routes.found(
             ONE + "/facet",
             AggregationRequestReader::facet,
-            points::facet,
+            PointsApi::facet,
             PagedResultWriter::facet),
         routes.search("/search", LegacySearchReader::search),
         routes.searchBatch("/search/batch", LegacySearchReader::searchBatch),
@@ -110,7 +112,7 @@ public final class PointRoutes {
           var request = RequestBodyParser.stream(call, form::read);
           call.audit().add(request);
           return RestResponseFactory.later(
-              points.update(collection, request, options), PointWriter::result);
+              apis.apply(call.rights()).update(collection, request, options), PointWriter::result);
         });
   }
 
@@ -120,16 +122,16 @@ public final class PointRoutes {
     var requests = RequestBodyParser.stream(call, PointUpdateRequestReader::batch);
     requests.forEach(call.audit()::add);
     return RestResponseFactory.later(
-        points.updateBatch(collection, requests, options), PointWriter::results);
+        apis.apply(call.rights()).updateBatch(collection, requests, options), PointWriter::results);
   }
 
   /** Runs a read request on a collection. */
   @FunctionalInterface
   interface Finder<Q, A> {
-    CompletionStage<A> find(String collection, Q request, ReadOptions options);
+    CompletionStage<A> find(PointsApi points, String collection, Q request, ReadOptions options);
   }
 
-  private static <Q, A> Route read(
+  private <Q, A> Route read(
       String path,
       RequestBodyParser.Parser<Q> form,
       Finder<Q, A> finder,
@@ -137,16 +139,16 @@ public final class PointRoutes {
     return found(POINTS + path, form, finder, writer);
   }
 
-  private static <Q, A> Route found(
+  private <Q, A> Route found(
       String path,
       RequestBodyParser.Parser<Q> form,
       Finder<Q, A> finder,
       Function<A, JsonFragmentWriter> writer) {
     return Route.withBody(
-        RequiredAccess.READ, "POST", path, call -> respond(call, form, finder, writer));
+        RequiredAccess.READ_SCOPED, "POST", path, call -> respond(call, form, finder, writer));
   }
 
-  private static <Q, A> CompletionStage<RestResponse> respond(
+  private <Q, A> CompletionStage<RestResponse> respond(
       RestCall call,
       RequestBodyParser.Parser<Q> form,
       Finder<Q, A> finder,
@@ -155,14 +157,16 @@ public final class PointRoutes {
     var options =
         RequestParamParser.readOptions(call).partial(RequestParamParser.missingShards(call));
     var request = RequestBodyParser.read(call, form);
-    return pages(finder.find(collection, request, options).thenApply(writer), options);
+    return pages(
+        finder.find(apis.apply(call.rights()), collection, request, options).thenApply(writer),
+        options);
   }
 
   private CompletionStage<RestResponse> retrieve(RestCall call) {
     return respond(
         call,
         PointReadRequestReader::retrieve,
-        points::retrievePages,
+        PointsApi::retrievePages,
         RequestParamParser.bool(call, "hash_vectors")
             ? PagedResultWriter::hashedRecords
             : PagedResultWriter::records);
@@ -172,7 +176,7 @@ public final class PointRoutes {
     return read(
         path,
         form,
-        (collection, query, options) ->
+        (points, collection, query, options) ->
             points.queryPages(collection, validator(options).check(query), options),
         PagedResultWriter::hits);
   }
@@ -181,7 +185,7 @@ public final class PointRoutes {
     return read(
         path,
         form,
-        (collection, queries, options) ->
+        (points, collection, queries, options) ->
             points.queryBatchPages(
                 collection, new QueryBatchRequest(validator(options).check(queries)), options),
         PagedResultWriter::hitLists);
@@ -191,7 +195,7 @@ public final class PointRoutes {
     return read(
         path,
         form,
-        (collection, request, options) ->
+        (points, collection, request, options) ->
             points.queryGroupsPages(collection, validator(options).check(request), options),
         PagedResultWriter::groups);
   }
@@ -212,6 +216,7 @@ public final class PointRoutes {
     var id = id(call.variable("id"));
     var request =
         new ReadRequest.Retrieve(List.of(id), PayloadSelector.ALL, VectorSelector.ALL, null);
+    var points = apis.apply(call.rights());
     var found = points.retrieve(collection, request, options).thenApply(list -> only(list, id));
     return pages(
         found.thenApply(point -> JsonFragmentWriter.of(out -> PointWriter.record(point, out))),

@@ -32,7 +32,7 @@ public final class ShardRoutes {
   public static List<Route> of(CollectionsApi collections, ClusterApi cluster) {
     var routes = new ShardRoutes(collections, cluster);
     return List.of(
-        Route.withoutBody(RequiredAccess.READ, "GET", ONE + "/shards", routes::keys),
+        Route.withoutBody(RequiredAccess.READ_SCOPED, "GET", ONE + "/shards", routes::keys),
         routes.change("PUT", "/shards", routes::createKey),
         routes.change("POST", "/shards/delete", routes::dropKey),
         routes.change("POST", "/cluster", routes::operation),
@@ -55,7 +55,8 @@ public final class ShardRoutes {
   }
 
   private CompletionStage<RestResponse> keys(RestCall call) {
-    var keys = collections.shardKeys(RequestParamParser.collection(call));
+    var name = RequestParamParser.collection(call);
+    var keys = collections.shardKeys(name).map(all -> call.rights().visibleKeys(name, all));
     return RestResponseFactory.now(out -> CollectionInfoWriter.shardKeys(keys, out));
   }
 

@@ -1,7 +1,9 @@
 package io.sampo.cluster.data.access;
 
+import io.sampo.storage.model.ShardKey;
 import java.net.InetAddress;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param method Qdrant's name of the operation, or {@code null} if authentication failed
  * @param authType how the client was authenticated: {@code ApiKey}, {@code Jwt} or {@code None}
  * @param collection the target collection, or {@code null} if there is none or it is unknown
+ * @param shardKeys the keys to which the token is bound in that collection, if any
  * @param status the HTTP or gRPC status
  * @param denial why access was denied, or {@code null} if it was granted
  */
@@ -19,6 +22,7 @@ public record AuditEvent(
     @Nullable String method,
     String authType,
     @Nullable String collection,
+    Set<ShardKey> shardKeys,
     int status,
     @Nullable String denial) {
   /**

@@ -7,12 +7,16 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.ShardKey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The parsed access claims of a JWT. */
@@ -62,9 +66,11 @@ sealed interface JwtAccessClaims {
 
   private static JwtAccessClaims chosen(JsonNode access, @Nullable ValueExists condition) {
     var levels = new HashMap<String, Rights.Level>();
+    var keys = new HashMap<String, Set<ShardKey>>();
     for (int i = 0; i < access.size(); i++) {
       var entry = access.get(i);
-      var level = level(entry.path("access").asText());
+      var code = entry.path("access").asText();
+      var level = level(code);
       if (!entry.path("collection").isTextual() || level.isEmpty()) {
         return Invalid.SHAPE;
       }
@@ -76,14 +82,46 @@ sealed interface JwtAccessClaims {
       if (levels.put(entry.path("collection").asText(), level.get()) != null) {
         return new Invalid("access[%d].collection: Collection name should be unique".formatted(i));
       }
+      // These codes are new on purpose: release 0.2.0 ignores `shard_keys`, but rejects them.
+      if (code.equals("kr") || code.equals("krw")) {
+        var own = shardKeys(entry.path("shard_keys"));
+        if (own.isEmpty()) {
+          return new Invalid(
+              "access[%d].shard_keys: Expected a non-empty list of strings and unsigned integers"
+                  .formatted(i));
+        }
+        keys.put(entry.path("collection").asText(), own.get());
+      } else if (isGiven(entry.path("shard_keys"))) {
+        return new Invalid(
+            "access[%d].access: An entry with 'shard_keys' must use 'kr' or 'krw'".formatted(i));
+      }
     }
-    return new Valid(new Rights.PerCollection(levels), condition);
+    return new Valid(new Rights.PerCollection(levels, keys), condition);
+  }
+
+  private static Optional<Set<ShardKey>> shardKeys(JsonNode list) {
+    if (!list.isArray() || list.isEmpty()) {
+      return Optional.empty();
+    }
+    var keys = new LinkedHashSet<ShardKey>();
+    for (var key : list) {
+      if (key.isTextual()) {
+        keys.add(new ShardKey.Name(key.asText()));
+      } else if (key.isIntegralNumber()
+          && key.bigIntegerValue().signum() >= 0
+          && key.bigIntegerValue().bitLength() <= Long.SIZE) {
+        keys.add(new ShardKey.Num(key.longValue()));
+      } else {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(Collections.unmodifiableSet(keys));
   }
 
   private static Optional<Rights.Level> level(String text) {
     return switch (text) {
-      case "r" -> Optional.of(Rights.Level.READ);
-      case "prw" -> Optional.of(Rights.Level.POINTS);
+      case "r", "kr" -> Optional.of(Rights.Level.READ);
+      case "prw", "krw" -> Optional.of(Rights.Level.POINTS);
       case "rw" -> Optional.of(Rights.Level.ALL);
       default -> Optional.empty();
     };

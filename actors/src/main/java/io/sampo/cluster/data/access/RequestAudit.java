@@ -3,6 +3,7 @@ package io.sampo.cluster.data.access;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateRequest;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Collects what the audit log records of one REST or gRPC request. Thread-safe. */
 public final class RequestAudit {
   /** Records nothing. */
-  public static final RequestAudit NONE = new RequestAudit(AuditLog.NONE, null, null, null);
+  public static final RequestAudit NONE = new RequestAudit(AuditLog.NONE, null, null);
 
   /** Monitoring polls these routes, so only their failed authentications are recorded. */
   private static final Set<String> SCRAPES =
@@ -22,19 +23,26 @@ public final class RequestAudit {
   private final AuditEvent.@Nullable Request request;
 
   /** Null if the client was not authenticated. */
-  private final @Nullable String authType;
+  private final @Nullable Client client;
 
   private final Set<String> methods = new CopyOnWriteArraySet<>();
   private volatile @Nullable String denial;
 
+  private record Client(String authType, Rights rights) {}
+
+  private RequestAudit(
+      AuditLog log, AuditEvent.@Nullable Request request, @Nullable String denial) {
+    this(log, request, null, denial);
+  }
+
   private RequestAudit(
       AuditLog log,
       AuditEvent.@Nullable Request request,
-      @Nullable String authType,
+      @Nullable Client client,
       @Nullable String denial) {
     this.log = log;
     this.request = request;
-    this.authType = authType;
+    this.client = client;
     this.denial = denial;
   }
 
@@ -54,17 +62,20 @@ public final class RequestAudit {
     }
     var request = describe.get();
     return switch (result) {
-      case null -> new RequestAudit(log, request, null, null);
-      case AuthResult.Authenticated _ ->
+      case null -> new RequestAudit(log, request, null);
+      case AuthResult.Authenticated(var rights) ->
           SCRAPES.contains(request.operation())
               ? NONE
-              : new RequestAudit(log, request, security.keys().authType(request.headers()), null);
+              : new RequestAudit(
+                  log,
+                  request,
+                  new Client(security.keys().authType(request.headers()), rights),
+                  null);
       case AuthResult.Unauthenticated(var text) ->
-          new RequestAudit(log, request, null, "Unauthorized: " + text);
-      case AuthResult.Rejected(var text) ->
-          new RequestAudit(log, request, null, "Forbidden: " + text);
+          new RequestAudit(log, request, "Unauthorized: " + text);
+      case AuthResult.Rejected(var text) -> new RequestAudit(log, request, "Forbidden: " + text);
       case AuthResult.LookupFailed(var failure) ->
-          new RequestAudit(log, request, null, "Storage error: " + unwrap(failure).getMessage());
+          new RequestAudit(log, request, "Storage error: " + unwrap(failure).getMessage());
     };
   }
 
@@ -77,7 +88,7 @@ public final class RequestAudit {
 
   /** Notes the request's failure, which counts as a denial only if the request was forbidden. */
   public void fail(Throwable failure) {
-    if (authType != null
+    if (client != null
         && unwrap(failure) instanceof RejectedException rejected
         && rejected.rejection() instanceof Rejection.Forbidden forbidden) {
       denial = forbidden.text();
@@ -89,12 +100,14 @@ public final class RequestAudit {
     if (request == null) {
       return;
     }
-    if (authType == null) {
-      log.record(new AuditEvent(request, null, "None", collection, status, denial));
+    if (client == null) {
+      log.record(new AuditEvent(request, null, "None", collection, Set.of(), status, denial));
       return;
     }
+    var keys = Optional.ofNullable(collection).flatMap(client.rights()::shardKeys).orElse(Set.of());
     for (var method : methods.isEmpty() ? Set.of(AuditMethods.of(request.operation())) : methods) {
-      log.record(new AuditEvent(request, method, authType, collection, status, denial));
+      log.record(
+          new AuditEvent(request, method, client.authType(), collection, keys, status, denial));
     }
   }
 

@@ -6,14 +6,22 @@ public enum RequiredAccess {
   OPEN(false, false, false),
   /** Requires any valid credentials; the response is filtered by the client's rights. */
   ANY(false, false, false),
-  /** Requires read access to a collection and its points. */
+  /**
+   * Requires read access to a collection or to some of its shard keys. The endpoint must limit its
+   * response to {@link Rights#shardKeys}.
+   */
+  READ_SCOPED(false, false, false),
+  /** Requires read access to a whole collection and its points. */
   READ(false, false, false),
   /**
    * Requires read access to a collection, to view its shards and snapshots. A token limited to
    * points is not enough.
    */
   INSPECT(false, false, true),
-  /** Requires write access to a collection's points. */
+  /**
+   * Requires write access to the points of a collection or of some of its shard keys. The endpoint
+   * must write through {@link TenantPointsApi}.
+   */
   CHANGE_POINTS(true, false, false),
   /** Requires write access to a collection's indexes, vector names and snapshots. */
   CHANGE_COLLECTION(true, false, true),
@@ -38,6 +46,11 @@ public enum RequiredAccess {
   /** Returns true if the request modifies state. */
   public boolean changes() {
     return changes;
+  }
+
+  /** Returns true if access to some shard keys of the collection is enough. */
+  boolean admitsTenants() {
+    return this == READ_SCOPED || this == CHANGE_POINTS;
   }
 
   /** Returns true if the request needs rights to the whole node, not just to some collections. */

@@ -1,6 +1,8 @@
 package io.sampo.cluster.data.access;
 
 import io.sampo.storage.model.Alias;
+import io.sampo.storage.model.ShardKey;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,13 +31,33 @@ public sealed interface Rights {
     }
 
     @Override
+    public boolean lists(String collection) {
+      return true;
+    }
+
+    @Override
+    public Optional<Set<ShardKey>> shardKeys(String collection) {
+      return Optional.empty();
+    }
+
+    @Override
     public boolean sees(String collection) {
       return true;
     }
 
     @Override
-    public boolean sees(Alias alias) {
+    public boolean lists(Alias alias) {
       return true;
+    }
+
+    @Override
+    public List<ShardKey> visibleKeys(String collection, List<ShardKey> all) {
+      return all;
+    }
+
+    @Override
+    public boolean hasShardKeys() {
+      return false;
     }
 
     @Override
@@ -44,10 +66,20 @@ public sealed interface Rights {
     }
   }
 
-  /** Access to specific collections, by name. */
-  record PerCollection(Map<String, Level> levels) implements Rights {
+  /**
+   * Access to specific collections, by name.
+   *
+   * @param keys the shard keys, for those collections in which access is bound to some
+   */
+  record PerCollection(Map<String, Level> levels, Map<String, Set<ShardKey>> keys)
+      implements Rights {
     public PerCollection {
       levels = Map.copyOf(levels);
+      keys = Map.copyOf(keys);
+    }
+
+    public PerCollection(Map<String, Level> levels) {
+      this(levels, Map.of());
     }
 
     @Override
@@ -61,6 +93,9 @@ public sealed interface Rights {
       var level = levels.get(collection);
       if (level == null) {
         return Optional.of("Access to collection " + collection + " is required");
+      }
+      if (keys.containsKey(collection) && !need.admitsTenants()) {
+        return Optional.of("Access to all shard keys of collection " + collection + " is required");
       }
       if (need.changes() && level == Level.READ) {
         return Optional.of("Write access to collection " + collection + " is required");
@@ -76,13 +111,35 @@ public sealed interface Rights {
     }
 
     @Override
-    public boolean sees(String collection) {
+    public boolean lists(String collection) {
       return levels.containsKey(collection);
     }
 
     @Override
-    public boolean sees(Alias alias) {
-      return sees(alias.name()) && sees(alias.collection());
+    public Optional<Set<ShardKey>> shardKeys(String collection) {
+      return Optional.ofNullable(keys.get(collection));
+    }
+
+    @Override
+    public boolean sees(String collection) {
+      return lists(collection) && shardKeys(collection).isEmpty();
+    }
+
+    @Override
+    public boolean lists(Alias alias) {
+      return lists(alias.name()) && lists(alias.collection());
+    }
+
+    @Override
+    public List<ShardKey> visibleKeys(String collection, List<ShardKey> all) {
+      return shardKeys(collection)
+          .map(own -> all.stream().filter(own::contains).toList())
+          .orElse(all);
+    }
+
+    @Override
+    public boolean hasShardKeys() {
+      return !keys.isEmpty();
     }
 
     @Override
@@ -106,14 +163,29 @@ public sealed interface Rights {
    */
   Optional<String> rejection(RequiredAccess need, @Nullable String collection);
 
-  /** Returns the readable collections, or {@code null} for all. */
+  /** Returns the collections that are readable at least in part, or {@code null} for all. */
   @Nullable Set<String> readable();
 
-  /** Returns true if the client may read the collection. */
+  /** Returns true if the client may read the whole collection, and so its statistics. */
   boolean sees(String collection);
 
-  /** Returns true if the client may read both the alias name and its target collection. */
-  boolean sees(Alias alias);
+  /** Returns true if the client may know the name of the collection or alias. */
+  boolean lists(String collection);
+
+  /** Returns true if the client may know both the alias and its target collection. */
+  boolean lists(Alias alias);
+
+  /**
+   * Returns the shard keys to which access to the collection is bound, in the order of the token,
+   * or empty if it is not bound.
+   */
+  Optional<Set<ShardKey>> shardKeys(String collection);
+
+  /** Returns those of a collection's shard keys that the client may know. */
+  List<ShardKey> visibleKeys(String collection, List<ShardKey> all);
+
+  /** Returns true if access to any collection is bound to shard keys. */
+  boolean hasShardKeys();
 
   /** Returns true if the rights cover the whole node rather than specific collections. */
   boolean isGlobal();

@@ -200,12 +200,13 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
                   change ->
                       new TransferOrReshardingProgress(
                           local.reshardingTime(entry), summarizer.migrated(change)));
+      var shards = summarizer.shards();
       collections.add(
           new CollectionOverview(
               entry,
               aliases.getOrDefault(entry.name(), List.of()),
-              summarizer.total(),
-              summarizer.shards(),
+              CollectionOverview.sum(shards.stream()),
+              shards,
               transfers,
               resharding));
     }

@@ -3,12 +3,15 @@ package io.sampo.cluster.operations.overview;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.membership.TransferProgress;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.CollectionInfo.Status;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.shard.ShardStatusAndSize;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +28,30 @@ public record CollectionOverview(
     List<Shard> shards,
     Map<Long, TransferProgress> transfers,
     Optional<TransferOrReshardingProgress> resharding) {
-  /** A shard; {@code key} is {@code null} with automatic sharding. */
-  public record Shard(int id, @Nullable ShardKey key, List<Replica> replicas) {}
+  /** Returns the totals of the shards of these keys. */
+  public ShardStatusAndSize totalOf(Set<ShardKey> keys) {
+    return sum(shards.stream().filter(shard -> shard.key() != null && keys.contains(shard.key())));
+  }
+
+  static ShardStatusAndSize sum(Stream<Shard> shards) {
+    return shards
+        .flatMap(shard -> shard.share().stream())
+        .reduce(
+            new ShardStatusAndSize(Status.GREEN, 0, 0),
+            (sum, next) ->
+                new ShardStatusAndSize(
+                    sum.status().compareTo(next.status()) < 0 ? next.status() : sum.status(),
+                    sum.points() + next.points(),
+                    sum.bytes() + next.bytes()));
+  }
+
+  /**
+   * A shard; {@code key} is {@code null} with automatic sharding.
+   *
+   * @param share what it adds to the totals; empty while resharding routes no reads to it
+   */
+  public record Shard(
+      int id, @Nullable ShardKey key, List<Replica> replicas, Optional<ShardStatusAndSize> share) {}
 
   /** A replica; {@code summary} is empty if it is not open or its peer did not respond. */
   public record Replica(PeerId peer, ReplicaState state, Optional<ShardStatusAndSize> summary) {}

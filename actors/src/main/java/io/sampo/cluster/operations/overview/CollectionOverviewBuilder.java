@@ -29,23 +29,13 @@ record CollectionOverviewBuilder(
     entry.keys().forEach(key -> key.shards().forEach(shard -> keys.put(shard, key.key())));
     return entry.shards().keySet().stream()
         .map(
-            shard -> new CollectionOverview.Shard(shard, keys.get(shard), replicas(shard).toList()))
+            shard ->
+                new CollectionOverview.Shard(
+                    shard,
+                    keys.get(shard),
+                    replicas(shard).toList(),
+                    isRead(shard) ? Optional.of(serving(shard)) : Optional.empty()))
         .toList();
-  }
-
-  ShardStatusAndSize total() {
-    var status = Status.GREEN;
-    long points = 0;
-    long bytes = 0;
-    for (int shard : entry.shards().keySet()) {
-      if (isRead(shard)) {
-        var summary = serving(shard);
-        status = status.compareTo(summary.status()) < 0 ? summary.status() : status;
-        points += summary.points();
-        bytes += summary.bytes();
-      }
-    }
-    return new ShardStatusAndSize(status, points, bytes);
   }
 
   /** Compares the moving points that have arrived with those that their sources hold. */

@@ -9,12 +9,14 @@ import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardKey;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +41,10 @@ class JwtAuthenticatorTest {
                   new RejectedException(Rejection.NotFound.collection(collection)));
 
   private static String token(String key, String claims) {
-    return JWT.create().withPayload(claims).sign(Algorithm.HMAC256(key));
+    // Not the library's builder, which rejects integers above the signed 64-bit range.
+    var body = base64("{\"alg\": \"HS256\"}") + "." + base64(claims);
+    var signature = Algorithm.HMAC256(key).sign(body.getBytes(StandardCharsets.UTF_8));
+    return body + "." + Base64.getUrlEncoder().withoutPadding().encodeToString(signature);
   }
 
   private static AuthResult judge(String token) {
@@ -67,6 +72,46 @@ class JwtAuthenticatorTest {
             new AuthResult.Authenticated(
                 new Rights.PerCollection(
                     Map.of("a", Level.READ, "b", Level.ALL, "c", Level.POINTS))));
+  }
+
+  @Test
+  void anEntryCanBeBoundToShardKeys() {
+    var claims =
+        """
+        {"access": [{"collection": "a", "access": "kr", "shard_keys": ["7", 7, 7]},
+          {"collection": "b", "access": "krw", "shard_keys": [18446744073709551615]}]}
+        """;
+    assertThat(judge(token("full", claims)))
+        .isEqualTo(
+            new AuthResult.Authenticated(
+                new Rights.PerCollection(
+                    Map.of("a", Level.READ, "b", Level.POINTS),
+                    Map.of(
+                        "a", Set.of(new ShardKey.Name("7"), new ShardKey.Num(7)),
+                        "b", Set.of(new ShardKey.Num(-1))))));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'kr'",
+        "'krw', 'shard_keys': null",
+        "'krw', 'shard_keys': []",
+        "'krw', 'shard_keys': 'a'",
+        "'krw', 'shard_keys': ['a', null]",
+        "'krw', 'shard_keys': [-1]",
+        "'krw', 'shard_keys': [1.5]",
+        "'krw', 'shard_keys': [18446744073709551616]",
+        "'r', 'shard_keys': ['a']",
+        "'prw', 'shard_keys': ['a']",
+        "'rw', 'shard_keys': []"
+      })
+  void aMalformedBindingNeverGrantsTheWholeCollection(String access) {
+    var claims = "{'access': [{'collection': 'a', 'access': " + access + "}]}";
+    assertThat(judge(token("full", claims.replace('\'', '"'))))
+        .isInstanceOfSatisfying(
+            AuthResult.Unauthenticated.class,
+            result -> assertThat(result.text()).startsWith("access[0].").contains("shard_keys"));
   }
 
   @Test

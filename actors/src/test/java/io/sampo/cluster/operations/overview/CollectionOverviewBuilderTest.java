@@ -51,7 +51,9 @@ class CollectionOverviewBuilderTest {
   }
 
   private static ShardStatusAndSize total(Set<PeerId> alive, Map<PeerId, PeerStatsReport> reports) {
-    return new CollectionOverviewBuilder(CatalogFixtures.entry(TWO_SHARDS), alive, reports).total();
+    return CollectionOverview.sum(
+        new CollectionOverviewBuilder(CatalogFixtures.entry(TWO_SHARDS), alive, reports)
+            .shards().stream());
   }
 
   private static TransferOrReshardingProgress resharding(boolean up, PeerStatsReport report) {
@@ -106,7 +108,7 @@ class CollectionOverviewBuilderTest {
       var summarizer =
           new CollectionOverviewBuilder(
               CatalogFixtures.entry(state), Set.of(ONE), Map.of(ONE, report(800, 240, 260)));
-      assertThat(summarizer.total())
+      assertThat(CollectionOverview.sum(summarizer.shards().stream()))
           .as("%s", next)
           .isEqualTo(new ShardStatusAndSize(Status.GREEN, 800, 8000));
     }

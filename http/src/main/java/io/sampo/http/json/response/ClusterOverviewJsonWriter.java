@@ -28,7 +28,7 @@ public final class ClusterOverviewJsonWriter {
       throws IOException {
     boolean global = rights.isGlobal();
     var collections =
-        overview.collections().stream().filter(one -> rights.sees(one.entry().name())).toList();
+        overview.collections().stream().filter(one -> rights.lists(one.entry().name())).toList();
     JsonObjectWriter.object(
         out,
         fields ->
@@ -83,12 +83,14 @@ public final class ClusterOverviewJsonWriter {
     var entry = collection.entry();
     fields.field("name", entry.name()).out().writeFieldName("aliases");
     ClusterStatusWriter.keys(
-        collection.aliases().stream().filter(rights::sees).toList(), fields.out());
+        collection.aliases().stream().filter(rights::lists).toList(), fields.out());
     boolean inspects = rights.rejection(RequiredAccess.INSPECT, entry.name()).isEmpty();
+    var total =
+        rights.shardKeys(entry.name()).map(collection::totalOf).orElseGet(collection::total);
     fields
-        .field("status", collection.total().status())
-        .field("points_count", collection.total().points())
-        .field("size_bytes", collection.total().bytes())
+        .field("status", total.status())
+        .field("points_count", total.points())
+        .field("size_bytes", total.bytes())
         .field("replication_factor", entry.config().params().replicationFactor())
         .objects(
             "shards", inspects ? collection.shards() : List.of(), ClusterOverviewJsonWriter::shard)

@@ -2,8 +2,8 @@ package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.data.access.Rights;
+import io.sampo.storage.model.ShardKey;
 import java.io.IOException;
-import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -22,22 +22,42 @@ public final class PermissionsJsonWriter {
           switch (rights) {
             case Rights.Global(var manages) ->
                 fields.field("global", manages ? "m" : "r").object("collections", _ -> {});
-            case Rights.PerCollection(var levels) ->
-                fields.field("global", null).object("collections", names -> levels(levels, names));
+            case Rights.PerCollection some -> {
+              fields.field("global", null).object("collections", names -> levels(some, names));
+              if (some.hasShardKeys()) {
+                fields.object("shard_keys", names -> shardKeys(some, names));
+              }
+            }
           }
         });
   }
 
-  private static void levels(Map<String, Rights.Level> levels, JsonObjectWriter fields)
+  private static void levels(Rights.PerCollection rights, JsonObjectWriter fields)
       throws IOException {
-    for (var level : new TreeMap<>(levels).entrySet()) {
+    for (var level : new TreeMap<>(rights.levels()).entrySet()) {
+      boolean bound = rights.keys().containsKey(level.getKey());
       fields.field(
           level.getKey(),
           switch (level.getValue()) {
-            case READ -> "r";
-            case POINTS -> "prw";
+            case READ -> bound ? "kr" : "r";
+            case POINTS -> bound ? "krw" : "prw";
             case ALL -> "rw";
           });
+    }
+  }
+
+  private static void shardKeys(Rights.PerCollection rights, JsonObjectWriter fields)
+      throws IOException {
+    var out = fields.out();
+    for (var keys : new TreeMap<>(rights.keys()).entrySet()) {
+      out.writeArrayFieldStart(keys.getKey());
+      for (var key : keys.getValue()) {
+        switch (key) {
+          case ShardKey.Name(var name) -> out.writeString(name);
+          case ShardKey.Num(var number) -> PointWriter.unsigned(number, out);
+        }
+      }
+      out.writeEndArray();
     }
   }
 }

@@ -15,6 +15,7 @@ import io.sampo.storage.schema.NewVector;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,9 @@ public interface CollectionsApi {
 
   /** Returns a collection's status, configuration and statistics. */
   CompletionStage<CollectionInfo> info(String collection);
+
+  /** As {@link #info(String)}, with the status and statistics of these shard keys only. */
+  CompletionStage<CollectionInfo> info(String collection, Set<ShardKey> keys);
 
   /** Returns the optimizer activity of the collection's local replicas. */
   CompletionStage<CollectionOptimizerReport> optimizations(String collection);
@@ -58,6 +62,9 @@ public interface CollectionsApi {
 
   /** Returns the shard keys in creation order, or empty with automatic sharding. */
   Optional<List<ShardKey>> shardKeys(String collection);
+
+  /** Returns those of the given shard keys that exist and have an Active replica, in order. */
+  List<ShardKey> activeShardKeys(String collection, Set<ShardKey> among);
 
   /**
    * Creates a shard key. Waits until its replicas are ready, unless the request specifies their

@@ -37,6 +37,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
@@ -53,12 +54,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -127,23 +130,57 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
 
   @Override
   public CompletionStage<CollectionInfo> info(String collection) {
+    return awaitingSilentPeers(collection, entry -> info(entry, entry.shardIds(), null));
+  }
+
+  @Override
+  public CompletionStage<CollectionInfo> info(String collection, Set<ShardKey> keys) {
+    return awaitingSilentPeers(
+        collection,
+        entry ->
+            info(
+                entry,
+                existing(entry, keys).flatMap(key -> key.shardIds().stream()).toList(),
+                new ShardKeySelector(active(entry, keys), null)));
+  }
+
+  @Override
+  public List<ShardKey> activeShardKeys(String collection, Set<ShardKey> among) {
+    var entry = dependencies.catalog().state().resolve(collection);
+    return entry.map(found -> active(found, among)).orElse(List.of());
+  }
+
+  private static List<ShardKey> active(CollectionEntry entry, Set<ShardKey> keys) {
+    return existing(entry, keys)
+        .filter(key -> key.shardIds().stream().anyMatch(entry::hasActive))
+        .map(ShardKeyEntry::key)
+        .toList();
+  }
+
+  private static Stream<ShardKeyEntry> existing(CollectionEntry entry, Set<ShardKey> keys) {
+    return keys.stream().flatMap(key -> entry.key(key).stream());
+  }
+
+  private CompletionStage<CollectionInfo> awaitingSilentPeers(
+      String collection, Function<CollectionEntry, CompletionStage<CollectionInfo>> info) {
     var scheduler = SystemClockScheduler.INSTANCE;
     return ReadRetryPolicy.begin(scheduler)
         .awaitSilentPeersUntil(scheduler.nanoTime() + SILENT_PEER_TIMEOUT.toNanos())
-        .of(() -> about(collection, this::info));
+        .of(() -> about(collection, info));
   }
 
-  private CompletionStage<CollectionInfo> info(CollectionEntry entry) {
-    var info = dependencies.infos().gather(entry);
+  private CompletionStage<CollectionInfo> info(
+      CollectionEntry entry, List<ShardId> shardIds, @Nullable ShardKeySelector selector) {
+    var info = dependencies.infos().gather(entry, shardIds);
     return entry.resharding() == null
         ? info
-        : info.thenCombine(count(entry), CollectionInfo::withPoints);
+        : info.thenCombine(count(entry, selector), CollectionInfo::withPoints);
   }
 
   /** Counts points exactly. Summing shard sizes could count a point twice during resharding. */
-  private CompletionStage<Long> count(CollectionEntry entry) {
+  private CompletionStage<Long> count(CollectionEntry entry, @Nullable ShardKeySelector selector) {
     return ScatterGather.over(
-            dependencies.routes().of(entry.name()).readers(null), ReadOptions.DEFAULT)
+            dependencies.routes().of(entry.name()).readers(selector), ReadOptions.DEFAULT)
         .ask(
             _ -> new ShardReadRequest.Count(Filter.ALL, true),
             (_, count) -> count,

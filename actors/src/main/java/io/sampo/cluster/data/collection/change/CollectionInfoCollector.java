@@ -43,13 +43,13 @@ public record CollectionInfoCollector(
     ClusterMembershipView peers,
     Executor executor) {
 
-  CompletionStage<CollectionInfo> gather(CollectionEntry entry) {
-    return all(entry).thenApply(shards -> sum(entry, shards));
+  CompletionStage<CollectionInfo> gather(CollectionEntry entry, List<ShardId> shardIds) {
+    return all(entry, shardIds).thenApply(shards -> sum(entry, shards));
   }
 
   /** Returns the collection's point count and its vector and payload sizes. */
   public CompletionStage<PointCountAndBytes> sizes(CollectionEntry entry) {
-    return all(entry)
+    return all(entry, entry.shardIds())
         .thenApply(
             shards ->
                 shards.stream()
@@ -60,9 +60,10 @@ public record CollectionInfoCollector(
                     .reduce(PointCountAndBytes.NONE, PointCountAndBytes::plus));
   }
 
-  private CompletionStage<List<ReplicaStatusAndCounts>> all(CollectionEntry entry) {
+  private CompletionStage<List<ReplicaStatusAndCounts>> all(
+      CollectionEntry entry, List<ShardId> shardIds) {
     var shards = new ArrayList<CompletableFuture<ReplicaStatusAndCounts>>();
-    for (var shard : entry.shardIds()) {
+    for (var shard : shardIds) {
       shards.add(stats(entry, shard).toCompletableFuture());
     }
     return CompletableFuture.allOf(shards.toArray(CompletableFuture[]::new))
