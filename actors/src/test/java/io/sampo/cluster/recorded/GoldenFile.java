@@ -103,6 +103,7 @@ public record GoldenFile<T>(
     switch (value) {
       case Record some ->
           Arrays.stream(some.getClass().getRecordComponents())
+              .filter(part -> !TypeVariants.isDerived(part))
               .forEach(part -> parts.add(shown(part(some, part), missing)));
       case Collection<?> some -> some.forEach(each -> parts.add(shown(each, missing)));
       case Map<?, ?> some ->

@@ -2,6 +2,10 @@ package io.sampo.cluster.recorded;
 
 import static java.util.Map.entry;
 
+import io.sampo.cluster.control.catalog.PersistentMap;
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.control.catalog.ShardKeyFixtures;
+import io.sampo.cluster.control.catalog.ShardKeyList;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.digest.DigestBuilder;
 import io.sampo.storage.model.JsonPath;
@@ -92,6 +96,12 @@ final class SampleValues {
     if (!bare) {
       map.put(value(of[0]), value(of[1]));
     }
+    if (type == PersistentMap.class) {
+      PersistentMap<Integer, Object> byShard = PersistentMap.empty();
+      return map.isEmpty()
+          ? byShard
+          : byShard.with((Integer) map.firstKey(), map.firstEntry().getValue());
+    }
     return type == Map.class ? Map.copyOf(map) : map;
   }
 
@@ -116,6 +126,10 @@ final class SampleValues {
       var kind = kind(type);
       shown.add(kind);
       return value(kind);
+    }
+    if (type == ShardKeyList.class) {
+      return ShardKeyFixtures.list(
+          bare ? List.of() : List.of((ShardKeyEntry) value(ShardKeyEntry.class)));
     }
     var leaf = leaves.get(type);
     return leaf == null ? record(type) : leaf.get();
@@ -212,7 +226,8 @@ final class SampleValues {
   }
 
   private @Nullable Object part(RecordComponent part) {
-    return bare && part.getAnnotatedType().isAnnotationPresent(Nullable.class)
+    return TypeVariants.isDerived(part)
+            || (bare && part.getAnnotatedType().isAnnotationPresent(Nullable.class))
         ? null
         : value(part.getGenericType());
   }

@@ -1,7 +1,10 @@
 package io.sampo.cluster.recorded;
 
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyList;
 import io.sampo.storage.model.JsonPath;
 import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -33,6 +36,12 @@ final class TypeVariants {
         : List.of(type);
   }
 
+  /** Returns true for a component that is computed from the others, and so is not encoded. */
+  static boolean isDerived(RecordComponent part) {
+    return part.getDeclaringRecord() == CollectionEntry.class
+        && part.getName().equals("replicaIndex");
+  }
+
   private void visit(Type type) {
     if (type instanceof ParameterizedType generic) {
       visit(generic.getRawType());
@@ -45,6 +54,8 @@ final class TypeVariants {
   private void visit(Class<?> type) {
     if (type.isEnum()) {
       found.addAll(List.of(type.getEnumConstants()));
+    } else if (type == ShardKeyList.class) {
+      visit(type.getGenericSuperclass());
     } else if (type.isSealed()) {
       for (var kind : records(type)) {
         found.add(kind);

@@ -28,11 +28,19 @@ import java.util.function.Predicate;
  * this peer has disabled after a failure. Thread-safe.
  */
 public final class ReplicaSetTracker {
+  private static final int MIN_EVICTION_THRESHOLD = 10_000;
+
   private final ReplicaMetadataView committed;
   private final PeerId self;
   private final boolean fences;
   private final Map<ReplicaId, Map<PeerId, ReplicaState>> disabled = new ConcurrentHashMap<>();
   private final Map<ReplicaId, CachedSet> known = new ConcurrentHashMap<>();
+
+  /**
+   * The cache size above which the entries of deleted shards are evicted. It is twice the size
+   * after the last eviction, so that the scans cost a constant per entry. Guarded by {@code this}.
+   */
+  private int evictionThreshold = MIN_EVICTION_THRESHOLD;
 
   /** A cached replica set and read fan-out, with the metadata index that they were derived from. */
   private record CachedSet(
@@ -292,9 +300,9 @@ public final class ReplicaSetTracker {
       }
       known.remove(id);
     }
-    known.keySet().removeIf(id -> known.size() > MAX_CACHED && committed.shard(id).isEmpty());
+    if (known.size() > evictionThreshold) {
+      known.keySet().removeIf(id -> committed.shard(id).isEmpty());
+      evictionThreshold = Math.max(MIN_EVICTION_THRESHOLD, 2 * known.size());
+    }
   }
-
-  /** Cache size above which the entries of deleted shards are evicted. */
-  private static final int MAX_CACHED = 10_000;
 }

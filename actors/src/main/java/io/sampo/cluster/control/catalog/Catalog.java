@@ -49,7 +49,8 @@ public final class Catalog {
 
   /**
    * Registers a listener that receives the new catalog state whenever a collection is created,
-   * changed or deleted.
+   * changed or deleted. To examine only what has changed, it compares that state with the last one
+   * that it saw, using {@link CatalogState#changesSince}.
    */
   public void listenToCollections(Consumer<CatalogState> listener) {
     collectionListeners.add(listener);

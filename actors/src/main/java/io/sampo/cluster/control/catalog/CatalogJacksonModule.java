@@ -1,6 +1,7 @@
 package io.sampo.cluster.control.catalog;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -26,6 +27,7 @@ import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.StrictModeConfig;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -60,6 +62,17 @@ final class CatalogJacksonModule extends SimpleModule {
     abstract Map<String, Object> values();
   }
 
+  /** Omits the indexes that are derived from the other fields. */
+  @JsonIgnoreProperties({"lookup", "replicaIndex"})
+  private interface IndexedMixin extends OmitUnsetCatalogFieldsMixin {}
+
+  /** Reads a persistent map like any other map. */
+  @SuppressWarnings("unused") // Jackson reads the annotations
+  private abstract static class PersistentMapMixin {
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    PersistentMapMixin(Map<?, ?> entries) {}
+  }
+
   CatalogJacksonModule() {
     super("sampo-values");
     setMixInAnnotation(FieldSchema.TextParams.class, OmitUnsetCatalogFieldsMixin.class);
@@ -68,7 +81,9 @@ final class CatalogJacksonModule extends SimpleModule {
     setMixInAnnotation(CatalogCommand.RecoverReplica.class, OmitUnsetCatalogFieldsMixin.class);
     setMixInAnnotation(CatalogCommand.StartResharding.class, OmitUnsetCatalogFieldsMixin.class);
     setMixInAnnotation(ReshardingEntry.class, OmitUnsetCatalogFieldsMixin.class);
-    setMixInAnnotation(CollectionEntry.class, OmitUnsetCatalogFieldsMixin.class);
+    setMixInAnnotation(CatalogState.class, IndexedMixin.class);
+    setMixInAnnotation(CollectionEntry.class, IndexedMixin.class);
+    setMixInAnnotation(PersistentMap.class, PersistentMapMixin.class);
     setMixInAnnotation(CollectionParams.class, OmitUnsetCatalogFieldsMixin.class);
     setMixInAnnotation(CollectionDiff.ParamsDiff.class, OmitUnsetCatalogFieldsMixin.class);
     setMixInAnnotation(CollectionConfig.class, CollectionConfigMixin.class);
@@ -96,6 +111,15 @@ final class CatalogJacksonModule extends SimpleModule {
         JsonPath.class,
         (path, json) -> json.writeString(path.text()),
         json -> JsonPath.of(json.getText()));
+    addDeserializer(
+        ShardKeyList.class,
+        new JsonDeserializer<ShardKeyList>() {
+          @Override
+          public ShardKeyList deserialize(JsonParser json, DeserializationContext context)
+              throws IOException {
+            return ShardKeyList.copyOf(List.of(context.readValue(json, ShardKeyEntry[].class)));
+          }
+        });
     codec(ShardKey.class, CatalogJacksonModule::writeKey, CatalogJacksonModule::readKey);
     codec(
         Rejection.class,

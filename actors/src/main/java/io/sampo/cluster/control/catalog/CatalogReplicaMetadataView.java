@@ -72,7 +72,7 @@ public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMeta
         .state()
         .collection(id.collection())
         .filter(entry -> entry.ring() != 0 || entry.resharding() != null)
-        .filter(entry -> entry.shardIds().contains(id.shard()))
+        .filter(entry -> entry.hasShard(id.shard()))
         .map(entry -> ring(entry, id.shard()));
   }
 
@@ -102,10 +102,7 @@ public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMeta
 
   private static Stream<Long> recovering(CollectionEntry entry) {
     return Stream.concat(
-        entry.shards().values().stream()
-            .flatMap(replicas -> replicas.entrySet().stream())
-            .filter(replica -> replica.getValue() == ReplicaState.DEAD)
-            .map(Map.Entry::getKey),
+        entry.peersWithDeadReplicas().stream(),
         entry.transfers().stream().filter(TransferEntry::sync).map(TransferEntry::to));
   }
 

@@ -1,75 +1,163 @@
 package io.sampo.cluster.control.catalog;
 
-import java.util.Collections;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable version of the catalog: all metadata that the coordinator writes.
+ * An immutable version of the catalog: all metadata that the coordinator writes. Versions share
+ * their unchanged parts, so applying an event and finding the {@linkplain #changesSince changes}
+ * between two versions cost in proportion to what has changed.
  *
  * @param index the number of events applied
  * @param collections the collections by name
  * @param aliases alias to collection name
  * @param keys free-form cluster metadata, with values as JSON text
  * @param outcomes the results of recent commands, for deduplication
+ * @param lookup derived from the other components, and not serialized
  */
 public record CatalogState(
     long index,
-    SortedMap<String, CollectionEntry> collections,
-    SortedMap<String, String> aliases,
-    SortedMap<String, String> keys,
-    RecentCommandOutcomes outcomes) {
+    PersistentMap<String, CollectionEntry> collections,
+    PersistentMap<String, String> aliases,
+    PersistentMap<String, String> keys,
+    RecentCommandOutcomes outcomes,
+    CatalogLookup lookup) {
   public static final CatalogState EMPTY =
-      new CatalogState(
-          0, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), RecentCommandOutcomes.NONE);
+      new CatalogState(0, Map.of(), Map.of(), Map.of(), RecentCommandOutcomes.NONE);
 
   public CatalogState {
-    collections = Collections.unmodifiableSortedMap(new TreeMap<>(collections));
-    aliases = Collections.unmodifiableSortedMap(new TreeMap<>(aliases));
-    keys = Collections.unmodifiableSortedMap(new TreeMap<>(keys));
+    // A deserialized state lacks the lookup.
+    lookup = lookup == null ? CatalogLookup.of(collections, aliases, keys) : lookup;
+  }
+
+  public CatalogState(
+      long index,
+      Map<String, CollectionEntry> collections,
+      Map<String, String> aliases,
+      Map<String, String> keys,
+      RecentCommandOutcomes outcomes) {
+    this(
+        index,
+        PersistentMap.copyOf(collections),
+        PersistentMap.copyOf(aliases),
+        PersistentMap.copyOf(keys),
+        outcomes,
+        CatalogLookup.of(collections, aliases, keys));
   }
 
   /** Looks up a collection by name or alias. */
   public Optional<CollectionEntry> resolve(String nameOrAlias) {
-    return Optional.ofNullable(collections.get(aliases.getOrDefault(nameOrAlias, nameOrAlias)));
+    var aliased = aliases.get(nameOrAlias);
+    return Optional.ofNullable(collections.get(aliased == null ? nameOrAlias : aliased));
   }
 
   public Optional<CollectionEntry> collection(UUID uuid) {
-    return collections.values().stream().filter(entry -> entry.uuid().equals(uuid)).findFirst();
+    return Optional.ofNullable(lookup.names().get(uuid)).map(collections::get);
+  }
+
+  /** Returns the state of a peer's replica of a shard, if it has one. */
+  public Optional<ReplicaState> stateAt(PeerId peer, ReplicaId shard) {
+    return collection(shard.collection()).flatMap(entry -> entry.stateAt(peer, shard.shard()));
+  }
+
+  /** Returns the collections with a resharding, a transfer or a Dead replica, ordered by name. */
+  public Collection<CollectionEntry> busyCollections() {
+    return lookup.busy().values();
+  }
+
+  /** Returns the peers to which any replica is assigned. */
+  public Set<Long> hostingPeers() {
+    return lookup.hosts().keySet();
+  }
+
+  /** Estimates the heap that aliases, cluster metadata keys and collection metadata take. */
+  public long userMetadataBytes() {
+    return lookup.userMetadataBytes();
+  }
+
+  /** Returns the collections that differ from another version, by name and deletions first. */
+  public List<CollectionChange> changesSince(CatalogState earlier) {
+    var deletions = new ArrayList<CollectionChange>();
+    var others = new ArrayList<CollectionChange>();
+    for (var change : collections.changesSince(earlier.collections)) {
+      var before = change.before();
+      var after = change.after();
+      boolean deleted = before != null && (after == null || !after.uuid().equals(before.uuid()));
+      if (deleted) {
+        deletions.add(new CollectionChange(before, null));
+      }
+      if (after != null) {
+        others.add(new CollectionChange(deleted ? null : before, after));
+      }
+    }
+    deletions.addAll(others);
+    return deletions;
   }
 
   CatalogState with(CollectionEntry entry) {
-    var changed = new TreeMap<>(collections);
-    changed.put(entry.name(), entry);
-    return new CatalogState(index + 1, changed, aliases, keys, outcomes);
+    return withCollection(index + 1, entry.name(), entry);
   }
 
   CatalogState without(String collection) {
-    var changed = new TreeMap<>(collections);
-    changed.remove(collection);
-    var left = new TreeMap<>(aliases);
-    left.values().removeIf(collection::equals);
-    return new CatalogState(index + 1, changed, left, keys, outcomes);
+    var state = this;
+    for (var alias : lookup.aliasesOf(collection).keySet()) {
+      state = state.withAlias(alias, null);
+    }
+    return state.withCollection(index + 1, collection, null);
   }
 
   CatalogState withoutPeer(long peer) {
-    var changed = new TreeMap<String, CollectionEntry>();
-    collections.forEach((name, entry) -> changed.put(name, entry.withoutPeer(peer)));
-    return new CatalogState(index + 1, changed, aliases, keys, outcomes);
+    var state = new CatalogState(index + 1, collections, aliases, keys, outcomes, lookup);
+    for (var entry : collections.values()) {
+      if (entry.isOn(peer)) {
+        state = state.withCollection(index + 1, entry.name(), entry.withoutPeer(peer));
+      }
+    }
+    return state;
   }
 
-  CatalogState withAliases(SortedMap<String, String> changed, int events) {
-    return new CatalogState(index + events, collections, changed, keys, outcomes);
+  private CatalogState withCollection(long newIndex, String name, @Nullable CollectionEntry entry) {
+    return new CatalogState(
+        newIndex,
+        collections.with(name, entry),
+        aliases,
+        keys,
+        outcomes,
+        lookup.afterCollection(name, collections.get(name), entry));
   }
 
-  CatalogState withKeys(Map<String, String> changed) {
-    return new CatalogState(index + 1, collections, aliases, new TreeMap<>(changed), outcomes);
+  /** Points an alias at a collection, or removes it if that is null. */
+  CatalogState withAlias(String alias, @Nullable String collection) {
+    return new CatalogState(
+        index + 1,
+        collections,
+        aliases.with(alias, collection),
+        keys,
+        outcomes,
+        lookup.afterAlias(alias, aliases.get(alias), collection));
+  }
+
+  /** Sets a cluster metadata key, or removes it if the value is null. */
+  CatalogState withKey(String key, @Nullable String json) {
+    return new CatalogState(
+        index + 1,
+        collections,
+        aliases,
+        keys.with(key, json),
+        outcomes,
+        lookup.afterKey(key, keys.get(key), json));
   }
 
   CatalogState withOutcomes(RecentCommandOutcomes changed) {
-    return new CatalogState(index, collections, aliases, keys, changed);
+    return new CatalogState(index, collections, aliases, keys, changed, lookup);
   }
 }

@@ -144,7 +144,7 @@ public final class CatalogStateMachine {
   }
 
   private static CatalogCommandDecision removePeer(CatalogState state, PeerId peer, boolean force) {
-    boolean holds = state.collections().values().stream().anyMatch(c -> c.isOn(peer.value()));
+    boolean holds = state.hostingPeers().contains(peer.value());
     return holds && !force
         ? CatalogCommandDecision.reject(
             new Rejection.BadRequest("Cannot remove peer " + peer + " as there are shards on it"))
@@ -215,7 +215,7 @@ public final class CatalogStateMachine {
 
   private static CatalogCommandDecision aliases(CatalogState state, ChangeAliases change) {
     var events = new ArrayList<CatalogEvent>();
-    var aliases = new TreeMap<>(state.aliases());
+    var aliases = state.aliases();
     for (var action : change.actions()) {
       long next = state.index() + events.size() + 1;
       var rejection = Optional.<Rejection>empty();
@@ -224,22 +224,23 @@ public final class CatalogStateMachine {
           rejection = checkAlias(state, collection, alias);
           if (rejection.isEmpty()) {
             events.add(new AliasSet(next, alias, collection));
-            aliases.put(alias, collection);
+            aliases = aliases.with(alias, collection);
           }
         }
         case AliasAction.Delete(var alias) -> {
-          if (aliases.remove(alias) != null) {
+          if (aliases.containsKey(alias)) {
             events.add(new AliasRemoved(next, alias));
+            aliases = aliases.without(alias);
           }
         }
         case AliasAction.Rename(var old, var renamed) -> {
-          var target = aliases.remove(old);
+          var target = aliases.get(old);
           if (target == null) {
             rejection = Optional.of(new Rejection.NotFound("Alias " + old + " does not exists!"));
           } else {
             events.add(new AliasRemoved(next, old));
             events.add(new AliasSet(next + 1, renamed, target));
-            aliases.put(renamed, target);
+            aliases = aliases.without(old).with(renamed, target);
           }
         }
       }
@@ -260,36 +261,13 @@ public final class CatalogStateMachine {
         : Optional.empty();
   }
 
-  private static boolean isOfAliases(CatalogEvent event) {
-    return event instanceof AliasSet || event instanceof AliasRemoved;
-  }
-
-  /** Applies a batch of alias events, copying the alias map only once. */
-  private static CatalogState evolveAliases(CatalogState state, List<CatalogEvent> events) {
-    var aliases = new TreeMap<>(state.aliases());
-    for (var event : events) {
-      if (event instanceof AliasSet(_, var alias, var collection)) {
-        aliases.put(alias, collection);
-      } else if (event instanceof AliasRemoved(_, var alias)) {
-        aliases.remove(alias);
-      }
-    }
-    return state.withAliases(aliases, events.size());
-  }
-
   /** Applies a change's events and records its outcome. */
   public static CatalogState evolve(CatalogState state, CatalogChange change) {
     var now = state;
-    var events = change.events();
-    if (events.size() > 1
-        && events.getFirst().index() == state.index() + 1
-        && events.stream().allMatch(CatalogStateMachine::isOfAliases)) {
-      now = evolveAliases(state, events);
-    } else {
-      for (var event : events) {
-        now = evolve(now, event);
-      }
+    for (var event : change.events()) {
+      now = evolve(now, event);
     }
+
     return now.withOutcomes(now.outcomes().with(change.command(), change.outcome()));
   }
 
@@ -319,16 +297,9 @@ public final class CatalogStateMachine {
       case ShardKeyCreated(_, var name, var key, var shards) ->
           state.with(entry(state, name).withKey(key, shards));
       case ShardKeyDropped(_, var name, var key) -> state.with(entry(state, name).withoutKey(key));
-      case AliasSet(_, var alias, var collection) -> {
-        var aliases = new TreeMap<>(state.aliases());
-        aliases.put(alias, collection);
-        yield state.withAliases(aliases, 1);
-      }
-      case AliasRemoved(_, var alias) -> {
-        var aliases = new TreeMap<>(state.aliases());
-        aliases.remove(alias);
-        yield state.withAliases(aliases, 1);
-      }
+      case AliasSet(_, var alias, var collection) -> state.withAlias(alias, collection);
+      case AliasRemoved(_, var alias) -> state.withAlias(alias, null);
+
       case ReplicaStateSet(_, var name, var shard, var peer, var replicaState) ->
           state.with(entry(state, name).withReplica(shard, peer, replicaState));
       case CatalogEvent.LeaderElected(var index, var name, var shard, var peer) ->
@@ -357,16 +328,8 @@ public final class CatalogStateMachine {
       case CatalogEvent.ReshardingEnded(_, var name) ->
           state.with(ReshardingRules.ended(entry(state, name)));
       case PeerRemoved(_, var peer) -> state.withoutPeer(peer);
-      case KeySet(_, var key, var json) -> {
-        var keys = new HashMap<>(state.keys());
-        keys.put(key, json);
-        yield state.withKeys(keys);
-      }
-      case KeyRemoved(_, var key) -> {
-        var keys = new HashMap<>(state.keys());
-        keys.remove(key);
-        yield state.withKeys(keys);
-      }
+      case KeySet(_, var key, var json) -> state.withKey(key, json);
+      case KeyRemoved(_, var key) -> state.withKey(key, null);
     };
   }
 

@@ -9,20 +9,16 @@ import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.ShardingMethod;
 import io.sampo.transfer.model.TransferMethod;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,26 +34,29 @@ import org.jspecify.annotations.Nullable;
  * @param ring the id of the resharding that produced the hash ring used for writes; 0 if none
  * @param lastResharding the id of the last resharding started, even if aborted; 0 if none
  * @param epochs the fencing tokens by shard; shards without any are omitted
+ * @param replicaIndex derived from {@code shards}, and not serialized
  */
 public record CollectionEntry(
     String name,
     UUID uuid,
     CollectionConfig config,
     Map<String, FieldSchema> indexes,
-    SortedMap<Integer, Map<Long, ReplicaState>> shards,
+    PersistentMap<Integer, Map<Long, ReplicaState>> shards,
     List<TransferEntry> transfers,
-    List<ShardKeyEntry> keys,
+    ShardKeyList keys,
     int lastKeyed,
     @Nullable ReshardingEntry resharding,
     long ring,
     long lastResharding,
-    SortedMap<Integer, ShardEpochs> epochs) {
+    PersistentMap<Integer, ShardEpochs> epochs,
+    ReplicaIndex replicaIndex) {
+
   public CollectionEntry(
       String name,
       UUID uuid,
       CollectionConfig config,
       Map<String, FieldSchema> indexes,
-      SortedMap<Integer, Map<Long, ReplicaState>> shards,
+      Map<Integer, Map<Long, ReplicaState>> shards,
       List<TransferEntry> transfers,
       List<ShardKeyEntry> keys,
       int lastKeyed) {
@@ -66,32 +65,79 @@ public record CollectionEntry(
         uuid,
         config,
         indexes,
-        shards,
+        withAll(PersistentMap.empty(), shards),
         transfers,
-        keys,
+        ShardKeyList.copyOf(keys),
         lastKeyed,
         null,
         0,
         0,
-        new TreeMap<>());
+        PersistentMap.empty(),
+        ReplicaIndex.of(PersistentMap.copyOf(shards)));
   }
 
   public CollectionEntry {
-    // Metadata from older releases lacks transfers.
+    // Metadata from older releases lacks transfers, shard keys or epochs.
     transfers = transfers == null ? List.of() : List.copyOf(transfers);
-    // Metadata from older releases lacks shard keys.
-    keys = keys == null ? List.of() : List.copyOf(keys);
+    keys = keys == null ? ShardKeyList.EMPTY : keys;
+    epochs = epochs == null ? PersistentMap.empty() : epochs;
     indexes = Map.copyOf(indexes);
-    var copy = new TreeMap<Integer, Map<Long, ReplicaState>>();
-    // Use a sorted map, because the iteration order of Map.copyOf differs between JVMs.
-    shards.forEach(
-        (shard, replicas) ->
-            copy.put(shard, Collections.unmodifiableSortedMap(new TreeMap<>(replicas))));
-    shards = Collections.unmodifiableSortedMap(copy);
-    // Metadata from older releases lacks epochs.
-    var ofShards = epochs == null ? new TreeMap<Integer, ShardEpochs>() : new TreeMap<>(epochs);
-    ofShards.keySet().retainAll(copy.keySet());
-    epochs = Collections.unmodifiableSortedMap(ofShards);
+    if (replicaIndex == null) { // the entry was deserialized
+      shards = withAll(PersistentMap.empty(), shards);
+      replicaIndex = ReplicaIndex.of(shards);
+    }
+  }
+
+  /** Adds shards, with their replicas sorted by peer so that all JVMs iterate them alike. */
+  private static PersistentMap<Integer, Map<Long, ReplicaState>> withAll(
+      PersistentMap<Integer, Map<Long, ReplicaState>> shards,
+      Map<Integer, Map<Long, ReplicaState>> added) {
+    var all = shards;
+    for (var shard : added.entrySet()) {
+      all = all.with(shard.getKey(), PersistentMap.copyOf(shard.getValue()));
+    }
+    return all;
+  }
+
+  /** Returns a copy with other shards, shard keys and fencing tokens, for storing them apart. */
+  public CollectionEntry withShardData(
+      Map<Integer, Map<Long, ReplicaState>> newShards,
+      List<ShardKeyEntry> newKeys,
+      Map<Integer, ShardEpochs> newEpochs) {
+    var sorted = withAll(PersistentMap.empty(), newShards);
+    return new CollectionEntry(
+        name,
+        uuid,
+        config,
+        indexes,
+        sorted,
+        transfers,
+        ShardKeyList.copyOf(newKeys),
+        lastKeyed,
+        resharding,
+        ring,
+        lastResharding,
+        PersistentMap.copyOf(newEpochs),
+        ReplicaIndex.of(sorted));
+  }
+
+  public boolean hasShard(ShardId shard) {
+    return shards.containsKey(shard.value());
+  }
+
+  /** Returns the shards with a replica that is neither Active nor a Listener, ascending. */
+  public Collection<ShardId> unsettledShards() {
+    return replicaIndex.unsettled().values();
+  }
+
+  /** Returns the peers that have a Dead replica of any shard. */
+  public Set<Long> peersWithDeadReplicas() {
+    return replicaIndex.dead().keySet();
+  }
+
+  /** Returns true if the collection has a resharding, a running transfer or a Dead replica. */
+  public boolean hasPendingWork() {
+    return resharding != null || !transfers.isEmpty() || !replicaIndex.dead().isEmpty();
   }
 
   public List<ShardId> shardIds() {
@@ -112,21 +158,11 @@ public record CollectionEntry(
   }
 
   CollectionEntry withEpochs(int shard, UnaryOperator<ShardEpochs> change) {
-    var changed = new TreeMap<>(epochs);
-    changed.put(shard, change.apply(epochsOf(new ShardId(shard))));
-    return new CollectionEntry(
-        name,
-        uuid,
-        config,
-        indexes,
-        shards,
-        transfers,
-        keys,
-        lastKeyed,
-        resharding,
-        ring,
-        lastResharding,
-        changed);
+    if (!shards.containsKey(shard)) {
+      return this;
+    }
+    var changed = epochs.with(shard, change.apply(epochsOf(new ShardId(shard))));
+    return with(config, indexes, shards, transfers, keys, lastKeyed, changed);
   }
 
   /** Returns true if the collection uses custom sharding. */
@@ -135,113 +171,91 @@ public record CollectionEntry(
   }
 
   public Optional<ShardKeyEntry> key(ShardKey key) {
-    return keys.stream().filter(known -> known.key().equals(key)).findFirst();
+    return keys.find(key);
   }
 
   public Optional<ShardKey> keyOf(ShardId shard) {
-    return keys.stream()
-        .filter(known -> known.shards().contains(shard.value()))
-        .map(ShardKeyEntry::key)
-        .findFirst();
+    return keys.keyOf(shard.value());
   }
 
   /** Adds a shard key together with its shards. */
   CollectionEntry withKey(ShardKey key, Map<Integer, Map<Long, ReplicaState>> added) {
-    var all = new TreeMap<>(shards);
-    all.putAll(added);
-    var more = new ArrayList<>(keys);
-    more.add(new ShardKeyEntry(key, List.copyOf(added.keySet())));
-    int last = added.keySet().stream().reduce(lastKeyed, Math::max);
-    return new CollectionEntry(
-        name,
-        uuid,
+    return with(
         config,
         indexes,
-        all,
+        withAll(shards, added),
         transfers,
-        more,
-        last,
-        resharding,
-        ring,
-        lastResharding,
+        keys.with(new ShardKeyEntry(key, List.copyOf(added.keySet()))),
+        added.keySet().stream().reduce(lastKeyed, Math::max),
         epochs);
   }
 
   /** Removes a shard key with its shards, transfers and resharding. */
   CollectionEntry withoutKey(ShardKey key) {
-    var gone = key(key).map(ShardKeyEntry::shards).orElse(List.of());
-    var left = new TreeMap<>(shards);
-    left.keySet().removeAll(gone);
-    return new CollectionEntry(
-        name,
-        uuid,
-        config,
-        indexes,
-        left,
-        transfers.stream()
-            .filter(
-                transfer -> !gone.contains(transfer.shard()) && !gone.contains(transfer.target()))
-            .toList(),
-        keys.stream().filter(known -> !known.key().equals(key)).toList(),
-        lastKeyed,
-        resharding != null && key.equals(resharding.key()) ? null : resharding,
-        ring,
-        lastResharding,
-        epochs);
+    var gone = Set.copyOf(key(key).map(ShardKeyEntry::shards).orElse(List.of()));
+    var left =
+        with(
+            config,
+            indexes,
+            shardsWithout(gone),
+            transfersWithout(gone),
+            keys.without(key),
+            lastKeyed,
+            epochs);
+    return resharding != null && key.equals(resharding.key())
+        ? left.withResharding(null, ring)
+        : left;
   }
 
   /** Returns a copy with more shards, which belong to the shard key unless that is null. */
   CollectionEntry withAddedShards(
       Map<Integer, Map<Long, ReplicaState>> added, @Nullable ShardKey key) {
-    var all = new TreeMap<>(shards);
-    all.putAll(added);
     return withShards(
-        all,
-        keys.stream()
-            .map(
-                known -> {
-                  if (!known.key().equals(key)) {
-                    return known;
-                  }
-                  var more = new ArrayList<>(known.shards());
-                  more.addAll(new TreeSet<>(added.keySet()));
-                  return new ShardKeyEntry(known.key(), more);
-                })
-            .toList());
+        withAll(shards, added),
+        key,
+        ids -> Stream.concat(ids.stream(), added.keySet().stream()).toList());
   }
 
-  /** Removes shards and their transfers. */
-  CollectionEntry withoutShards(Predicate<Integer> gone) {
-    var left = new TreeMap<>(shards);
-    left.keySet().removeIf(gone);
-    var keysLeft =
-        keys.stream()
-            .map(
-                known ->
-                    new ShardKeyEntry(
-                        known.key(), known.shards().stream().filter(gone.negate()).toList()))
-            .toList();
-    return withShards(left, keysLeft)
-        .withTransfers(
-            transfers.stream()
-                .filter(transfer -> !gone.test(transfer.shard()) && !gone.test(transfer.target()))
-                .toList());
+  /** Removes shards and their transfers. They belong to the shard key unless that is null. */
+  CollectionEntry withoutShards(List<ShardId> removed, @Nullable ShardKey key) {
+    var gone = removed.stream().map(ShardId::value).collect(Collectors.toSet());
+    return withShards(
+            shardsWithout(gone), key, ids -> ids.stream().filter(id -> !gone.contains(id)).toList())
+        .withTransfers(transfersWithout(gone));
+  }
+
+  private PersistentMap<Integer, Map<Long, ReplicaState>> shardsWithout(Set<Integer> gone) {
+    var left = shards;
+    for (int shard : gone) {
+      left = left.without(shard);
+    }
+    return left;
+  }
+
+  private List<TransferEntry> transfersWithout(Set<Integer> gone) {
+    return transfers.stream()
+        .filter(transfer -> !gone.contains(transfer.shard()) && !gone.contains(transfer.target()))
+        .toList();
   }
 
   private CollectionEntry withShards(
-      SortedMap<Integer, Map<Long, ReplicaState>> changed, List<ShardKeyEntry> changedKeys) {
-    return new CollectionEntry(
-        name,
-        uuid,
+      PersistentMap<Integer, Map<Long, ReplicaState>> changed,
+      @Nullable ShardKey key,
+      UnaryOperator<List<Integer>> shardsOfKey) {
+    var changedKeys =
+        Optional.ofNullable(key)
+            .flatMap(keys::find)
+            .map(
+                known ->
+                    keys.with(new ShardKeyEntry(known.key(), shardsOfKey.apply(known.shards()))))
+            .orElse(keys);
+    return with(
         isKeyed() ? config : config.withShardNumber(changed.size()),
         indexes,
         changed,
         transfers,
         changedKeys,
         isKeyed() ? Math.max(lastKeyed, changed.lastKey()) : lastKeyed,
-        resharding,
-        ring,
-        lastResharding,
         epochs);
   }
 
@@ -258,7 +272,8 @@ public record CollectionEntry(
         changed,
         changedRing,
         changed == null ? lastResharding : changed.number(),
-        epochs);
+        epochs,
+        replicaIndex);
   }
 
   /** Returns true while resharding or {@code replicate_points} copies points between shards. */
@@ -276,8 +291,27 @@ public record CollectionEntry(
   private CollectionEntry with(
       CollectionConfig config,
       Map<String, FieldSchema> indexes,
-      SortedMap<Integer, Map<Long, ReplicaState>> shards,
+      PersistentMap<Integer, Map<Long, ReplicaState>> shards,
       List<TransferEntry> transfers) {
+    return with(config, indexes, shards, transfers, keys, lastKeyed, epochs);
+  }
+
+  /** Returns a copy with an updated index, and without the fencing tokens of removed shards. */
+  private CollectionEntry with(
+      CollectionConfig config,
+      Map<String, FieldSchema> indexes,
+      PersistentMap<Integer, Map<Long, ReplicaState>> shards,
+      List<TransferEntry> transfers,
+      ShardKeyList keys,
+      int lastKeyed,
+      PersistentMap<Integer, ShardEpochs> epochs) {
+    var changes = shards.changesSince(this.shards);
+    var retainedEpochs = epochs;
+    for (var change : changes) {
+      if (change.after() == null) {
+        retainedEpochs = retainedEpochs.without(change.key());
+      }
+    }
     return new CollectionEntry(
         name,
         uuid,
@@ -290,7 +324,8 @@ public record CollectionEntry(
         resharding,
         ring,
         lastResharding,
-        epochs);
+        retainedEpochs,
+        replicaIndex.after(changes));
   }
 
   CollectionEntry withConfig(CollectionConfig changed) {
@@ -301,25 +336,19 @@ public record CollectionEntry(
     return with(config, changed, shards, transfers);
   }
 
-  CollectionEntry withReplica(int shard, long peer, ReplicaState state) {
-    var changed = new TreeMap<>(shards);
-    var replicas = new TreeMap<>(changed.getOrDefault(shard, Map.of()));
-    replicas.put(peer, state);
-    changed.put(shard, replicas);
-    return with(config, indexes, changed, transfers);
+  /** Sets the state of a replica, or removes the replica if the state is null. */
+  CollectionEntry withReplica(int shard, long peer, @Nullable ReplicaState state) {
+    var replicas = PersistentMap.copyOf(shards.getOrDefault(shard, Map.of()));
+    return with(config, indexes, shards.with(shard, replicas.with(peer, state)), transfers);
   }
 
   /** Returns true if any replica is assigned to the peer. */
   public boolean isOn(long peer) {
-    return shards.values().stream().anyMatch(replicas -> replicas.containsKey(peer));
+    return replicaIndex.replicas().containsKey(peer);
   }
 
   CollectionEntry withoutReplica(int shard, long peer) {
-    var changed = new TreeMap<>(shards);
-    var replicas = new TreeMap<>(changed.getOrDefault(shard, Map.of()));
-    replicas.remove(peer);
-    changed.put(shard, replicas);
-    return with(config, indexes, changed, transfers);
+    return withReplica(shard, peer, null);
   }
 
   CollectionEntry withTransfers(List<TransferEntry> changed) {
@@ -327,16 +356,11 @@ public record CollectionEntry(
   }
 
   CollectionEntry withoutPeer(long peer) {
-    if (!isOn(peer)) {
-      return this;
+    var changed = shards;
+    for (var shard : shards.entrySet()) {
+      changed = changed.with(shard.getKey(), PersistentMap.copyOf(shard.getValue()).without(peer));
     }
-    var changed = new TreeMap<Integer, Map<Long, ReplicaState>>();
-    shards.forEach(
-        (shard, replicas) -> {
-          var left = new TreeMap<>(replicas);
-          left.remove(peer);
-          changed.put(shard, left);
-        });
+
     var left =
         transfers.stream()
             .filter(transfer -> transfer.from() != peer && transfer.to() != peer)

@@ -162,7 +162,7 @@ final class ReplicaCommandRules {
   static CatalogCommandDecision revive(CatalogState state, CatalogCommand.ReviveShard revive) {
     var shard = revive.shard();
     var entry = TransferRules.entry(state, revive.collection()).orElse(null);
-    if (entry == null || !entry.shardIds().contains(shard)) {
+    if (entry == null || !entry.hasShard(shard)) {
       return TransferRules.gone();
     }
     return switch (revive.renewal()) {

@@ -8,6 +8,7 @@ import io.sampo.shard.core.ReplicaTransitions;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -19,7 +20,7 @@ final class ReplicaStateTransitionValidator {
   /** Describes the first illegal transition, or returns empty if all are legal. */
   static Optional<String> illegal(CatalogState state, List<CatalogEvent> events) {
     if (events.stream().allMatch(event -> collection(event).isEmpty())) {
-      return Optional.empty(); // fast path, because the full check is expensive
+      return Optional.empty();
     }
     var now = state;
     for (var event : events) {
@@ -40,9 +41,9 @@ final class ReplicaStateTransitionValidator {
   }
 
   private static Optional<String> illegal(CollectionEntry before, CollectionEntry after) {
-    for (var replicas : after.shards().entrySet()) {
-      var shard = new ShardId(replicas.getKey());
-      for (var replica : replicas.getValue().entrySet()) {
+    for (var change : after.shards().changesSince(before.shards())) {
+      var shard = new ShardId(change.key());
+      for (var replica : after.shards().getOrDefault(shard.value(), Map.of()).entrySet()) {
         var peer = new PeerId(replica.getKey());
         var from = before.stateAt(peer, shard);
         if (from.isPresent() && !ReplicaTransitions.allows(from.get(), replica.getValue())) {

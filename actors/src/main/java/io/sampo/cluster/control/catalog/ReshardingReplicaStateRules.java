@@ -4,7 +4,10 @@ import io.sampo.cluster.control.catalog.CatalogEvent.ReplicaStateSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.ShardId;
 import java.util.ArrayList;
+import java.util.Map;
 import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * Keeps replica states consistent with resharding. While points migrate to a shard, its in-sync
@@ -37,25 +40,32 @@ public final class ReshardingReplicaStateRules {
     }
     var entry = CatalogStateMachine.entry(after, collection.get());
     var events = new ArrayList<>(decision.events());
-    entry
-        .shards()
-        .forEach(
-            (shard, replicas) -> {
-              var wanted = supported ? completeState(entry, shard) : ReplicaState.ACTIVE;
-              replicas.forEach(
-                  (peer, current) -> {
-                    if (current.isActive() && current != wanted) {
-                      events.add(
-                          new ReplicaStateSet(
-                              TransferRules.next(state, events),
-                              entry.name(),
-                              shard,
-                              peer,
-                              wanted));
-                    }
-                  });
-            });
+    for (int shard : candidates(entry)) {
+      var wanted = supported ? completeState(entry, shard) : ReplicaState.ACTIVE;
+      for (var replica : entry.shards().getOrDefault(shard, Map.of()).entrySet()) {
+        if (replica.getValue().isActive() && replica.getValue() != wanted) {
+          events.add(
+              new ReplicaStateSet(
+                  TransferRules.next(state, events),
+                  entry.name(),
+                  shard,
+                  replica.getKey(),
+                  wanted));
+        }
+      }
+    }
     return new CatalogCommandDecision(events, decision.result(), decision.rejection());
+  }
+
+  /** Returns the shards that are in a resharding state, or may have to enter one. */
+  private static SortedSet<Integer> candidates(CollectionEntry entry) {
+    var shards = new TreeSet<Integer>();
+    entry.unsettledShards().forEach(shard -> shards.add(shard.value()));
+    var resharding = entry.resharding();
+    if (resharding != null) {
+      ReshardingRules.shards(entry, resharding.key()).forEach(shard -> shards.add(shard.value()));
+    }
+    return shards;
   }
 
   private static ReplicaState completeState(CollectionEntry entry, int shard) {

@@ -273,6 +273,8 @@ public final class ReshardingRules {
   static CollectionEntry ended(CollectionEntry entry) {
     var last = known(entry);
     var now = entry.withResharding(null, entry.ring());
-    return last.up() == last.stage().readsUseNewRing() ? now : now.withoutShards(last::changes);
+    return last.up() == last.stage().readsUseNewRing()
+        ? now
+        : now.withoutShards(last.shards(), last.key());
   }
 }

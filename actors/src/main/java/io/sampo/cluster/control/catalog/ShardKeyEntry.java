@@ -10,6 +10,11 @@ public record ShardKeyEntry(ShardKey key, List<Integer> shards) {
     shards = shards.stream().sorted().toList();
   }
 
+  /** Returns the lowest shard id, which stays the same for as long as the key exists. */
+  public int firstShard() {
+    return shards.getFirst();
+  }
+
   public List<ShardId> shardIds() {
     return shards.stream().map(ShardId::new).toList();
   }

@@ -6,7 +6,6 @@ import io.sampo.cluster.operations.recovery.RecoveryScheduler;
 import io.sampo.cluster.operations.resharding.ReshardingActor;
 import io.sampo.cluster.operations.resharding.ReshardingClusterClient;
 import io.sampo.cluster.operations.resharding.ReshardingEvent;
-import io.sampo.shard.model.ReplicaState;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
@@ -66,13 +65,6 @@ public final class CollectionSupervisor {
   private final Dependencies dependencies;
   private final Consumer<ActorRef<Command>> passivate;
   private final RecoveryScheduler recoveries;
-
-  /** Returns true if the collection has a resharding, a Dead replica or a running transfer. */
-  static boolean hasWork(CollectionEntry entry) {
-    return entry.resharding() != null
-        || !entry.transfers().isEmpty()
-        || entry.shards().values().stream().anyMatch(set -> set.containsValue(ReplicaState.DEAD));
-  }
 
   /**
    * Creates the supervisor actor. The actor stops if it fails, and the coordinator's next wake-up

@@ -6,6 +6,7 @@ import io.sampo.cluster.control.coordinator.CollectionSupervisor.Command;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -79,21 +80,24 @@ final class CollectionSupervisorKeepAlive {
   void follow(CatalogState state) {
     long now = nanoTime.getAsLong();
     var busy = new HashMap<UUID, Contact>();
-    var due = region.dependencies().scheduled().get().dueCollections(state);
-    for (var entry : state.collections().values()) {
-      if (CollectionSupervisor.hasWork(entry) || due.contains(entry.uuid())) {
-        var known = contacts.get(entry.uuid());
-        var contact = known == null ? new Contact(entry) : known;
-        busy.put(entry.uuid(), contact);
-        if (known == null
-            || !entry.equals(known.entry)
-            || now - known.wokenNanos >= wakeInterval(entry).toNanos()) {
-          contact.entry = entry;
-          contact.wokenNanos = now;
-          wake(contact, state.index());
-        }
+    var entries = new LinkedHashMap<UUID, CollectionEntry>();
+    state.busyCollections().forEach(entry -> entries.put(entry.uuid(), entry));
+    for (var due : region.dependencies().scheduled().get().dueCollections(state)) {
+      state.collection(due).ifPresent(entry -> entries.put(due, entry));
+    }
+    for (var entry : entries.values()) {
+      var known = contacts.get(entry.uuid());
+      var contact = known == null ? new Contact(entry) : known;
+      busy.put(entry.uuid(), contact);
+      if (known == null
+          || !entry.equals(known.entry)
+          || now - known.wokenNanos >= wakeInterval(entry).toNanos()) {
+        contact.entry = entry;
+        contact.wokenNanos = now;
+        wake(contact, state.index());
       }
     }
+
     contacts = busy;
   }
 

@@ -135,8 +135,8 @@ final class MetadataChangeLimits {
     if (!addsUserMetadata(command)) {
       return Optional.empty();
     }
-    long bytes = UserMetadataSizeEstimator.bytes(next);
-    return bytes > MAX_USER_METADATA_BYTES && bytes > UserMetadataSizeEstimator.bytes(state)
+    long bytes = next.userMetadataBytes();
+    return bytes > MAX_USER_METADATA_BYTES && bytes > state.userMetadataBytes()
         ? Optional.of(
             new Rejection.BadRequest(
                 ("Aliases, cluster metadata keys and collection metadata would take about %d bytes"

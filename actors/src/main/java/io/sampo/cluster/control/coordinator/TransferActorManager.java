@@ -41,7 +41,7 @@ final class TransferActorManager<T> {
    */
   void follow(CatalogState state) {
     var ended = new HashMap<>(children);
-    for (var collection : state.collections().values()) {
+    for (var collection : state.busyCollections()) {
       for (var entry : collection.transfers()) {
         var child = ended.remove(entry.number());
         if (child == null || context.getChild(child.actor().path().name()).isEmpty()) {

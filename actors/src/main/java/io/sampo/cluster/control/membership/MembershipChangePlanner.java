@@ -92,7 +92,7 @@ public final class MembershipChangePlanner {
 
   /** Returns true if the catalog assigns any replica to the peer. */
   static boolean holds(CatalogState catalog, PeerId peer) {
-    return catalog.collections().values().stream().anyMatch(entry -> entry.isOn(peer.value()));
+    return catalog.hostingPeers().contains(peer.value());
   }
 
   /**

@@ -64,8 +64,7 @@ public final class TransferProgressTracker {
   private void follow(CatalogState state) {
     var going = new HashSet<Long>();
     state
-        .collections()
-        .values()
+        .busyCollections()
         .forEach(entry -> entry.transfers().forEach(transfer -> going.add(transfer.number())));
     going.forEach(number -> startNanos.putIfAbsent(number, nanoTime.getAsLong()));
     startNanos.keySet().retainAll(going);

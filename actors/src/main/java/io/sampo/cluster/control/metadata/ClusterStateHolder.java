@@ -26,7 +26,10 @@ public final class ClusterStateHolder {
     return catalog;
   }
 
-  /** Registers a listener for every later state. It runs on the thread that applies the log. */
+  /**
+   * Registers a listener for every later state. It runs on the thread that applies the log, so it
+   * must not scan the catalog.
+   */
   public void listen(Consumer<ClusterState> listener) {
     listeners.add(listener);
   }

@@ -4,19 +4,32 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.PersistentMap;
 import io.sampo.cluster.control.catalog.RecentCommandOutcomes;
+import io.sampo.cluster.control.catalog.ShardEpochs;
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.keyvalue.KeyValueBatch;
 import io.sampo.storage.keyvalue.KeyValueStore;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Persists the cluster state incrementally. It shares the Raft log's store under its own key
@@ -25,17 +38,32 @@ import java.util.function.Function;
  * <pre>
  * c c name  → collection     c a alias → collection name     c k key → JSON     c h → the rest
  * c j → the {@link JoiningPeerInitialState} of a peer that joined
+ * c s collection id, shard → a shard of a split collection
  * </pre>
+ *
+ * <p>A collection that outgrows {@value #MAX_INLINE_SHARDS} shards is split at its next change, so
+ * that a change rewrites only the shards that it affects. Its own record then starts with a marker
+ * that is not JSON: an older release fails to read it, instead of taking it for a collection
+ * without shards.
  */
 public final class MetadataStore {
   private static final byte PREFIX = 'c';
   private static final byte COLLECTION = 'c';
+  private static final byte SHARD = 's';
   private static final byte ALIAS = 'a';
   private static final byte KEY = 'k';
   private static final byte[] HEAD = {PREFIX, 'h'};
   private static final byte[] ADMISSION = {PREFIX, 'j'};
 
+  private static final byte SPLIT_MARKER = '#';
+
+  /** So many shards take about as many bytes as the recent command results in every write. */
+  static final int MAX_INLINE_SHARDS = 64;
+
   private final KeyValueStore store;
+
+  /** The ids of the collections whose shards have their own records. */
+  private final Set<UUID> split = new HashSet<>();
 
   /**
    * Caches the JSON of recent command results. Each log entry adds only one result, so the others
@@ -68,6 +96,10 @@ public final class MetadataStore {
 
   private record WrittenOutcomes(List<RawValue> latest) {}
 
+  /** The record of one shard of a split collection. */
+  private record StoredShard(
+      Map<Long, ReplicaState> replicas, @Nullable ShardKey key, @Nullable ShardEpochs epochs) {}
+
   /** The persisted state and the index of the last log entry that it reflects. */
   public record Stored(long applied, ClusterState state) {}
 
@@ -75,7 +107,7 @@ public final class MetadataStore {
     this.store = store;
   }
 
-  /** Loads the persisted state, which is empty at the first startup. */
+  /** Loads the persisted state, which is empty at the first startup. Must precede {@link #save}. */
   public Stored load() {
     var bytes = store.get(HEAD);
     if (bytes == null) {
@@ -85,12 +117,41 @@ public final class MetadataStore {
     var catalog =
         new CatalogState(
             head.index(),
-            map(COLLECTION, value -> RaftLogEntryCodec.read(value, CollectionEntry.class)),
+            map(COLLECTION, this::readCollection),
             map(ALIAS, value -> new String(value, UTF_8)),
             map(KEY, value -> new String(value, UTF_8)),
             head.outcomes());
     return new Stored(
         head.applied(), new ClusterState(catalog, head.peers(), head.formation(), head.journal()));
+  }
+
+  private CollectionEntry readCollection(byte[] value) {
+    if (value[0] != SPLIT_MARKER) {
+      return RaftLogEntryCodec.read(value, CollectionEntry.class);
+    }
+    var header =
+        RaftLogEntryCodec.read(Arrays.copyOfRange(value, 1, value.length), CollectionEntry.class);
+    var shards = new TreeMap<Integer, Map<Long, ReplicaState>>();
+    var shardsByKey = new HashMap<ShardKey, List<Integer>>();
+    var epochs = new TreeMap<Integer, ShardEpochs>();
+    var prefix = shardPrefix(header.uuid());
+    store.scan(
+        prefix,
+        (key, bytes) -> {
+          int id = ByteBuffer.wrap(key).getInt(prefix.length);
+          var shard = RaftLogEntryCodec.read(bytes, StoredShard.class);
+          shards.put(id, shard.replicas());
+          if (shard.key() != null) {
+            shardsByKey.computeIfAbsent(shard.key(), _ -> new ArrayList<>()).add(id);
+          }
+          if (shard.epochs() != null) {
+            epochs.put(id, shard.epochs());
+          }
+        });
+    var keys = new ArrayList<ShardKeyEntry>();
+    shardsByKey.forEach((key, ids) -> keys.add(new ShardKeyEntry(key, ids)));
+    split.add(header.uuid());
+    return header.withShardData(shards, keys, epochs);
   }
 
   /** Loads only the peer registry, without reading any collection. */
@@ -125,14 +186,11 @@ public final class MetadataStore {
     var changes = new KeyValueBatch();
     var old = before.catalog();
     var now = after.catalog();
-    differences(
-        changes,
-        COLLECTION,
-        old.collections(),
-        now.collections(),
-        entry -> RaftLogEntryCodec.bytes(entry, CollectionEntry.class));
-    differences(changes, ALIAS, old.aliases(), now.aliases(), MetadataStore::text);
-    differences(changes, KEY, old.keys(), now.keys(), MetadataStore::text);
+    var collections = now.changesSince(old);
+    collections.forEach(collection -> writeCollection(collection, changes));
+    writeTexts(ALIAS, now.aliases().changesSince(old.aliases()), changes);
+    writeTexts(KEY, now.keys().changesSince(old.keys()), changes);
+
     var head =
         new WrittenHead(
             applied,
@@ -142,16 +200,70 @@ public final class MetadataStore {
             after.formation(),
             after.journal());
     changes.put(HEAD, RaftLogEntryCodec.bytes(head, WrittenHead.class));
-    store.write(changes, changesFencedCollection(old, now));
+    boolean fenced =
+        collections.stream()
+            .anyMatch(change -> change.after() != null && !change.entry().epochs().isEmpty());
+    store.write(changes, fenced);
+    for (var change : collections) {
+      if (change.after() == null) {
+        split.remove(change.entry().uuid());
+      } else if (isSplit(change.entry())) {
+        split.add(change.entry().uuid());
+      }
+    }
   }
 
-  private static boolean changesFencedCollection(CatalogState old, CatalogState now) {
-    return old.index() != now.index()
-        && now.collections().values().stream()
-            .anyMatch(
-                entry ->
-                    !entry.epochs().isEmpty()
-                        && !entry.equals(old.collections().get(entry.name())));
+  private boolean isSplit(CollectionEntry entry) {
+    return entry.shards().size() > MAX_INLINE_SHARDS || split.contains(entry.uuid());
+  }
+
+  private void writeCollection(CollectionChange change, KeyValueBatch batch) {
+    var entry = change.entry();
+    var key = key(COLLECTION, entry.name());
+    boolean wasSplit = split.contains(entry.uuid());
+    if (change.after() == null) {
+      batch.delete(key);
+      if (wasSplit) {
+        entry.shardIds().forEach(shard -> batch.delete(shardKey(entry, shard)));
+      }
+    } else if (!isSplit(entry)) {
+      batch.put(key, RaftLogEntryCodec.bytes(entry, CollectionEntry.class));
+    } else {
+      if (!wasSplit || change.affects(MetadataStore::header)) {
+        var json = RaftLogEntryCodec.bytes(header(entry), CollectionEntry.class);
+        batch.put(key, ByteBuffer.allocate(1 + json.length).put(SPLIT_MARKER).put(json).array());
+      }
+      (wasSplit ? change.shards() : entry.shardIds())
+          .forEach(shard -> writeShard(entry, shard, batch));
+    }
+  }
+
+  private static CollectionEntry header(CollectionEntry entry) {
+    return entry.withShardData(Map.of(), List.of(), Map.of());
+  }
+
+  private static void writeShard(CollectionEntry entry, ShardId shard, KeyValueBatch batch) {
+    var replicas = entry.shards().get(shard.value());
+    if (replicas == null) {
+      batch.delete(shardKey(entry, shard));
+      return;
+    }
+    var stored =
+        new StoredShard(
+            replicas, entry.keyOf(shard).orElse(null), entry.epochs().get(shard.value()));
+    batch.put(shardKey(entry, shard), RaftLogEntryCodec.bytes(stored, StoredShard.class));
+  }
+
+  private static byte[] shardPrefix(UUID collection) {
+    return key(SHARD, collection.toString());
+  }
+
+  private static byte[] shardKey(CollectionEntry entry, ShardId shard) {
+    var prefix = shardPrefix(entry.uuid());
+    return ByteBuffer.allocate(prefix.length + Integer.BYTES)
+        .put(prefix)
+        .putInt(shard.value())
+        .array();
   }
 
   private WrittenOutcomes written(RecentCommandOutcomes outcomes) {
@@ -172,24 +284,16 @@ public final class MetadataStore {
     return new WrittenOutcomes(latest);
   }
 
-  private static <T> void differences(
-      KeyValueBatch changes,
-      byte kind,
-      Map<String, T> before,
-      Map<String, T> after,
-      Function<T, byte[]> form) {
-    after.forEach(
-        (name, value) -> {
-          if (!value.equals(before.get(name))) {
-            changes.put(key(kind, name), form.apply(value));
-          }
-        });
-    before.forEach(
-        (name, _) -> {
-          if (!after.containsKey(name)) {
-            changes.delete(key(kind, name));
-          }
-        });
+  private static void writeTexts(
+      byte kind, List<PersistentMap.Change<String, String>> changes, KeyValueBatch batch) {
+    for (var change : changes) {
+      var value = change.after();
+      if (value == null) {
+        batch.delete(key(kind, change.key()));
+      } else {
+        batch.put(key(kind, change.key()), text(value));
+      }
+    }
   }
 
   private <T> SortedMap<String, T> map(byte kind, Function<byte[], T> read) {

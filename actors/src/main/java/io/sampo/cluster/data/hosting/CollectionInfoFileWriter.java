@@ -4,20 +4,29 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionChange;
+import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.CollectionConfig;
 import java.math.BigInteger;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -31,8 +40,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes informational JSON files for operators: {@value #CONFIG} per collection, {@value
  * #KEY_MAPPING} with custom sharding, and {@value #REPLICA_STATE} per shard. They are never read
- * back and may lag briefly; a write failure only logs a warning. Files are written only into
- * existing folders, so that deleted ones are not recreated. Thread-safe.
+ * back and may lag; a write failure only logs a warning. Files are written only into existing
+ * folders, so that deleted ones are not recreated. Thread-safe.
  */
 public final class CollectionInfoFileWriter {
   static final String CONFIG = "config.json";
@@ -42,16 +51,32 @@ public final class CollectionInfoFileWriter {
   private static final Logger LOG = LoggerFactory.getLogger(CollectionInfoFileWriter.class);
   private static final ObjectMapper JSON = JsonMapper.builder().build();
 
+  /** A longer list of shard keys is not rewritten at once for each new key. */
+  static final int MAX_KEYS_WRITTEN_AT_ONCE = 100;
+
+  /** The delay of such a list per key, which keeps the cost per second constant. */
+  private static final Duration DELAY_PER_KEY = Duration.ofMillis(5);
+
   private final Disk disk;
   private final ShardFolders folders;
   private final PeerId self;
   private final Function<CollectionConfig, byte[]> configJson;
   private final Supplier<CatalogState> latest;
   private final Executor executor;
+  private final Scheduler scheduler;
   private final AtomicBoolean waiting = new AtomicBoolean();
 
   /** The value last written to each file, to skip unchanged ones. Guarded by {@code this}. */
   private final Map<Path, Object> written = new HashMap<>();
+
+  /** The shards whose files, or whose collection's files, may be outdated. Guarded likewise. */
+  private final PendingShards pending = new PendingShards(this::affectedShards);
+
+  /** The collections whose list of shard keys will be written later. Guarded likewise. */
+  private final Set<UUID> delayed = new HashSet<>();
+
+  /** The claimed shard folders in each collection's folder. Guarded likewise. */
+  private final Map<Path, Set<Path>> claimed = new HashMap<>();
 
   /**
    * Creates the writer without writing anything.
@@ -66,6 +91,18 @@ public final class CollectionInfoFileWriter {
       Function<CollectionConfig, byte[]> configJson,
       Supplier<CatalogState> latest,
       Executor executor) {
+    this(disk, folders, self, configJson, latest, executor, SystemClockScheduler.INSTANCE);
+  }
+
+  CollectionInfoFileWriter(
+      Disk disk,
+      ShardFolders folders,
+      PeerId self,
+      Function<CollectionConfig, byte[]> configJson,
+      Supplier<CatalogState> latest,
+      Executor executor,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.disk = disk;
     this.folders = folders;
     this.self = self;
@@ -81,7 +118,7 @@ public final class CollectionInfoFileWriter {
         executor.execute(
             () -> {
               waiting.set(false);
-              write(latest.get());
+              write();
             });
       } catch (RejectedExecutionException _) {
         LOG.debug("Not updating the info files because the node is stopping");
@@ -100,6 +137,10 @@ public final class CollectionInfoFileWriter {
   synchronized void claim(Path shard, UUID collection) {
     new ShardFolderOwnerMarker(disk, folders).claim(shard, collection);
     written.remove(shard.resolve(REPLICA_STATE));
+    claimed
+        .computeIfAbsent(Objects.requireNonNull(shard.getParent()), _ -> new HashSet<>())
+        .add(shard);
+    pending.add(new ReplicaId(collection, ShardFolders.shardOf(shard)));
   }
 
   /**
@@ -110,7 +151,10 @@ public final class CollectionInfoFileWriter {
     disk.delete(shard);
     written.remove(shard.resolve(REPLICA_STATE));
     var collection = Objects.requireNonNull(shard.getParent());
-    if (disk.list(collection).stream().allMatch(CollectionInfoFileWriter::isOfCollection)) {
+    claimed.computeIfPresent(
+        collection, (_, shards) -> shards.remove(shard) && shards.isEmpty() ? null : shards);
+    if (!claimed.containsKey(collection)
+        && disk.list(collection).stream().allMatch(CollectionInfoFileWriter::isOfCollection)) {
       disk.delete(collection);
       written.remove(collection.resolve(CONFIG));
       written.remove(collection.resolve(KEY_MAPPING));
@@ -121,34 +165,82 @@ public final class CollectionInfoFileWriter {
     return file.startsWith(CONFIG) || file.startsWith(KEY_MAPPING);
   }
 
-  private synchronized void write(CatalogState state) {
-    for (var entry : state.collections().values()) {
+  /** Returns the changed shards, or any one if only the collection's own files have changed. */
+  private List<ShardId> affectedShards(CollectionChange change) {
+    var shards = change.shards();
+    var all = change.entry().shards();
+    return shards.isEmpty() && !all.isEmpty() ? List.of(new ShardId(all.firstKey())) : shards;
+  }
+
+  private synchronized void write() {
+    pending.follow(latest.get());
+    for (var entry : pending.collections()) {
+      var shards = pending.take(entry);
       if (!entry.isOn(self.value())) {
         continue; // the collection has no local folder
       }
-      for (var shard : entry.shardIds()) {
-        var replicas = entry.shards().getOrDefault(shard.value(), Map.of());
-        put(folders.of(entry, shard).resolve(REPLICA_STATE), replicas, () -> json(replicas));
+      boolean complete =
+          put(
+              folders.of(entry).resolve(CONFIG),
+              entry.config(),
+              () -> configJson.apply(entry.config()));
+      if (entry.keys().size() > MAX_KEYS_WRITTEN_AT_ONCE) {
+        writeKeysLater(entry);
+      } else if (entry.isKeyed()) {
+        complete &= writeKeys(entry);
       }
-      put(
-          folders.of(entry).resolve(CONFIG),
-          entry.config(),
-          () -> configJson.apply(entry.config()));
-      if (entry.isKeyed()) {
-        put(folders.of(entry).resolve(KEY_MAPPING), entry.keys(), () -> json(entry.keys()));
+      for (var shard : shards) {
+        if (!writeReplicaStates(entry, shard) || !complete) {
+          pending.add(entry.replica(shard));
+        }
       }
     }
   }
 
-  private void put(Path file, Object value, Supplier<byte[]> content) {
+  private boolean writeReplicaStates(CollectionEntry entry, ShardId shard) {
+    var replicas = entry.shards().get(shard.value());
+    return replicas == null
+        || put(folders.of(entry, shard).resolve(REPLICA_STATE), replicas, () -> json(replicas));
+  }
+
+  private void writeKeysLater(CollectionEntry entry) {
+    var collection = entry.uuid();
+    if (delayed.add(collection)) {
+      scheduler.later(
+          DELAY_PER_KEY.multipliedBy(entry.keys().size()),
+          executor,
+          () -> writeDelayedKeys(collection));
+    }
+  }
+
+  private synchronized void writeDelayedKeys(UUID collection) {
+    delayed.remove(collection);
+    latest
+        .get()
+        .collection(collection)
+        .filter(entry -> entry.isOn(self.value()))
+        .ifPresent(this::writeKeys);
+  }
+
+  private boolean writeKeys(CollectionEntry entry) {
+    return put(folders.of(entry).resolve(KEY_MAPPING), entry.keys(), () -> json(entry.keys()));
+  }
+
+  /**
+   * Writes a file, and returns false if that has failed. It skips a missing folder, whose files are
+   * written once it is claimed.
+   */
+  private boolean put(Path file, Object value, Supplier<byte[]> content) {
     if (value.equals(written.get(file)) || !disk.exists(Objects.requireNonNull(file.getParent()))) {
-      return;
+      return true;
     }
     try {
       disk.replaceWithoutSync(file, content.get());
       written.put(file, value);
+      return true;
     } catch (StorageException e) {
       LOG.warn("Cannot write {}: {}", file, e.failure().describe());
+      return false;
     }
   }
 

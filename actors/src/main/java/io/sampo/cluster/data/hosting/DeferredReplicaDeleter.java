@@ -22,7 +22,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,9 +63,6 @@ public final class DeferredReplicaDeleter {
   private final Executor executor;
   private final Map<ReplicaId, Leaving> leaving = new HashMap<>();
 
-  /** The replicas last assigned to this peer, or {@code null} before the first assignment. */
-  private @Nullable Map<ReplicaId, LocalReplicaAssignment> wanted;
-
   private CatalogState state = CatalogState.EMPTY;
 
   /**
@@ -95,29 +91,25 @@ public final class DeferredReplicaDeleter {
   /**
    * Returns the moved or dropped replicas that must stay open until their writes are copied.
    *
-   * @param onDisk called once at startup; returns the unassigned replicas found on disk
+   * @param unassigned the replicas that this peer has lost since the last call; at startup, those
+   *     that it has on disk although they are not assigned to it
    * @param over called when such a replica can be deleted
    */
-  synchronized List<LocalReplicaAssignment> beside(
-      List<LocalReplicaAssignment> assigned,
-      Supplier<List<LocalReplicaAssignment>> onDisk,
-      CatalogState now,
-      Runnable over) {
-    var next = new HashMap<ReplicaId, LocalReplicaAssignment>();
-    assigned.forEach(replica -> next.put(replica.id(), replica));
+  synchronized List<LocalReplicaAssignment> retain(
+      List<LocalReplicaAssignment> unassigned, CatalogState now, Runnable over) {
     state = now;
-    leaving.keySet().removeIf(id -> next.containsKey(id) || complete(id).isEmpty());
-    var before = wanted;
-    for (var gone : before == null ? onDisk.get() : List.copyOf(before.values())) {
+    leaving.keySet().removeIf(id -> now.stateAt(self, id).isPresent() || complete(id).isEmpty());
+    for (var gone : unassigned) {
       var id = gone.id();
-      if (!next.containsKey(id) && !complete(id).isEmpty() && !peers.isRemoved()) {
+      if (!complete(id).isEmpty() && !peers.isRemoved()) {
+
         var dead =
             new LocalReplicaAssignment(id, gone.folder(), gone.config(), ReplicaState.DEAD, false);
         leaving.put(id, new Leaving(dead, now.index()));
         later(id, 1, over);
       }
     }
-    wanted = next;
+
     return leaving.values().stream().map(Leaving::replica).toList();
   }
 

@@ -5,10 +5,12 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Computes the state transitions that a peer requests for its own replicas.
@@ -24,57 +26,70 @@ import java.util.function.Predicate;
 final class LocalReplicaTransitionPlanner {
   private LocalReplicaTransitionPlanner() {}
 
-  /** Returns the next state change that this peer's replicas of a collection need, if any. */
-  static Optional<SetReplicaStates> due(
-      CollectionEntry entry, PeerId self, boolean listener, Predicate<ShardId> isBroken) {
-    return change(entry, self, ReplicaState.INITIALIZING, ReplicaState.ACTIVE, _ -> true)
-        .or(
-            () ->
-                change(
-                    entry,
-                    self,
-                    ReplicaState.ACTIVE,
-                    ReplicaState.DEAD,
-                    shard -> active(entry, shard) > 1 && isBroken.test(shard)))
-        .or(
-            () ->
-                listener
-                    ? change(
-                        entry,
-                        self,
-                        ReplicaState.ACTIVE,
-                        ReplicaState.LISTENER,
-                        shard -> active(entry, shard) > 1)
-                    : change(
-                            entry,
-                            self,
-                            ReplicaState.LISTENER,
-                            ReplicaState.DEAD,
-                            shard -> active(entry, shard) > 0)
-                        .or(
-                            () ->
-                                change(
-                                    entry,
-                                    self,
-                                    ReplicaState.LISTENER,
-                                    ReplicaState.ACTIVE,
-                                    _ -> true)));
+  /** A change of state, in the order in which a peer requests them. */
+  private enum Transition {
+    INITIALIZED(ReplicaState.INITIALIZING, ReplicaState.ACTIVE),
+    DAMAGED(ReplicaState.ACTIVE, ReplicaState.DEAD),
+    STARTS_LISTENING(ReplicaState.ACTIVE, ReplicaState.LISTENER),
+    NEEDS_RECOVERY(ReplicaState.LISTENER, ReplicaState.DEAD),
+    ONLY_SOURCE(ReplicaState.LISTENER, ReplicaState.ACTIVE);
+
+    private final ReplicaState from;
+    private final ReplicaState to;
+
+    Transition(ReplicaState from, ReplicaState to) {
+      this.from = from;
+      this.to = to;
+    }
   }
 
-  private static Optional<SetReplicaStates> change(
+  /**
+   * Returns the state changes that this peer's replicas of these shards need, most urgent first.
+   */
+  static List<SetReplicaStates> due(
       CollectionEntry entry,
+      List<ShardId> shards,
       PeerId self,
-      ReplicaState from,
-      ReplicaState to,
-      Predicate<ShardId> where) {
-    List<ShardId> shards =
-        entry.shardIds().stream()
-            .filter(shard -> entry.stateAt(self, shard).filter(from::isEquivalentTo).isPresent())
-            .filter(where)
-            .toList();
-    return shards.isEmpty()
-        ? Optional.empty()
-        : Optional.of(new SetReplicaStates(entry.uuid(), shards, self, from, to));
+      boolean listener,
+      Predicate<ShardId> isBroken) {
+    var due = new EnumMap<Transition, List<ShardId>>(Transition.class);
+    for (var shard : shards) {
+      entry
+          .stateAt(self, shard)
+          .flatMap(
+              state ->
+                  Stream.of(Transition.values())
+                      .filter(transition -> transition.from.isEquivalentTo(state))
+                      .filter(transition -> applies(transition, entry, shard, listener, isBroken))
+                      .findFirst())
+          .ifPresent(
+              transition -> due.computeIfAbsent(transition, _ -> new ArrayList<>()).add(shard));
+    }
+    return due.entrySet().stream()
+        .map(
+            group ->
+                new SetReplicaStates(
+                    entry.uuid(),
+                    List.copyOf(group.getValue()),
+                    self,
+                    group.getKey().from,
+                    group.getKey().to))
+        .toList();
+  }
+
+  private static boolean applies(
+      Transition transition,
+      CollectionEntry entry,
+      ShardId shard,
+      boolean listener,
+      Predicate<ShardId> isBroken) {
+    return switch (transition) {
+      case INITIALIZED -> true;
+      case DAMAGED -> active(entry, shard) > 1 && isBroken.test(shard);
+      case STARTS_LISTENING -> listener && active(entry, shard) > 1;
+      case NEEDS_RECOVERY -> !listener && active(entry, shard) > 0;
+      case ONLY_SOURCE -> !listener;
+    };
   }
 
   private static long active(CollectionEntry entry, ShardId shard) {

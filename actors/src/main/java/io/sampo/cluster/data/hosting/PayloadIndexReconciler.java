@@ -7,21 +7,23 @@ import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateOperation;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Creates and drops payload indexes on local replicas so that they match the catalog. This repairs
  * changes that were missed while the peer was down or in recovery mode. It runs a few seconds after
- * each catalog change, so that the client's request normally applies the change first.
+ * each catalog change, so that the client's request normally applies the change first. It examines
+ * only the replicas that have changed or opened, and those that it could not confirm yet.
  */
 public final class PayloadIndexReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(PayloadIndexReconciler.class);
@@ -34,6 +36,10 @@ public final class PayloadIndexReconciler {
   private final Executor executor;
   private final AtomicBoolean waiting = new AtomicBoolean();
 
+  /** Guarded by {@code this}. */
+  private final PendingShards pending =
+      new PendingShards(change -> change.shardsAffectedBy(CollectionEntry::indexes));
+
   public PayloadIndexReconciler(
       Catalog catalog,
       ReplicaRegistry replicas,
@@ -45,6 +51,11 @@ public final class PayloadIndexReconciler {
     this.updates = updates;
     this.self = self;
     this.executor = executor;
+    replicas.onOpened(this::recheck);
+  }
+
+  private synchronized void recheck(ReplicaId id) {
+    pending.add(id);
   }
 
   /** Schedules a reconciliation. Calls made before that reconciliation starts are coalesced. */
@@ -57,21 +68,40 @@ public final class PayloadIndexReconciler {
 
   private void reconcileAll() {
     waiting.set(false);
-    for (var entry : catalog.state().collections().values()) {
-      for (var shard : entry.shardIds()) {
-        if (entry.stateAt(self, shard).isPresent()) {
-          reconcile(entry, shard);
-        }
+    for (var shard : takePending()) {
+      boolean confirmed = false;
+      try {
+        confirmed = reconcile(shard);
+      } catch (RuntimeException e) {
+        LOG.debug("Cannot check the payload indexes of {} yet: {}", shard, e.toString());
+      }
+      if (!confirmed) {
+        recheck(shard);
       }
     }
   }
 
-  private void reconcile(CollectionEntry entry, ShardId shard) {
-    var id = entry.replica(shard);
+  private synchronized List<ReplicaId> takePending() {
+    pending.follow(catalog.state());
+    return pending.collections().stream()
+        .flatMap(entry -> pending.take(entry).stream().map(entry::replica))
+        .toList();
+  }
+
+  /**
+   * Returns true if the replica's indexes already match the catalog, or it is not assigned here.
+   */
+  private boolean reconcile(ReplicaId id) {
+    var shard = id.shard();
+    var entry = catalog.state().collection(id.collection()).orElse(null);
+    if (entry == null || entry.stateAt(self, shard).isEmpty()) {
+      return true;
+    }
     var replica = replicas.find(id).filter(found -> found.view().isPresent());
     if (replica.isEmpty()) {
-      return;
+      return false;
     }
+
     var made = replica.get().info().indexedPoints().keySet();
     entry
         .indexes()
@@ -99,6 +129,7 @@ public final class PayloadIndexReconciler {
         repair(id, new UpdateOperation.DeleteFieldIndex(field));
       }
     }
+    return made.equals(wanted.stream().map(JsonPath::of).collect(Collectors.toSet()));
   }
 
   private void repair(ReplicaId id, UpdateOperation operation) {

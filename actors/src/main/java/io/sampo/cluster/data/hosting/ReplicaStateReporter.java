@@ -2,18 +2,22 @@ package io.sampo.cluster.data.hosting;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.shard.actor.LocalReplicaManager;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -22,7 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Submits the transitions from {@link LocalReplicaTransitionPlanner} for this peer's replicas to
- * the coordinator, and retries until they are committed.
+ * the coordinator, and retries until they are committed. It examines only the shards that have
+ * changed or opened, or whose transition is still due. Thread-safe.
  */
 public final class ReplicaStateReporter {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaStateReporter.class);
@@ -37,7 +42,10 @@ public final class ReplicaStateReporter {
   private final boolean opensShards;
   private final ReplicaRegistry replicas;
   private final Executor executor;
-  private final Set<UUID> busy = ConcurrentHashMap.newKeySet();
+  private final PendingShards pending = new PendingShards(CollectionChange::shards);
+
+  /** The collections with a command in flight. */
+  private final Set<UUID> busy = new HashSet<>();
 
   public ReplicaStateReporter(
       Catalog catalog,
@@ -56,36 +64,69 @@ public final class ReplicaStateReporter {
     this.opensShards = opensShards;
     this.replicas = replicas;
     this.executor = executor;
+    replicas.onOpened(this::recheck);
   }
 
-  /** Proposes pending state changes of the local replicas. Call it after every catalog change. */
+  /** Notes a replica that has opened or was set aside, because it may be damaged. */
+  private synchronized void recheck(ReplicaId id) {
+    pending.add(id);
+  }
+
+  /**
+   * Proposes pending state changes of the local replicas. Call it after every catalog change, and
+   * after a replica has opened.
+   */
   public void reportAll() {
-    catalog.state().collections().values().forEach(this::report);
+    takeDue().forEach(this::report);
   }
 
-  private void report(CollectionEntry entry) {
-    var due =
-        LocalReplicaTransitionPlanner.due(entry, self, listener, shard -> isBroken(entry, shard));
-    if (due.isEmpty() || !busy.add(entry.uuid())) {
-      return;
+  /** Returns the next command of each collection that has none in flight. */
+  private synchronized List<CatalogCommand.SetReplicaStates> takeDue() {
+    pending.follow(catalog.state());
+    var commands = new ArrayList<CatalogCommand.SetReplicaStates>();
+    for (var entry : pending.collections()) {
+      if (busy.contains(entry.uuid())) {
+        continue;
+      }
+      var due =
+          LocalReplicaTransitionPlanner.due(
+              entry, pending.take(entry), self, listener, shard -> isBroken(entry, shard));
+      due.forEach(change -> replicaIds(change).forEach(pending::add));
+      if (!due.isEmpty()) {
+        busy.add(entry.uuid());
+        commands.add(due.getFirst());
+      }
     }
-    var change = due.get();
-    opened(entry, change)
+    return commands;
+  }
+
+  private void report(CatalogCommand.SetReplicaStates change) {
+    opened(change)
         .thenComposeAsync(_ -> gateway.execute(change, LIMIT), executor)
         .whenComplete(
             (_, failure) -> {
-              busy.remove(entry.uuid());
+              finish(change.collection());
               if (failure == null) {
-                again(entry.uuid());
+                reportAll();
               } else {
                 LOG.debug(
                     "Cannot report replica states of collection {} yet: {}",
-                    entry.name(),
+                    change.collection(),
                     failure.toString());
                 CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, executor)
                     .execute(this::reportAll);
               }
             });
+  }
+
+  private synchronized void finish(UUID collection) {
+    busy.remove(collection);
+  }
+
+  private static List<ReplicaId> replicaIds(CatalogCommand.SetReplicaStates change) {
+    return change.shards().stream()
+        .map(shard -> new ReplicaId(change.collection(), shard))
+        .toList();
   }
 
   private boolean isBroken(CollectionEntry entry, ShardId shard) {
@@ -97,20 +138,13 @@ public final class ReplicaStateReporter {
    * If the change makes replicas Active, waits until they are open. For any other change, completes
    * immediately.
    */
-  private CompletableFuture<Void> opened(
-      CollectionEntry entry, CatalogCommand.SetReplicaStates change) {
+  private CompletableFuture<Void> opened(CatalogCommand.SetReplicaStates change) {
     var opened = new CompletableFuture<Void>();
     if (change.to().isActive()) {
-      host.tell(
-          new LocalReplicaManager.Command.Await(
-              change.shards().stream().map(entry::replica).toList(), opened));
+      host.tell(new LocalReplicaManager.Command.Await(replicaIds(change), opened));
     } else {
       opened.complete(null);
     }
     return opened;
-  }
-
-  private void again(UUID collection) {
-    catalog.state().collection(collection).ifPresent(this::report);
   }
 }

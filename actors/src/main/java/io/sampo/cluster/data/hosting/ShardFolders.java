@@ -27,4 +27,9 @@ public record ShardFolders(Path storage) {
   Path of(CollectionEntry entry, ShardId shard) {
     return of(entry).resolve(shard.toString());
   }
+
+  /** Returns the shard that a shard's folder belongs to. */
+  static ShardId shardOf(Path folder) {
+    return new ShardId(Integer.parseUnsignedInt(String.valueOf(folder.getFileName())));
+  }
 }

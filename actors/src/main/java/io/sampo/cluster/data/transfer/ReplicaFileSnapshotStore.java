@@ -177,8 +177,7 @@ public final class ReplicaFileSnapshotStore {
           }
         });
     state
-        .collections()
-        .values()
+        .busyCollections()
         .forEach(entry -> entry.transfers().forEach(going -> over.remove(going.number())));
     return over;
   }

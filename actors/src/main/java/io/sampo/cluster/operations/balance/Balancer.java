@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -72,11 +73,15 @@ public final class Balancer {
    */
   private final Map<UUID, Integer> changed = new ConcurrentHashMap<>();
 
-  /**
-   * The last observed cluster state for which the balancer had nothing to do. Planning is skipped
-   * while the state is unchanged.
-   */
-  private volatile @Nullable BalancerClusterSnapshot idle;
+  /** The last plan, which is reused while the observed cluster state is unchanged. */
+  private volatile @Nullable Plan planned;
+
+  private record Plan(BalancerClusterSnapshot observed, List<BalanceStep> steps) {}
+
+  /** The balancer's state, and the metadata keys from which it was parsed. */
+  private BalancerState stored = BalancerState.of(CatalogState.EMPTY.keys());
+
+  private SortedMap<String, String> storedKeys = CatalogState.EMPTY.keys();
 
   private volatile CatalogState last;
   private ShardLoadStats weights = ShardLoadStats.UNKNOWN;
@@ -137,9 +142,11 @@ public final class Balancer {
     var before = last;
     last = next;
     changed.keySet().removeIf(uuid -> BalancerState.isOrdered(next.keys(), uuid.toString()));
-    for (var entry : next.collections().values()) {
-      var old = before.collections().get(entry.name());
-      if (old != null && old.uuid().equals(entry.uuid()) && factor(old) != factor(entry)) {
+    for (var change : next.changesSince(before)) {
+      var entry = change.entry();
+      if (change.after() == null) {
+        changed.remove(entry.uuid());
+      } else if (change.before() != null && change.affects(Balancer::factor)) {
         changed.put(entry.uuid(), factor(entry));
       }
     }
@@ -155,15 +162,18 @@ public final class Balancer {
     var known =
         state.peers().known().keySet().stream().map(PeerId::new).collect(Collectors.toSet());
     var mentioned = new HashSet<>(known);
-    state.catalog().collections().values().stream()
-        .flatMap(entry -> entry.shards().values().stream())
-        .forEach(replicas -> replicas.keySet().forEach(peer -> mentioned.add(new PeerId(peer))));
+    state.catalog().hostingPeers().forEach(peer -> mentioned.add(new PeerId(peer)));
+    if (!state.catalog().keys().equals(storedKeys)) {
+      stored = BalancerState.of(state.catalog().keys());
+    }
+    storedKeys = state.catalog().keys();
+
     var here = known.stream().filter(dependencies.isAvailable()).collect(Collectors.toSet());
     mentioned.removeAll(here);
     uptime.follow(known, here, mentioned);
     return new BalancerClusterSnapshot(
         state.catalog(),
-        BalancerState.of(state.catalog().keys()),
+        stored,
         known,
         here,
         uptime.steady(),
@@ -197,29 +207,33 @@ public final class Balancer {
     if (spreads) {
       measure(now);
     }
-    if (now.equals(idle)) {
-      return CompletableFuture.completedStage(null);
-    }
-    var orders = replicaTargetCommands(now);
+    var known = planned;
+    boolean unchanged = known != null && known.observed().equals(now);
+    var orders = new ArrayList<>(unchanged ? List.of() : replicaTargetCommands(now));
+    orders.addAll(factorCommands(now));
     if (!orders.isEmpty()) {
       return all(orders.stream().map(order -> propose(order, "update replica targets")).toList());
     }
-    var plan = BalancePlanner.plan(now.layout(spreads), spreads, MAX_PLANNED_STEPS);
-    idle = plan.isEmpty() ? now : null;
-    if (!spreads || plan.isEmpty()) {
+    List<BalanceStep> plan = known != null && unchanged ? known.steps() : plan(now, spreads);
+    planned = new Plan(now, plan);
+
+    if (plan.isEmpty()) {
+      return CompletableFuture.completedStage(null);
+    }
+    if (!spreads) {
       return startSteps(plan, now);
     }
     // A restore drops replicas on purpose, so only lost and draining peers are handled meanwhile.
     return dependencies
         .isRestoring()
         .get()
-        .thenCompose(
-            restoring ->
-                startSteps(
-                    restoring
-                        ? BalancePlanner.plan(now.layout(false), false, MAX_PLANNED_STEPS)
-                        : plan,
-                    now));
+        .thenCompose(restoring -> startSteps(restoring ? plan(now, false) : plan, now));
+  }
+
+  private static List<BalanceStep> plan(BalancerClusterSnapshot now, boolean spreads) {
+    return spreads || now.mayNeedRepair()
+        ? BalancePlanner.plan(now.layout(spreads), spreads, MAX_PLANNED_STEPS)
+        : List.of();
   }
 
   private CompletionStage<Void> startSteps(List<BalanceStep> plan, BalancerClusterSnapshot now) {
@@ -239,19 +253,29 @@ public final class Balancer {
   private List<CatalogCommand> replicaTargetCommands(BalancerClusterSnapshot now) {
     var commands = new ArrayList<CatalogCommand>(now.balancerState().staleKeys(now.known()));
     now.completedTargets().forEach(name -> commands.add(BalancerState.order(name, Map.of())));
-    for (var entry : now.catalog().collections().values()) {
-      var factor = changed.get(entry.uuid());
-      if (factor != null) {
-        var replicas = new HashMap<ReplicaId, Integer>();
-        entry.shardIds().forEach(shard -> replicas.put(entry.replica(shard), factor));
-        if (!replicas.isEmpty()) {
-          commands.add(BalancerState.order(entry.uuid().toString(), replicas));
-        }
-      }
-    }
     for (var peer : now.lost()) {
       replacement(now, peer).ifPresent(commands::add);
     }
+    return commands;
+  }
+
+  /** Returns commands that persist changed replication factors as target replica counts. */
+  private List<CatalogCommand> factorCommands(BalancerClusterSnapshot now) {
+    var commands = new ArrayList<CatalogCommand>();
+    changed.forEach(
+        (collection, factor) -> {
+          var replicas = new HashMap<ReplicaId, Integer>();
+          now.catalog()
+              .collection(collection)
+              .ifPresent(
+                  entry ->
+                      entry
+                          .shardIds()
+                          .forEach(shard -> replicas.put(entry.replica(shard), factor)));
+          if (!replicas.isEmpty()) {
+            commands.add(BalancerState.order(collection.toString(), replicas));
+          }
+        });
     return commands;
   }
 

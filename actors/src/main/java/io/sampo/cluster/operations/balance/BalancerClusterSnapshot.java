@@ -55,6 +55,20 @@ record BalancerClusterSnapshot(
     return new ClusterLayout(sites, shards);
   }
 
+  /**
+   * Returns false if a plan without spreading is empty, which needs no look at the shards. A
+   * shard's target is its current number of replicas unless another one is stored.
+   */
+  boolean mayNeedRepair() {
+    return !balancerState.orders().isEmpty()
+        || !balancerState.draining().isEmpty()
+        || lost.stream().anyMatch(this::hasReplicas);
+  }
+
+  private boolean hasReplicas(PeerId peer) {
+    return catalog.hostingPeers().contains(peer.value());
+  }
+
   private ReplicaPlacementCandidate placementPeer(PeerId peer) {
     var traits = balancerState.traits(peer);
     boolean leaves = balancerState.draining().contains(peer);
@@ -117,7 +131,7 @@ record BalancerClusterSnapshot(
 
   /** Returns the running transfers of all collections. */
   List<Link> transfers() {
-    return catalog.collections().values().stream()
+    return catalog.busyCollections().stream()
         .flatMap(entry -> entry.transfers().stream())
         .map(transfer -> new Link(new PeerId(transfer.from()), new PeerId(transfer.to())))
         .toList();
@@ -128,6 +142,9 @@ record BalancerClusterSnapshot(
    * target if there is one, and the current count otherwise.
    */
   Map<ReplicaId, Integer> heldBy(PeerId peer) {
+    if (!hasReplicas(peer)) {
+      return Map.of();
+    }
     var held = new HashMap<ReplicaId, Integer>();
     for (var entry : catalog.collections().values()) {
       entry

@@ -52,7 +52,7 @@ public final class ShardSplitter {
   synchronized void startNext(BalancerClusterSnapshot before, ShardLoadStats sizes) {
     var collections = before.catalog().collections();
     if (!before.transfers().isEmpty()
-        || collections.values().stream().anyMatch(CollectionEntry::movesPoints)) {
+        || before.catalog().busyCollections().stream().anyMatch(CollectionEntry::movesPoints)) {
       return;
     }
     attemptNanos.values().removeIf(nanos -> sizes.atNanos() - nanos >= COOLDOWN.toNanos());

@@ -15,7 +15,6 @@ import io.sampo.storage.model.ShardId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -31,26 +30,21 @@ final class CatalogDiffEventBuilder {
 
   static List<Change> between(CatalogState before, CatalogState after, List<PeerId> members) {
     var diff = new CatalogDiffEventBuilder();
-    for (var old : before.collections().values()) {
-      if (same(old, after).isEmpty()) {
+    for (var change : after.changesSince(before)) {
+      var old = change.before();
+      if (old == null) {
+        diff.collection(Kind.COLLECTION_CREATED, change.entry(), "was created");
+      } else if (change.after() == null) {
         diff.collection(Kind.COLLECTION_DELETED, old, "was deleted");
+      } else {
+        diff.compare(old, change.entry());
       }
     }
-    for (var entry : after.collections().values()) {
-      same(entry, before)
-          .ifPresentOrElse(
-              old -> diff.compare(old, entry),
-              () -> diff.collection(Kind.COLLECTION_CREATED, entry, "was created"));
-    }
+
     if (!before.keys().equals(after.keys())) {
       diff.drains(Balancer.draining(before), Balancer.draining(after), members);
     }
     return diff.changes;
-  }
-
-  private static Optional<CollectionEntry> same(CollectionEntry entry, CatalogState in) {
-    return Optional.ofNullable(in.collections().get(entry.name()))
-        .filter(other -> other.uuid().equals(entry.uuid()));
   }
 
   private void drains(Set<PeerId> before, Set<PeerId> after, List<PeerId> members) {
@@ -65,9 +59,7 @@ final class CatalogDiffEventBuilder {
   }
 
   private void compare(CollectionEntry old, CollectionEntry entry) {
-    if (old.equals(entry)) {
-      return;
-    }
+
     if (old.hasSameReshardingState(entry) && !old.config().equals(entry.config())) {
       collection(Kind.COLLECTION_UPDATED, entry, "has new settings");
     }
@@ -76,7 +68,8 @@ final class CatalogDiffEventBuilder {
     }
     resharding(old, entry);
     transfers(old, entry);
-    for (int shard : union(old.shards().keySet(), entry.shards().keySet())) {
+    for (var change : entry.shards().changesSince(old.shards())) {
+      int shard = change.key();
       var before = old.shards().getOrDefault(shard, Map.of());
       var after = entry.shards().getOrDefault(shard, Map.of());
       for (long peer : union(before.keySet(), after.keySet())) {

@@ -44,7 +44,7 @@ final class LocalReplicaStatsCollector {
 
   private synchronized void follow() {
     var running = new HashMap<Long, Long>();
-    for (var entry : catalog.state().collections().values()) {
+    for (var entry : catalog.state().busyCollections()) {
       if (entry.resharding() != null) {
         running.put(
             entry.lastResharding(),

@@ -50,7 +50,7 @@ public final class RecoveryScheduler {
   /** Proposes the next recovery, if one can start. Non-blocking; call several times a second. */
   public synchronized void check(CollectionEntry entry) {
     var incomplete = new HashSet<ShardId>();
-    for (var shard : entry.shardIds()) {
+    for (var shard : entry.unsettledShards()) {
       if (!ShardRecoveryTracker.incomplete(entry, shard).isEmpty()) {
         incomplete.add(shard);
         next(entry, shard);

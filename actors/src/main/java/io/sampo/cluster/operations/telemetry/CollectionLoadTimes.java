@@ -1,10 +1,8 @@
 package io.sampo.cluster.operations.telemetry;
 
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.model.ReplicaId;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -16,24 +14,28 @@ public final class CollectionLoadTimes {
   private final Map<UUID, Long> startNanos = new ConcurrentHashMap<>();
   private final Map<UUID, Long> opened = new ConcurrentHashMap<>();
   private final LongSupplier nanoTime;
+  private CatalogState known = CatalogState.EMPTY;
 
   public CollectionLoadTimes(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
 
   /** Starts timing new collections and forgets deleted ones. */
-  public void know(CatalogState state) {
-    var there = new HashSet<UUID>();
-    for (CollectionEntry entry : state.collections().values()) {
-      there.add(entry.uuid());
-      startNanos.computeIfAbsent(entry.uuid(), _ -> nanoTime.getAsLong());
+  public synchronized void know(CatalogState state) {
+    for (var change : state.changesSince(known)) {
+      var collection = change.entry().uuid();
+      if (change.before() == null) {
+        startNanos.put(collection, nanoTime.getAsLong());
+      } else if (change.after() == null) {
+        startNanos.remove(collection);
+        opened.remove(collection);
+      }
     }
-    startNanos.keySet().retainAll(there);
-    opened.keySet().retainAll(there);
+    known = state;
   }
 
   /** Records that a replica has opened. Only the first replica of a collection counts. */
-  public void opened(ReplicaId replica) {
+  public synchronized void opened(ReplicaId replica) {
     if (startNanos.containsKey(replica.collection())) {
       opened.computeIfAbsent(replica.collection(), _ -> nanoTime.getAsLong());
     }

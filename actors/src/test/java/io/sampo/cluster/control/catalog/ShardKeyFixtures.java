@@ -75,6 +75,24 @@ public final class ShardKeyFixtures {
     return state.resolve("c").orElseThrow();
   }
 
+  public static ShardKeyList list(List<ShardKeyEntry> keys) {
+    return ShardKeyList.copyOf(keys);
+  }
+
+  /** Returns a command that creates key {@code number}, with one shard on peers 1 and 2. */
+  public static CatalogCommand.CreateShardKey tenant(int number, ReplicaState initial) {
+    return key(new ShardKey.Num(number), initial, List.of(List.of(1, 2)));
+  }
+
+  /** Returns a catalog whose collection {@code c} has that many Active tenants, numbered from 1. */
+  public static CatalogState withTenants(int tenants) {
+    var state = evolve(CatalogState.EMPTY, collection("c", ShardingMethod.CUSTOM));
+    for (int number = 1; number <= tenants; number++) {
+      state = evolve(state, tenant(number, ReplicaState.ACTIVE));
+    }
+    return state;
+  }
+
   static CatalogState evolve(CatalogState state, CatalogCommand command) {
     var decision = CatalogStateMachine.decide(state, command, Long.MAX_VALUE);
     decision

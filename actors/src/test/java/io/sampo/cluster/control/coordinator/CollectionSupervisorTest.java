@@ -71,7 +71,7 @@ class CollectionSupervisorTest {
   void onlyDeadReplicasAndRunningWorkflowsNeedASupervisor() {
     var created = with(List.of(Map.of(1L, INITIALIZING)), List.of());
     assertThat(Stream.of(HEALTHY, created, DEGRADED, RESHARDING))
-        .map(state -> CollectionSupervisor.hasWork(entry(state)))
+        .map(state -> entry(state).hasPendingWork())
         .containsExactly(false, false, true, true);
   }
 

@@ -13,10 +13,21 @@ import org.jspecify.annotations.Nullable;
 public final class MemoryStore implements KeyValueStore {
   private final TreeMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
   private final List<String> touched = new ArrayList<>();
+  private long writtenBytes;
+  private boolean synced;
 
   /** Returns the keys of the last write as text. */
   List<String> touched() {
     return List.copyOf(touched);
+  }
+
+  /** Returns the size of the last write's keys and values. */
+  long writtenBytes() {
+    return writtenBytes;
+  }
+
+  boolean wasSynced() {
+    return synced;
   }
 
   int size() {
@@ -41,9 +52,12 @@ public final class MemoryStore implements KeyValueStore {
   @Override
   public synchronized void write(KeyValueBatch changes, boolean sync) {
     touched.clear();
+    writtenBytes = 0;
+    synced = sync;
     for (var change : changes.list()) {
       touched.add(new String(change.key(), java.nio.charset.StandardCharsets.UTF_8));
       var value = change.value();
+      writtenBytes += change.key().length + (value == null ? 0 : value.length);
       if (value == null) {
         entries.remove(change.key());
       } else {

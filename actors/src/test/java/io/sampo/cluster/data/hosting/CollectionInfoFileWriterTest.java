@@ -2,13 +2,16 @@ package io.sampo.cluster.data.hosting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RecentCommandOutcomes;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.Distance;
@@ -22,12 +25,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +43,7 @@ class CollectionInfoFileWriterTest {
 
   @TempDir Path storage = Path.of(".");
   private final Queue<Runnable> later = new ArrayDeque<>();
+  private final Queue<Runnable> delayed = new ArrayDeque<>();
   private CatalogState state = CatalogState.EMPTY;
   private CollectionInfoFileWriter copies = inStorage();
 
@@ -47,7 +54,8 @@ class CollectionInfoFileWriterTest {
         new PeerId(4711),
         config -> ("size " + size(config)).getBytes(StandardCharsets.UTF_8),
         () -> state,
-        later::add);
+        later::add,
+        new DelayedTasks());
   }
 
   @BeforeEach
@@ -123,8 +131,7 @@ class CollectionInfoFileWriterTest {
     var shard = Files.createDirectories(storage.resolve("collections/c/0"));
     become(4, Map.of(4711L, ReplicaState.ACTIVE));
     copies.remove(shard);
-    Files.createDirectories(shard);
-
+    copies.claim(shard, LIFE);
     become(4, Map.of(4711L, ReplicaState.ACTIVE));
 
     assertThat(shard.resolve("replica_state.json")).exists();
@@ -158,6 +165,75 @@ class CollectionInfoFileWriterTest {
         .hasContent("[{\"key\":\"a\",\"shard_ids\":[1]},{\"key\":7,\"shard_ids\":[2]}]");
     copies.remove(shard);
     assertThat(storage.resolve("collections")).isEmptyDirectory();
+  }
+
+  @Test
+  void aFileThatCouldNotBeWrittenIsWrittenInTheNextPass() throws IOException {
+    var file = storage.resolve("collections/c/0/replica_state.json");
+    Files.createDirectories(file.resolve("in the way"));
+    become(4, Map.of(4711L, ReplicaState.ACTIVE));
+    LocalDisk.INSTANCE.delete(file);
+
+    become(4, Map.of(4711L, ReplicaState.ACTIVE));
+
+    assertThat(file).content().contains("Active");
+  }
+
+  @Test
+  void aLongListOfShardKeysIsWrittenOnceForManyNewKeys() throws IOException {
+    Files.createDirectories(storage.resolve("collections/c"));
+    var mapping = storage.resolve("collections/c/shard_key_mapping.json");
+    var catalog = ShardKeyFixtures.withTenants(CollectionInfoFileWriter.MAX_KEYS_WRITTEN_AT_ONCE);
+    for (var name : List.of("first", "second", "third")) {
+      var key =
+          ShardKeyFixtures.key(
+              new ShardKey.Name(name), ReplicaState.ACTIVE, List.of(List.of(4711)));
+      catalog = CatalogFixtures.after(catalog, key);
+      become(CatalogFixtures.entry(catalog));
+    }
+    assertThat(mapping).doesNotExist();
+    assertThat(delayed).hasSize(1);
+
+    delayed.remove().run();
+
+    assertThat(mapping).content().endsWith("{\"key\":\"third\",\"shard_ids\":[103]}]");
+  }
+
+  @Test
+  void aCollectionsFolderGoesWithItsLastClaimedShard() {
+    var first = storage.resolve("collections/c/0");
+    var second = storage.resolve("collections/c/1");
+    copies.claim(first, LIFE);
+    copies.claim(second, LIFE);
+
+    copies.remove(first);
+    assertThat(second).exists();
+    copies.remove(second);
+
+    assertThat(storage.resolve("collections")).isEmptyDirectory();
+  }
+
+  /** Collects delayed tasks for the test to run. */
+  private final class DelayedTasks implements Scheduler {
+    @Override
+    public void later(Duration delay, Executor executor, Runnable task) {
+      delayed.add(task);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      later.add(task);
+    }
+
+    @Override
+    public long nanoTime() {
+      return 0;
+    }
+
+    @Override
+    public <T> CompletableFuture<T> within(Duration limit, CompletableFuture<T> future) {
+      return future;
+    }
   }
 
   private void become(int size, Map<Long, ReplicaState> replicas) {

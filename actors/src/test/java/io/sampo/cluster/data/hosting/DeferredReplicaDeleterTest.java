@@ -43,44 +43,31 @@ class DeferredReplicaDeleterTest {
           SystemClockScheduler.INSTANCE,
           _ -> {});
 
-  private List<LocalReplicaAssignment> onDisk = List.of();
-
   @Test
   void aReplicaThatMovedAwayStaysAsADeadOneUntilOthersHaveAllOfIt() {
-    assertThat(beside(List.of(REPLICA), Map.of(1L, ACTIVE, 2L, PARTIAL))).isEmpty();
+    assertThat(retain(List.of(), Map.of(1L, ACTIVE, 2L, PARTIAL))).isEmpty();
 
     var leaving =
         new LocalReplicaAssignment(REPLICA.id(), REPLICA.folder(), REPLICA.config(), DEAD, false);
-    assertThat(beside(List.of(), Map.of(2L, ACTIVE))).containsExactly(leaving);
-    assertThat(beside(List.of(), Map.of(2L, ACTIVE, 3L, PARTIAL))).containsExactly(leaving);
+    assertThat(retain(List.of(REPLICA), Map.of(2L, ACTIVE))).containsExactly(leaving);
+    assertThat(retain(List.of(), Map.of(2L, ACTIVE, 3L, PARTIAL))).containsExactly(leaving);
   }
 
   @Test
   void aReplicaThatComesBackIsAsAllAgreed() {
-    beside(List.of(REPLICA), Map.of(1L, ACTIVE, 2L, ACTIVE));
-    beside(List.of(), Map.of(2L, ACTIVE));
-    assertThat(beside(List.of(REPLICA), Map.of(1L, PARTIAL, 2L, ACTIVE))).isEmpty();
+    retain(List.of(REPLICA), Map.of(2L, ACTIVE));
+
+    assertThat(retain(List.of(), Map.of(1L, PARTIAL, 2L, ACTIVE))).isEmpty();
   }
 
   @Test
   void whatIsDeletedOrWasNeverCompleteElsewhereGoesAtOnce() {
-    beside(List.of(REPLICA), Map.of(1L, ACTIVE));
-    assertThat(farewells.beside(List.of(), List::of, CatalogState.EMPTY, () -> {})).isEmpty();
-
-    beside(List.of(REPLICA), Map.of(1L, ACTIVE));
-    assertThat(beside(List.of(), Map.of(2L, DEAD))).isEmpty();
+    assertThat(farewells.retain(List.of(REPLICA), CatalogState.EMPTY, () -> {})).isEmpty();
+    assertThat(retain(List.of(REPLICA), Map.of(2L, DEAD))).isEmpty();
   }
 
-  @Test
-  void whatWasDroppedWhileThePeerWasAwayIsFoundOnItsDisk() {
-    var leaving =
-        new LocalReplicaAssignment(REPLICA.id(), REPLICA.folder(), REPLICA.config(), DEAD, false);
-    onDisk = List.of(leaving);
-    assertThat(beside(List.of(), Map.of(2L, ACTIVE))).containsExactly(leaving);
-  }
-
-  private List<LocalReplicaAssignment> beside(
-      List<LocalReplicaAssignment> committed, Map<Long, ReplicaState> replicas) {
-    return farewells.beside(committed, () -> onDisk, with(List.of(replicas), List.of()), () -> {});
+  private List<LocalReplicaAssignment> retain(
+      List<LocalReplicaAssignment> unassigned, Map<Long, ReplicaState> replicas) {
+    return farewells.retain(unassigned, with(List.of(replicas), List.of()), () -> {});
   }
 }

@@ -16,8 +16,10 @@ import io.sampo.storage.schema.WalConfig;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 class LocalReplicaTransitionPlannerTest {
@@ -26,43 +28,46 @@ class LocalReplicaTransitionPlannerTest {
   @Test
   void newReplicasBecomeActiveTogether() {
     var entry = entry(ReplicaState.INITIALIZING, ReplicaState.INITIALIZING);
-    assertThat(LocalReplicaTransitionPlanner.due(entry, SELF, false, _ -> false))
+    assertThat(due(entry, false, _ -> false))
         .contains(change(entry, ReplicaState.INITIALIZING, ReplicaState.ACTIVE, 0, 1));
-    assertThat(LocalReplicaTransitionPlanner.due(entry, SELF, true, _ -> false))
+    assertThat(due(entry, true, _ -> false))
         .contains(change(entry, ReplicaState.INITIALIZING, ReplicaState.ACTIVE, 0, 1));
   }
 
   @Test
   void aListenerListensWhereAnotherReplicaIsActive() {
     var entry = entry(ReplicaState.ACTIVE, ReplicaState.DEAD);
-    assertThat(LocalReplicaTransitionPlanner.due(entry, SELF, true, _ -> false))
+    assertThat(due(entry, true, _ -> false))
         .contains(change(entry, ReplicaState.ACTIVE, ReplicaState.LISTENER, 0));
-    assertThat(LocalReplicaTransitionPlanner.due(entry, SELF, false, _ -> false)).isEmpty();
-    assertThat(
-            LocalReplicaTransitionPlanner.due(alone(ReplicaState.ACTIVE), SELF, true, _ -> false))
-        .isEmpty();
+    assertThat(due(entry, false, _ -> false)).isEmpty();
+    assertThat(due(alone(ReplicaState.ACTIVE), true, _ -> false)).isEmpty();
   }
 
   @Test
   void aFormerListenerIsRecoveredUnlessItIsTheOnlySource() {
     var entry = entry(ReplicaState.LISTENER, ReplicaState.ACTIVE);
-    assertThat(LocalReplicaTransitionPlanner.due(entry, SELF, false, _ -> false))
+    assertThat(due(entry, false, _ -> false))
         .contains(change(entry, ReplicaState.LISTENER, ReplicaState.DEAD, 0));
-    assertThat(LocalReplicaTransitionPlanner.due(entry, SELF, true, _ -> false))
+    assertThat(due(entry, true, _ -> false))
         .contains(change(entry, ReplicaState.ACTIVE, ReplicaState.LISTENER, 1));
     var only = alone(ReplicaState.LISTENER);
-    assertThat(LocalReplicaTransitionPlanner.due(only, SELF, false, _ -> false))
+    assertThat(due(only, false, _ -> false))
         .contains(change(only, ReplicaState.LISTENER, ReplicaState.ACTIVE, 0));
   }
 
   @Test
   void damagedDataAreDeadWhereAnotherReplicaHasAll() {
     var entry = entry(ReplicaState.ACTIVE, ReplicaState.ACTIVE);
-    assertThat(LocalReplicaTransitionPlanner.due(entry, SELF, false, new ShardId(1)::equals))
+    assertThat(due(entry, false, new ShardId(1)::equals))
         .contains(change(entry, ReplicaState.ACTIVE, ReplicaState.DEAD, 1));
-    assertThat(
-            LocalReplicaTransitionPlanner.due(alone(ReplicaState.ACTIVE), SELF, false, _ -> true))
-        .isEmpty();
+    assertThat(due(alone(ReplicaState.ACTIVE), false, _ -> true)).isEmpty();
+  }
+
+  private static Optional<SetReplicaStates> due(
+      CollectionEntry entry, boolean listener, Predicate<ShardId> isBroken) {
+    return LocalReplicaTransitionPlanner.due(entry, entry.shardIds(), SELF, listener, isBroken)
+        .stream()
+        .findFirst();
   }
 
   private static SetReplicaStates change(

@@ -3,6 +3,7 @@ package io.sampo.cluster.operations.balance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.control.catalog.Allocations;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.consensus.MemberId;
@@ -171,6 +172,24 @@ class BalancerTest {
     return metadata.catalog().state().resolve("c").orElseThrow().shards().values().stream()
         .map(Map::keySet)
         .toList();
+  }
+
+  @Test
+  void aRoundAfterAChangeOfAHealthyClusterDoesNotVisitItsShards() {
+    int shards = 5000;
+    collection(shards);
+    var balancer = balancer(BalanceMode.PLAN);
+    look(balancer, 10);
+    long bytes = Allocations.of(() -> execute(new CatalogCommand.SetKey("k", "1")));
+
+    long withRound =
+        Allocations.of(
+            () -> {
+              execute(new CatalogCommand.SetKey("k", "1"));
+              look(balancer, 1);
+            });
+
+    assertThat(withRound - bytes).isLessThan(8L * shards);
   }
 
   @Test

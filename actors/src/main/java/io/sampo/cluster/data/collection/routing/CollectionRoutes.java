@@ -1,7 +1,9 @@
 package io.sampo.cluster.data.collection.routing;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.PersistentMap;
 import io.sampo.cluster.control.catalog.ReshardingRules;
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.cluster.control.placement.HashRing;
 import io.sampo.cluster.operations.resharding.ReshardingHashRings;
 import io.sampo.shard.model.ReplicaId;
@@ -16,69 +18,91 @@ import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.ShardKeySelector;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Maps a collection's shard keys and point ids to shards. Immutable, except for its routers. */
 public final class CollectionRoutes {
-  private final CollectionEntry entry;
-  private final Function<ReplicaId, ReplicaSet> sets;
-  private final List<ShardKeyHashRing> rings;
-  private final List<ShardKeyHashRing> writing;
-  private final Map<ShardKey, ShardKeyHashRing> byKey = new HashMap<>();
-  private final Map<ShardId, ShardRouter> routers = new LinkedHashMap<>();
+  /** The position of the only ring with automatic sharding. */
+  private static final int UNKEYED = -1;
 
-  /** Builds the routes for a catalog entry; {@code sets} looks up current replica sets. */
+  private final CollectionEntry entry;
+  private final Function<ReplicaId, ShardRouter> routers;
+  private final Function<ReplicaId, ReplicaSet> sets;
+
+  /** The ring over all shards of each key, by the key's first shard, as if none were resharded. */
+  private final PersistentMap<Integer, ShardKeyHashRing> complete;
+
+  private final PersistentMap<Integer, ShardKeyHashRing> reading;
+  private final PersistentMap<Integer, ShardKeyHashRing> writing;
+
+  /**
+   * Builds the routes for a catalog entry.
+   *
+   * @param previous the routes of another version of the collection, whose rings are reused
+   * @param sets looks up current replica sets
+   */
   CollectionRoutes(
       CollectionEntry entry,
-      Function<ShardId, ShardRouter> router,
+      @Nullable CollectionRoutes previous,
+      Function<ReplicaId, ShardRouter> routers,
       Function<ReplicaId, ReplicaSet> sets) {
     this.entry = entry;
+    this.routers = routers;
     this.sets = sets;
-    var division = ReshardingHashRings.of(entry);
-    this.rings = rings(entry, division, ReshardingHashRings::readers);
-    this.writing =
-        division.filter(now -> !now.readers().equals(now.writers())).isPresent()
-            ? rings(entry, division, ReshardingHashRings::writers)
-            : rings;
-    for (var ring : rings) {
-      if (ring.key() != null) {
-        byKey.put(ring.key(), ring);
-      }
+    this.complete = entry.isKeyed() ? keyedRings(entry, previous) : unkeyedRing(entry, previous);
+    var division = ReshardingHashRings.of(entry).orElse(null);
+    if (division == null) {
+      this.reading = complete;
+      this.writing = complete;
+    } else {
+      int position = position(entry, division.change().key()).orElseThrow();
+      this.reading = complete.with(position, ring(division, division.readers()));
+      this.writing =
+          division.readers().equals(division.writers())
+              ? reading
+              : complete.with(position, ring(division, division.writers()));
     }
-    entry.shardIds().forEach(shard -> routers.put(shard, router.apply(shard)));
   }
 
-  private static List<ShardKeyHashRing> rings(
-      CollectionEntry entry,
-      Optional<ReshardingHashRings> division,
-      Function<ReshardingHashRings, List<ShardId>> shards) {
-    return entry.isKeyed()
-        ? entry.keys().stream()
-            .map(key -> ring(key.key(), key.shardIds(), division, shards))
-            .toList()
-        : List.of(ring(null, entry.shardIds(), division, shards));
+  private static PersistentMap<Integer, ShardKeyHashRing> keyedRings(
+      CollectionEntry entry, @Nullable CollectionRoutes previous) {
+    PersistentMap<Integer, ShardKeyHashRing> rings =
+        previous == null ? PersistentMap.empty() : previous.complete;
+    PersistentMap<Integer, ShardKeyEntry> known =
+        previous == null ? PersistentMap.empty() : previous.entry.keys().byFirstShard();
+    for (var change : entry.keys().byFirstShard().changesSince(known)) {
+      var key = change.after();
+      rings =
+          rings.with(
+              change.key(), key == null ? null : ShardKeyHashRing.of(key.key(), key.shardIds()));
+    }
+    return rings;
   }
 
-  private static ShardKeyHashRing ring(
-      @Nullable ShardKey key,
-      List<ShardId> all,
-      Optional<ReshardingHashRings> division,
-      Function<ReshardingHashRings, List<ShardId>> shards) {
-    return division
-        .filter(now -> Objects.equals(now.change().key(), key))
-        .map(
-            now ->
-                now.hidesPoints()
-                    ? ShardKeyHashRing.hiding(key, shards.apply(now))
-                    : ShardKeyHashRing.of(key, shards.apply(now)))
-        .orElseGet(() -> ShardKeyHashRing.of(key, all));
+  private static PersistentMap<Integer, ShardKeyHashRing> unkeyedRing(
+      CollectionEntry entry, @Nullable CollectionRoutes previous) {
+    if (previous != null
+        && entry.shards().changesSince(previous.entry.shards()).stream()
+            .allMatch(change -> change.before() != null && change.after() != null)) {
+      return previous.complete;
+    }
+    return PersistentMap.copyOf(Map.of(UNKEYED, ShardKeyHashRing.of(null, entry.shardIds())));
+  }
+
+  private static ShardKeyHashRing ring(ReshardingHashRings division, List<ShardId> shards) {
+    var key = division.change().key();
+    return division.hidesPoints()
+        ? ShardKeyHashRing.hiding(key, shards)
+        : ShardKeyHashRing.of(key, shards);
+  }
+
+  private static Optional<Integer> position(CollectionEntry entry, @Nullable ShardKey key) {
+    return key == null ? Optional.of(UNKEYED) : entry.key(key).map(ShardKeyEntry::firstShard);
   }
 
   public CollectionEntry entry() {
@@ -86,15 +110,14 @@ public final class CollectionRoutes {
   }
 
   public Collection<ShardRouter> all() {
-    return routers.values();
+    return entry.shardIds().stream().map(this::router).toList();
   }
 
   public ShardRouter router(ShardId shard) {
-    var router = routers.get(shard);
-    if (router == null) {
+    if (!entry.hasShard(shard)) {
       throw new IllegalArgumentException("no shard " + shard + " in " + entry.name());
     }
-    return router;
+    return routers.apply(entry.replica(shard));
   }
 
   /** Returns the shard that owns a point; {@code key} is {@code null} with automatic sharding. */
@@ -103,11 +126,9 @@ public final class CollectionRoutes {
   }
 
   private ShardKeyHashRing ring(@Nullable ShardKey key) {
-    var ring = key == null ? rings.getFirst() : byKey.get(key);
-    if (ring == null) {
-      throw new IllegalArgumentException("no key " + key + " in " + entry.name());
-    }
-    return ring;
+    return position(entry, key)
+        .map(reading::get)
+        .orElseThrow(() -> new IllegalArgumentException("no key " + key + " in " + entry.name()));
   }
 
   /** Returns the shards that a read with this shard key selector must query. */
@@ -127,7 +148,7 @@ public final class CollectionRoutes {
   /** Returns the shard to read for a request that explicitly addresses a replica on this peer. */
   public ShardReadTarget localReader(ReadOptions.LocalShard local) {
     var shard = local.shard();
-    if (!routers.containsKey(shard)) {
+    if (!entry.hasShard(shard)) {
       throw new RejectedException(new Rejection.NotFound(noShard(shard)));
     }
     var owner = local.owner();
@@ -143,7 +164,7 @@ public final class CollectionRoutes {
    * includes the shard that is being added or removed.
    */
   private Filter ownedBy(ShardId shard) {
-    if (!routers.containsKey(shard)) {
+    if (!entry.hasShard(shard)) {
       throw new RejectedException(new Rejection.BadRequest(noShard(shard)));
     }
     var ring = new HashRing(ReshardingRules.shards(entry, entry.keyOf(shard).orElse(null)));
@@ -174,9 +195,9 @@ public final class CollectionRoutes {
     return new ShardReadTarget(ring.key(), shard, router(shard), ring.own().get(shard));
   }
 
-  private List<ShardKeyHashRing> selected(@Nullable ShardKeySelector selector) {
+  private Collection<ShardKeyHashRing> selected(@Nullable ShardKeySelector selector) {
     return selector == null
-        ? rings
+        ? reading.values()
         : ShardKeyResolver.readers(selector, this::replicas).stream().map(this::ring).toList();
   }
 
@@ -197,7 +218,7 @@ public final class CollectionRoutes {
     if (entry.isKeyed()) {
       throw new RejectedException(new Rejection.BadInput("Shard key not specified"));
     }
-    return writing;
+    return List.of(writer(null));
   }
 
   /**
@@ -205,9 +226,8 @@ public final class CollectionRoutes {
    * sharding.
    */
   public ShardKeyHashRing writer(@Nullable ShardKey key) {
-    return writing.stream()
-        .filter(ring -> Objects.equals(ring.key(), key))
-        .findFirst()
+    return position(entry, key)
+        .map(writing::get)
         .orElseThrow(
             () ->
                 new RejectedException(
@@ -216,7 +236,8 @@ public final class CollectionRoutes {
   }
 
   private Optional<List<ReplicaSet>> replicas(ShardKey key) {
-    return Optional.ofNullable(byKey.get(key))
+    return position(entry, key)
+        .map(reading::get)
         .map(ring -> ring.shards().stream().map(entry::replica).map(sets).toList());
   }
 }

@@ -7,14 +7,13 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.hash.SipHash;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Caches the routes of all collections and rebuilds them when the catalog changes. */
+/** Caches the routes of all collections and updates them when the catalog changes. */
 public final class RoutingTable {
   private final Catalog catalog;
   private final AtomicLong origins = new AtomicLong();
@@ -22,12 +21,19 @@ public final class RoutingTable {
   private final Map<ReplicaId, ShardRouter> routers = new ConcurrentHashMap<>();
   private final Map<String, CachedRoutes> routes = new ConcurrentHashMap<>();
 
+  /** The shards that were not in the catalog when their routers were created. */
+  private final Set<ReplicaId> unlisted = ConcurrentHashMap.newKeySet();
+
+  /** The state whose deleted shards have been evicted. Guarded by {@code this}. */
+  private CatalogState evicted;
+
   /** Cached routes and the catalog index at which they were valid. */
   private record CachedRoutes(long index, CollectionRoutes routes) {}
 
   public RoutingTable(Catalog catalog, ShardRouter.Dependencies dependencies) {
     this.catalog = catalog;
     this.dependencies = dependencies;
+    this.evicted = catalog.state();
     catalog.listenToCollections(this::evictDeleted);
   }
 
@@ -42,9 +48,16 @@ public final class RoutingTable {
     if (known != null && known.index() == state.index()) {
       return known.routes();
     }
+    var previous =
+        known != null && known.routes().entry().uuid().equals(entry.uuid()) ? known.routes() : null;
     var built =
-        known != null && known.routes().entry().equals(entry) ? known.routes() : build(entry);
+        previous != null && previous.entry().equals(entry)
+            ? previous
+            : new CollectionRoutes(entry, previous, this::router, dependencies.sets()::of);
     routes.put(entry.name(), new CachedRoutes(state.index(), built));
+    if (!catalog.state().collections().containsKey(entry.name())) {
+      routes.remove(entry.name()); // the collection was deleted and evicted meanwhile
+    }
     return built;
   }
 
@@ -69,14 +82,16 @@ public final class RoutingTable {
         : -change.number();
   }
 
-  private CollectionRoutes build(CollectionEntry entry) {
-    return new CollectionRoutes(
-        entry, shard -> router(entry.replica(shard)), dependencies.sets()::of);
-  }
-
   /** Returns the shard's router. There is one instance per shard. */
   public ShardRouter router(ReplicaId replica) {
-    return routers.computeIfAbsent(replica, id -> new ShardRouter(id, dependencies));
+    var router = routers.get(replica);
+    if (router == null) {
+      router = routers.computeIfAbsent(replica, id -> new ShardRouter(id, dependencies));
+      if (!exists(catalog.state(), replica)) {
+        unlisted.add(replica);
+      }
+    }
+    return router;
   }
 
   /** Returns the latency of each peer that this one has recently read from. */
@@ -85,16 +100,31 @@ public final class RoutingTable {
     return List.copyOf(PeerReadLatencyReport.combine(ofShards).values());
   }
 
-  private void evictDeleted(CatalogState state) {
-    routes.keySet().removeIf(name -> !state.collections().containsKey(name));
-    var lives = new HashMap<UUID, CollectionEntry>();
-    state.collections().values().forEach(entry -> lives.put(entry.uuid(), entry));
-    routers
-        .keySet()
-        .removeIf(
-            id -> {
-              var entry = lives.get(id.collection());
-              return entry == null || !entry.shards().containsKey(id.shard().value());
-            });
+  private synchronized void evictDeleted(CatalogState state) {
+    for (var change : state.changesSince(evicted)) {
+      var entry = change.entry();
+      if (change.after() == null) {
+        routes.remove(entry.name());
+      }
+      change.shards().forEach(shard -> evictIfDeleted(state, entry.replica(shard)));
+    }
+    evicted = state;
+    for (var id : List.copyOf(unlisted)) {
+      unlisted.remove(id);
+      evictIfDeleted(state, id);
+    }
+  }
+
+  private void evictIfDeleted(CatalogState state, ReplicaId id) {
+    if (!exists(state, id)) {
+      routers.remove(id);
+    }
+  }
+
+  private static boolean exists(CatalogState state, ReplicaId id) {
+    return state
+        .collection(id.collection())
+        .filter(entry -> entry.hasShard(id.shard()))
+        .isPresent();
   }
 }

@@ -67,7 +67,7 @@ class ReplicaChangeCommandFactoryTest {
             List.of(
                 new ShardKeyEntry(ShardKeyFixtures.A, List.of(0)),
                 new ShardKeyEntry(ShardKeyFixtures.SEVEN, List.of(1)),
-                new ShardKeyEntry(LARGE, List.of(1, 2))),
+                new ShardKeyEntry(LARGE, List.of(2, 3))),
             3);
     assertThat(plan(keyed, new CopyPoints(ShardKeyFixtures.A, ShardKeyFixtures.SEVEN, Filter.ALL)))
         .as("from the replica that is on the target's peer")

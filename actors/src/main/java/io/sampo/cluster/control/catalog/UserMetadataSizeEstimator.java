@@ -1,6 +1,5 @@
-package io.sampo.cluster.control.coordinator;
+package io.sampo.cluster.control.catalog;
 
-import io.sampo.cluster.control.catalog.CatalogState;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,13 +11,15 @@ final class UserMetadataSizeEstimator {
 
   private UserMetadataSizeEstimator() {}
 
-  static long bytes(CatalogState state) {
-    long bytes = ofValue(state.aliases()) + ofValue(state.keys());
-    for (var entry : state.collections().values()) {
-      var metadata = entry.config().metadata();
-      bytes += metadata == null ? 0 : ofValue(metadata);
-    }
-    return bytes;
+  /** Returns the size of an alias or a cluster metadata key; 0 if the value is null. */
+  static long bytes(String name, @Nullable String value) {
+    return value == null ? 0 : ofValue(name) + ofValue(value);
+  }
+
+  /** Returns the size of a collection's metadata; 0 if the entry is null. */
+  static long bytes(@Nullable CollectionEntry entry) {
+    var metadata = entry == null ? null : entry.config().metadata();
+    return metadata == null ? 0 : ofValue(metadata);
   }
 
   private static long ofValue(@Nullable Object value) {

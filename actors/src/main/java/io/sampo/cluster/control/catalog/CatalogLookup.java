@@ -1,0 +1,110 @@
+package io.sampo.cluster.control.catalog;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What would otherwise take a scan of the catalog. It is derived from the catalog, and is neither
+ * stored nor sent.
+ *
+ * @param names the name of each collection, by its id
+ * @param busy the collections that {@linkplain CollectionEntry#hasPendingWork have pending work}
+ * @param hosts the number of collections with a replica on each peer, without peers that have none
+ * @param aliases the aliases of each collection that has any, as keys and values of the inner map
+ * @param userMetadataBytes the estimated heap of aliases, metadata keys and collection metadata
+ */
+record CatalogLookup(
+    PersistentMap<UUID, String> names,
+    PersistentMap<String, CollectionEntry> busy,
+    PersistentMap<Long, Integer> hosts,
+    PersistentMap<String, PersistentMap<String, String>> aliases,
+    long userMetadataBytes) {
+  private static final CatalogLookup EMPTY =
+      new CatalogLookup(
+          PersistentMap.empty(),
+          PersistentMap.empty(),
+          PersistentMap.empty(),
+          PersistentMap.empty(),
+          0);
+
+  static CatalogLookup of(
+      Map<String, CollectionEntry> collections,
+      Map<String, String> aliases,
+      Map<String, String> keys) {
+    var lookup = EMPTY;
+    for (var entry : collections.entrySet()) {
+      lookup = lookup.afterCollection(entry.getKey(), null, entry.getValue());
+    }
+    for (var alias : aliases.entrySet()) {
+      lookup = lookup.afterAlias(alias.getKey(), null, alias.getValue());
+    }
+    for (var key : keys.entrySet()) {
+      lookup = lookup.afterKey(key.getKey(), null, key.getValue());
+    }
+    return lookup;
+  }
+
+  CatalogLookup afterCollection(
+      String name, @Nullable CollectionEntry before, @Nullable CollectionEntry after) {
+    var newNames = names;
+    if (before != null && (after == null || !after.uuid().equals(before.uuid()))) {
+      newNames = newNames.without(before.uuid());
+    }
+    if (after != null && !newNames.containsKey(after.uuid())) {
+      newNames = newNames.with(after.uuid(), name);
+    }
+    var newHosts = hosts;
+    for (var peer : replicaCounts(after).changesSince(replicaCounts(before))) {
+      if (peer.before() == null || peer.after() == null) {
+        newHosts = ReplicaIndex.add(newHosts, peer.key(), peer.before() == null ? 1 : -1);
+      }
+    }
+    boolean sameConfig =
+        before != null && after != null && Objects.equals(before.config(), after.config());
+    long grownBytes =
+        sameConfig
+            ? 0
+            : UserMetadataSizeEstimator.bytes(after) - UserMetadataSizeEstimator.bytes(before);
+    return new CatalogLookup(
+        newNames,
+        busy.with(name, after != null && after.hasPendingWork() ? after : null),
+        newHosts,
+        aliases,
+        userMetadataBytes + grownBytes);
+  }
+
+  private static PersistentMap<Long, Integer> replicaCounts(@Nullable CollectionEntry entry) {
+    return entry == null ? PersistentMap.empty() : entry.replicaIndex().replicas();
+  }
+
+  CatalogLookup afterAlias(String alias, @Nullable String before, @Nullable String after) {
+    var lookup = afterKey(alias, before, after);
+    if (before != null) {
+      lookup = lookup.withAliases(before, lookup.aliasesOf(before).without(alias));
+    }
+    return after == null
+        ? lookup
+        : lookup.withAliases(after, lookup.aliasesOf(after).with(alias, alias));
+  }
+
+  PersistentMap<String, String> aliasesOf(String collection) {
+    return aliases.getOrDefault(collection, PersistentMap.empty());
+  }
+
+  private CatalogLookup withAliases(String collection, PersistentMap<String, String> changed) {
+    return new CatalogLookup(
+        names,
+        busy,
+        hosts,
+        aliases.with(collection, changed.isEmpty() ? null : changed),
+        userMetadataBytes);
+  }
+
+  CatalogLookup afterKey(String key, @Nullable String before, @Nullable String after) {
+    long grownBytes =
+        UserMetadataSizeEstimator.bytes(key, after) - UserMetadataSizeEstimator.bytes(key, before);
+    return new CatalogLookup(names, busy, hosts, aliases, userMetadataBytes + grownBytes);
+  }
+}

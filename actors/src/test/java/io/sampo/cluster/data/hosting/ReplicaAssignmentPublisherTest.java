@@ -1,0 +1,152 @@
+package io.sampo.cluster.data.hosting;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogFixtures;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.RandomHistory;
+import io.sampo.cluster.control.catalog.ShardKeyFixtures;
+import io.sampo.shard.actor.LocalReplicaAssignment;
+import io.sampo.shard.actor.LocalReplicaManager;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.schema.OptimizersConfig;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ReplicaAssignmentPublisherTest {
+  private static final PeerId SELF = new PeerId(1);
+
+  /** A publisher with the lists that it has sent. */
+  private static final class Host {
+    final List<LocalReplicaManager.Command.SetDesired> sent = new ArrayList<>();
+    final Catalog catalog;
+    final ReplicaAssignmentPublisher publisher;
+
+    Host(CatalogState state, boolean hasLeftOvers) {
+      catalog = new Catalog(state);
+      var departing =
+          new DeferredReplicaDeleter(
+              new ReplicaRegistry(),
+              ReplicaClient.none(),
+              ClusterMembershipView.alone(SELF),
+              SELF,
+              SystemClockScheduler.INSTANCE,
+              _ -> {});
+      publisher =
+          new ReplicaAssignmentPublisher(
+              catalog,
+              new ShardFolders(Path.of("storage")),
+              SELF,
+              OptimizersConfig.UNSET,
+              sent::add,
+              departing,
+              _ -> hasLeftOvers);
+      publish(state);
+    }
+
+    CompletableFuture<Void> publish(CatalogState state) {
+      var outcome = new CompletableFuture<Void>();
+      catalog.publish(state);
+      publisher.publish(outcome);
+      return outcome;
+    }
+
+    List<LocalReplicaAssignment> desired() {
+      return sent.getLast().replicas();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4})
+  void assignmentsEqualThoseOfARestartedPeer(long seed) {
+    var history = new RandomHistory(seed);
+    var host = new Host(CatalogState.EMPTY, false);
+    for (int step = 0; step < 300; step++) {
+      var state = history.next();
+
+      host.publish(state);
+
+      var assigned =
+          host.desired().stream()
+              .collect(
+                  Collectors.partitioningBy(
+                      replica -> state.stateAt(SELF, replica.id()).isPresent()));
+      assertThat(assigned.get(true)).isEqualTo(new Host(state, false).desired());
+      assertThat(assigned.get(false))
+          .as("leaving replicas")
+          .allMatch(
+              replica ->
+                  replica.state() == ReplicaState.DEAD
+                      && state
+                          .collection(replica.id().collection())
+                          .orElseThrow()
+                          .hasActive(replica.id().shard()));
+    }
+  }
+
+  @Test
+  void aChangeOnOtherPeersSendsNothingAndCompletesWithTheLastList() {
+    var state = ShardKeyFixtures.withTenants(3);
+    var host = new Host(state, false);
+    var elsewhere =
+        ShardKeyFixtures.key(ShardKeyFixtures.A, ReplicaState.ACTIVE, List.of(List.of(2)));
+
+    var outcome = host.publish(CatalogFixtures.after(state, elsewhere));
+
+    assertThat(host.sent).hasSize(1);
+    assertThat(outcome).isNotDone();
+    host.sent.getFirst().outcome().complete(null);
+    assertThat(outcome).isCompleted();
+  }
+
+  @Test
+  void aNewIncarnationIsSentAlthoughTheAssignmentIsTheSame() {
+    var state = CatalogFixtures.withShards(1);
+    var host = new Host(state, false);
+
+    host.publish(
+        CatalogFixtures.after(
+            state,
+            new CatalogCommand.ReviveShard(
+                CatalogFixtures.COLLECTION_ID,
+                new ShardId(0),
+                SELF,
+                new CatalogCommand.ReviveShard.Renewal.Restore(0))));
+
+    assertThat(host.sent).hasSize(2);
+  }
+
+  @Test
+  void aDroppedReplicaStaysAsADeadOne() {
+    var state =
+        CatalogFixtures.with(
+            List.of(Map.of(1L, ReplicaState.ACTIVE, 2L, ReplicaState.ACTIVE)), List.of());
+    var host = new Host(state, false);
+    var dropped =
+        CatalogFixtures.after(
+            state,
+            new CatalogCommand.DropReplica(CatalogFixtures.COLLECTION_ID, new ShardId(0), SELF));
+
+    host.publish(dropped);
+
+    assertThat(host.desired())
+        .extracting(LocalReplicaAssignment::state)
+        .containsExactly(ReplicaState.DEAD);
+    assertThat(new Host(dropped, true).desired()).as("after a restart").isEqualTo(host.desired());
+  }
+}
