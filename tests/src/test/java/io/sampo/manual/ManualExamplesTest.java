@@ -37,6 +37,7 @@ class ManualExamplesTest {
       runner.runShell("docs/safe-updates.md");
       runner.runPython("docs/safe-updates.md");
       runner.runPython("docs/consistency.md");
+      runner.runPython("docs/expiry.md");
     }
   }
 

@@ -18,6 +18,7 @@ import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.ReplicaSettings;
 import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.port.FreeDiskSpaceProvider;
+import io.sampo.shard.replication.ExpiredPointDeleter;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.shard.replication.ReplicaSetReplicator;
 import io.sampo.shard.replication.ReplicaSetTracker;
@@ -27,9 +28,11 @@ import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileSystemSpaceProbe;
 import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.segment.EngineSettings;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -68,6 +71,7 @@ final class DataPlane {
   private final ActorRef<LocalReplicaManager.Command> host;
   private final DefaultLocalReplicaFileStore files;
   private final Scrubber scrubber;
+  private final ExpiredPointDeleter expiredPoints;
 
   /** Starts the actor that hosts replicas. No shard is opened before {@link #openShards}. */
   DataPlane(
@@ -90,6 +94,9 @@ final class DataPlane {
     var committed = new CatalogReplicaMetadataView(catalog);
     var sets = new ReplicaSetTracker(committed, self, FENCING);
     replication = newReplication(sets, committed);
+    registry.expireBy(
+        id -> sets.of(id).settings().expiry().map(expiry -> ExpiryCutoff.of(expiry, now())));
+    expiredPoints = newExpiredPointDeleter();
     scrubber = Scrubber.start(settings.mode().scrubBytesPerSecond(), settings.nanoTime());
     var space = diskSpace();
     var idle =
@@ -128,6 +135,24 @@ final class DataPlane {
             executors.gathers()));
   }
 
+  private ExpiredPointDeleter newExpiredPointDeleter() {
+    return new ExpiredPointDeleter(
+        replication,
+        new ExpiredPointDeleter.Dependencies(
+            new ExpiringReplicas(catalog, self)::list,
+            registry,
+            plane.peers(),
+            this::now,
+            settings.metrics()::deletedExpired,
+            SystemClockScheduler.INSTANCE,
+            executors.chores()));
+  }
+
+  /** Returns this peer's time, or the median of all peers if that is far from it. */
+  private Instant now() {
+    return plane.peers().bounded(settings.clock().instant());
+  }
+
   private LocalShardEngineFactory engines(
       IdleTimeIndexingExecutor idle, ReshardingMergeThrottle moving) {
     return new LocalShardEngineFactory(
@@ -159,7 +184,7 @@ final class DataPlane {
         new ReplicaSetReplicator(sets, client),
         new TombstoneRetention(sets, plane.peers()),
         self,
-        () -> plane.peers().bounded(settings.clock().instant()));
+        this::now);
   }
 
   private FreeDiskSpaceProvider diskSpace() {
@@ -203,6 +228,7 @@ final class DataPlane {
             registry,
             executors.joins());
     replication.start();
+    expiredPoints.start(executors.gathers());
     catalog.listenToCollections(_ -> desired.publish(new CompletableFuture<>()));
     catalog.listenToCollections(_ -> copies.refresh());
     catalog.listenToCollections(_ -> reporter.reportAll());
@@ -218,6 +244,10 @@ final class DataPlane {
     var stopped = new CompletableFuture<Void>();
     host.tell(new LocalReplicaManager.Command.Stop(stopped));
     return stopped;
+  }
+
+  ExpiredPointDeleter expiredPoints() {
+    return expiredPoints;
   }
 
   ReplicaRegistry registry() {

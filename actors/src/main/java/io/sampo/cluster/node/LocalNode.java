@@ -229,6 +229,10 @@ public final class LocalNode {
     return context.plane();
   }
 
+  DataPlane dataPlane() {
+    return data;
+  }
+
   NodeExecutors executors() {
     return context.executors();
   }

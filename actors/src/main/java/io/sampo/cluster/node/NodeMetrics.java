@@ -18,6 +18,7 @@ public final class NodeMetrics {
   private final MemoryMetrics memory;
   private final Counter controlPlaneRestarts;
   private final Counter differences;
+  private final Counter expiredPoints;
   private final Gauge readsQueued;
   private final Gauge readsRunning;
   private volatile @Nullable NodeExecutors executors;
@@ -37,6 +38,12 @@ public final class NodeMetrics {
             .counter(
                 "sampo_replica_differences_total",
                 "Anti-entropy checks in which a remote replica differed from the local one.")
+            .withoutTags();
+    expiredPoints =
+        kamon
+            .counter(
+                "sampo_expired_points_deleted_total",
+                "Expired points that this peer deleted as the leader of their shards.")
             .withoutTags();
     readsQueued =
         kamon
@@ -66,6 +73,10 @@ public final class NodeMetrics {
 
   void foundDifference() {
     differences.increment();
+  }
+
+  void deletedExpired(long points) {
+    expiredPoints.increment(points);
   }
 
   void watch(NodeExecutors threads, MemoryBudget budget) {

@@ -108,6 +108,27 @@ record TestNode(
       Optional<String> bootstrap,
       long bytesPerSecond,
       Optional<S3BucketSettings> bucket) {
+    return start(
+        folder,
+        id,
+        port,
+        bootstrap,
+        bytesPerSecond,
+        bucket,
+        InstantSource.system(),
+        new TestInstruments());
+  }
+
+  /** Starts a peer with its own wall clock, which records its metrics in {@code instruments}. */
+  static TestNode start(
+      Path folder,
+      long id,
+      int port,
+      Optional<String> bootstrap,
+      long bytesPerSecond,
+      Optional<S3BucketSettings> bucket,
+      InstantSource clock,
+      TestInstruments instruments) {
     var storage = folder.resolve("peer-" + id);
     var uri = "http://127.0.0.1:" + port;
     var system =
@@ -147,13 +168,13 @@ record TestNode(
                     1,
                     1,
                     1,
-                    InstantSource.system(),
+                    clock,
                     UUID::randomUUID,
                     () -> id,
                     _ -> new byte[0],
                     System::nanoTime,
                     NodeRoleAndLimits.NORMAL,
-                    new NodeMetrics(new TestInstruments()),
+                    new NodeMetrics(instruments),
                     memory,
                     Optional.of(setup))));
     return new TestNode(new PeerId(id), port, uri, node, system, control, memory);

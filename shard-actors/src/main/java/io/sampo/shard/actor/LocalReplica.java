@@ -11,6 +11,7 @@ import io.sampo.shard.model.WalDelta;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.port.WriteCompletionFutures;
+import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -81,11 +82,13 @@ final class LocalReplica implements ReplicaHandle {
    * @param onLacking called when the replica fails to append a write to its WAL, and so may be
    *     behind other replicas
    * @param readable checked on every read; the replica rejects the read if this returns false
+   * @param expiry returns the current cutoff, or empty if points do not expire
    */
   record Dependencies(
       Consumer<ReplicaId> onOpened,
       Consumer<ReplicaId> onLacking,
       Predicate<ReplicaId> readable,
+      Function<ReplicaId, Optional<ExpiryCutoff>> expiry,
       Scheduler scheduler,
       WriteBackpressure backlog) {}
 
@@ -237,13 +240,18 @@ final class LocalReplica implements ReplicaHandle {
   @Override
   public Optional<LocalShardReader> view() {
     return !closed && confirmed && state.servesReads() && dependencies.readable().test(id)
-        ? Optional.of(readEngine.view())
+        ? Optional.of(hideExpired(readEngine.view()))
         : Optional.empty();
   }
 
   @Override
   public LocalShardReader data() {
     return readEngine.view();
+  }
+
+  @Override
+  public LocalShardReader hideExpired(LocalShardReader view) {
+    return dependencies.expiry().apply(id).map(view::withoutExpired).orElse(view);
   }
 
   @Override

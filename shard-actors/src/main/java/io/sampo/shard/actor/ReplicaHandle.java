@@ -48,6 +48,11 @@ public interface ReplicaHandle {
    */
   LocalShardReader data();
 
+  /** Hides the points that have expired by now in a view of this replica, as {@link #view} does. */
+  default LocalShardReader hideExpired(LocalShardReader view) {
+    return view;
+  }
+
   /**
    * Returns the error message if the replica could not be opened, and empty otherwise. Such a
    * replica rejects all requests.

@@ -3,6 +3,7 @@ package io.sampo.shard.actor;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.ShardEngine;
 import java.util.Collections;
@@ -16,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -34,6 +36,7 @@ public final class ReplicaRegistry {
   private final Scheduler scheduler;
   private final WriteBackpressure backlog;
   private volatile Predicate<ReplicaId> readable = _ -> true;
+  private volatile Function<ReplicaId, Optional<ExpiryCutoff>> expiry = _ -> Optional.empty();
 
   public ReplicaRegistry() {
     this(SystemClockScheduler.INSTANCE);
@@ -114,6 +117,15 @@ public final class ReplicaRegistry {
     readable = condition;
   }
 
+  /** Sets the source of each replica's current expiry cutoff. By default no point expires. */
+  public void expireBy(Function<ReplicaId, Optional<ExpiryCutoff>> cutoffs) {
+    expiry = cutoffs;
+  }
+
+  private Optional<ExpiryCutoff> expiryOf(ReplicaId id) {
+    return expiry.apply(id);
+  }
+
   boolean isReadable(ReplicaId id) {
     return readable.test(id);
   }
@@ -163,7 +175,12 @@ public final class ReplicaRegistry {
                 reads,
                 applying,
                 new LocalReplica.Dependencies(
-                    this::opened, this::reportMissedWrite, this::isReadable, scheduler, backlog));
+                    this::opened,
+                    this::reportMissedWrite,
+                    this::isReadable,
+                    this::expiryOf,
+                    scheduler,
+                    backlog));
           }
           known.reopened(engine, applying);
           return known;

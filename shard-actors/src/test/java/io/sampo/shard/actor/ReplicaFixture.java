@@ -26,6 +26,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -52,6 +53,7 @@ final class ReplicaFixture {
               _ -> {},
               lacking::add,
               _ -> true,
+              _ -> Optional.empty(),
               SystemClockScheduler.INSTANCE,
               new WriteBackpressure(MemoryBudget.unlimited(), SystemClockScheduler.INSTANCE)));
 

@@ -379,7 +379,8 @@ final class ShardWriter {
         views(tombstones, operation),
         settings,
         usage,
-        readFailures);
+        readFailures,
+        null);
   }
 
   /**
@@ -396,6 +397,7 @@ final class ShardWriter {
         view.live() - seen.deferred() + seen.visibleSupersededCount(),
         view.operation(),
         seen.former(),
+        null,
         view.payloads());
   }
 
@@ -410,6 +412,7 @@ final class ShardWriter {
               segment.rowCount(),
               segment.liveCount(),
               operation,
+              null,
               null,
               segment.updates().current()));
     }

@@ -43,6 +43,14 @@ public record Stamp(PeerId peer, int clock, long tick, long hlt) {
     return new Stamp(MOVE_MARKER_PEER, 0, 0, hlt);
   }
 
+  /**
+   * Returns a timestamp that is later than this one, and earlier than that of any write by a
+   * replica that has seen this one. It has the next time, and the peer id 0, which loses every tie.
+   */
+  public Stamp successor() {
+    return new Stamp(new PeerId(0), 0, 0, hlt + 1);
+  }
+
   /** Returns true if this timestamp marks a point as moved to another shard, not a client write. */
   public boolean marksMove() {
     return peer.equals(MOVE_MARKER_PEER);

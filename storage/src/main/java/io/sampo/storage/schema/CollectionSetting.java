@@ -3,6 +3,7 @@ package io.sampo.storage.schema;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 
@@ -65,6 +66,20 @@ public record CollectionSetting<T>(
               With `"linearizable"`, reads by id, writes and compare-and-set of a point are
               linearizable, and peers that are cut off from the majority reject them. With
               `"eventual"`, each request chooses its guarantees with `ordering` and `consistency`.
+              """));
+
+  public static final CollectionSetting<Map<String, Object>> EXPIRY =
+      declare(
+          new CollectionSetting<>(
+              "sampo_expiry",
+              Expiry.TYPE,
+              Map.of(),
+              List.of(),
+              RELEASE_0_3,
+              """
+              A point [expires](../expiry.md) `after_sec` seconds after the datetime in its payload
+              at `field`. Reads and updates no longer see it, and it is deleted soon afterwards. With
+              `{}`, no point expires.
               """));
 
   private static <T> CollectionSetting<T> declare(CollectionSetting<T> setting) {

@@ -3,6 +3,7 @@ package io.sampo.storage.schema;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,11 @@ public record CollectionSettings(Map<String, Object> values) {
 
   public boolean isLinearizable() {
     return get(CollectionSetting.CONSISTENCY).equals("linearizable");
+  }
+
+  /** Returns when points expire, or empty if they never do. */
+  public Optional<Expiry> expiry() {
+    return Expiry.parse(get(CollectionSetting.EXPIRY));
   }
 
   /** Applies the {@code metadata} of a request, in which {@code null} restores a default. */

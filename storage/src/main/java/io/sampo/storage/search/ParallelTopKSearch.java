@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /**
  * Runs a top-k search over all segments in parallel. Threads pull small tasks from a shared list,
@@ -21,12 +22,14 @@ final class ParallelTopKSearch {
   /** Minimum work per thread for parallelism to pay off. */
   private static final long MIN_NANOS_PER_THREAD = 300_000;
 
-  private final List<SegmentView> views;
+  private final Supplier<List<SegmentView>> segments;
   private final TopKQuery query;
   private final ShardIoUsageMeter usage;
 
-  ParallelTopKSearch(List<SegmentView> views, TopKQuery query, ShardIoUsageMeter usage) {
-    this.views = views;
+  /** Creates a search. {@code segments} may take long, and is called once, on the executor. */
+  ParallelTopKSearch(
+      Supplier<List<SegmentView>> segments, TopKQuery query, ShardIoUsageMeter usage) {
+    this.segments = segments;
     this.query = query;
     this.usage = usage;
   }
@@ -37,13 +40,14 @@ final class ParallelTopKSearch {
         () -> {
           try {
             query.deadline().check();
+            var views = segments.get();
             var searchers = query.searchers(views);
             var parts = SegmentSearchTask.of(searchers);
             if (parts.isEmpty()) {
               response.complete(List.of());
               return;
             }
-            var workers = new Workers(searchers, parts, response);
+            var workers = new Workers(views, searchers, parts, response);
             long threads = Math.min(parallelism, 1 + sharedNanos(searchers) / MIN_NANOS_PER_THREAD);
             for (int i = 1; i < Math.min(threads, parts.size()); i++) {
               executor.execute(workers::work);
@@ -76,6 +80,7 @@ final class ParallelTopKSearch {
    * left, and the search does not wait for such a thread.
    */
   private final class Workers {
+    private final List<SegmentView> views;
     private final List<SegmentSearchStrategy> searchers;
     private final List<SegmentSearchTask> parts;
     private final CompletableFuture<List<ScoredPoint>> response;
@@ -84,9 +89,11 @@ final class ParallelTopKSearch {
     private final Queue<TopHits> found = new ConcurrentLinkedQueue<>();
 
     Workers(
+        List<SegmentView> views,
         List<SegmentSearchStrategy> searchers,
         List<SegmentSearchTask> parts,
         CompletableFuture<List<ScoredPoint>> response) {
+      this.views = views;
       this.searchers = searchers;
       this.parts = parts;
       this.response = response;

@@ -6,17 +6,20 @@ import io.sampo.storage.filter.FilterAccess;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.AllocationTracker;
+import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.segment.EngineSettings;
+import io.sampo.storage.segment.ExpiredRows;
 import io.sampo.storage.segment.PointConflictResolver;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter;
@@ -50,6 +53,7 @@ import org.jspecify.annotations.Nullable;
  * @param tombstones the tombstone segments, which point reads ignore
  * @param usage meters the bytes read
  * @param failures receives the storage errors of exporting points to other replicas
+ * @param expiry the points that {@link #read} and {@link #readSync} hide, or {@code null}
  */
 public record ShardSearcher(
     long operation,
@@ -60,7 +64,8 @@ public record ShardSearcher(
     List<SegmentView> tombstones,
     EngineSettings settings,
     ShardIoUsageMeter usage,
-    Consumer<StorageException> failures)
+    Consumer<StorageException> failures,
+    @Nullable ExpiryCutoff expiry)
     implements LocalShardReader {
   /** Heap bytes per collected point id: the object plus the references to it. */
   private static final int BYTES_PER_LISTED_ID = 40;
@@ -89,7 +94,60 @@ public record ShardSearcher(
   @Override
   public <A> A readSync(ShardReadRequest.SingleThreaded<A> request, Deadline deadline) {
     deadline.check();
-    return charged(deadline).respond(request, deadline);
+    return charged(deadline).viewFor(request, deadline).respond(request, deadline);
+  }
+
+  /** Returns the searcher whose segments hold only the rows that the request may see. */
+  private ShardSearcher viewFor(ShardReadRequest<?> request, Deadline deadline) {
+    if (expiry == null
+        || request instanceof ShardReadRequest.ReadPointStates
+        || request instanceof ShardReadRequest.ComputeDigest) {
+      return this;
+    }
+    var views =
+        unexpired(request instanceof ShardReadRequest.MatchingIds ? segments : seen, deadline);
+    return new ShardSearcher(
+        operation, schema, views, views, 0, tombstones, settings, usage, failures, null);
+  }
+
+  private List<SegmentView> unexpired(List<SegmentView> views, Deadline deadline) {
+    if (expiry == null) {
+      return views;
+    }
+    try {
+      return views.stream().map(view -> view.withoutExpired(expiry, deadline)).toList();
+    } catch (StorageException e) {
+      failures.accept(e);
+      throw e;
+    }
+  }
+
+  @Override
+  public ShardSearcher withoutExpired(ExpiryCutoff cutoff) {
+    return new ShardSearcher(
+        operation, schema, segments, seen, deferred, tombstones, settings, usage, failures, cutoff);
+  }
+
+  @Override
+  public List<ReplicatedPoint> tombstonesOfExpired(
+      ExpiryCutoff cutoff, int limit, Deadline deadline) {
+    var found = new ArrayList<ReplicatedPoint>();
+    try (var tally = usage.tally()) {
+      for (var view : segments) {
+        var rows = view.findExpired(cutoff, ExpiredRows.Use.DELETION, deadline).getIntIterator();
+        while (found.size() < limit && rows.hasNext()) {
+          int row = rows.next();
+          view.segment().rows().verify(row);
+          var latest = PointConflictResolver.stamps(view.payloads(), row, schema, tally).latest();
+          found.add(
+              ReplicatedPoint.of(view.id(row), PointWriteTimestamps.deleted(latest.successor())));
+        }
+      }
+      return found;
+    } catch (StorageException e) {
+      failures.accept(e);
+      throw e;
+    }
   }
 
   private ShardSearcher charged(Deadline deadline) {
@@ -105,7 +163,8 @@ public record ShardSearcher(
             tombstones,
             settings,
             usage.charging(account),
-            failures);
+            failures,
+            expiry);
   }
 
   private <A> A respond(ShardReadRequest.SingleThreaded<A> request, Deadline deadline) {
@@ -142,7 +201,16 @@ public record ShardSearcher(
     return deferred == 0
         ? this
         : new ShardSearcher(
-            operation, schema, segments, segments, 0, tombstones, settings, usage, failures);
+            operation,
+            schema,
+            segments,
+            segments,
+            0,
+            tombstones,
+            settings,
+            usage,
+            failures,
+            expiry);
   }
 
   @Override
@@ -358,7 +426,8 @@ public record ShardSearcher(
       String using, Function<VectorField, TopKQuery> query) {
     try {
       var field = schema.require(using);
-      return new ParallelTopKSearch(seen, query.apply(field), usage)
+      var topK = query.apply(field);
+      return new ParallelTopKSearch(() -> unexpired(seen, topK.deadline()), topK, usage)
           .run(settings.search(), settings.searchParallelism());
     } catch (RejectedException e) {
       return CompletableFuture.failedFuture(e);

@@ -17,9 +17,16 @@ public final class PointConflictResolver {
   /** Reads a row's latest last-writer-wins timestamps. Writer thread only. */
   public static PointWriteTimestamps stamps(
       Segment segment, int row, VectorSchema schema, UsageCounter tally) {
+    return stamps(segment.updates().current(), row, schema, tally);
+  }
+
+  /** Reads a row's last-writer-wins timestamps as of a view. */
+  public static PointWriteTimestamps stamps(
+      PointInTimePayloadReader payloads, int row, VectorSchema schema, UsageCounter tally) {
+    var segment = payloads.segment();
     var alive = !segment.layout().tombstones();
     var existence = segment.rows().stamp(row);
-    var stored = segment.updates().current().of(row);
+    var stored = payloads.of(row);
     return stored.hasFieldTimestamps()
         ? FieldWriteTimestamps.decode(
                 existence, alive, stored.read(tally).fieldTimestamps(), schema)

@@ -60,6 +60,8 @@ public final class Segment {
   private volatile Reservation memory = Reservation.UNLIMITED;
   private final AtomicLong footprintBytes = new AtomicLong();
   private final AtomicLong idTableBytes = new AtomicLong();
+  private volatile boolean isReleased;
+  private volatile @Nullable Map<ExpiredRows.Use, ExpiredRows> expired;
   private int rowCount;
 
   private Segment(
@@ -317,6 +319,33 @@ public final class Segment {
     return ranges;
   }
 
+  /** Returns the finder of expired rows. Only a collection with expiry ever creates one. */
+  ExpiredRows expired(ExpiredRows.Use use) {
+    var finders = expired;
+    return Objects.requireNonNull((finders == null ? createExpired() : finders).get(use));
+  }
+
+  private synchronized Map<ExpiredRows.Use, ExpiredRows> createExpired() {
+    var finders = expired;
+    if (finders == null) {
+      finders =
+          Map.of(
+              ExpiredRows.Use.READS, new ExpiredRows(this),
+              ExpiredRows.Use.DELETION, new ExpiredRows(this));
+      expired = finders;
+    }
+    return finders;
+  }
+
+  /** Charges heap that lives as long as this segment to the budget. Thread-safe. */
+  void reserve(long bytes) {
+    memory.force(bytes);
+    footprintBytes.addAndGet(bytes);
+    if (isReleased) {
+      memory.shrink(footprintBytes.getAndSet(0));
+    }
+  }
+
   public SegmentPayloadIndexes indexes() {
     return indexes;
   }
@@ -485,6 +514,7 @@ public final class Segment {
 
   /** Releases the segment's memory reservation. Running reads are unaffected. Idempotent. */
   public void releaseMemory() {
+    isReleased = true;
     memory.shrink(footprintBytes.getAndSet(0) + idTableBytes.getAndSet(0));
     indexes.release();
     updates.indexes().release();

@@ -3,6 +3,7 @@ package io.sampo.storage.segment;
 import io.sampo.storage.filter.FilterableSegment;
 import io.sampo.storage.index.field.SegmentPayloadIndexes;
 import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
@@ -18,6 +19,7 @@ import org.roaringbitmap.RoaringBitmap;
  * @param live the number of visible rows
  * @param former superseded rows that stay visible until their replacements are indexed, or {@code
  *     null}
+ * @param expired rows that are hidden because they have expired, or {@code null}
  */
 public record SegmentView(
     Segment segment,
@@ -27,12 +29,29 @@ public record SegmentView(
     int live,
     long operation,
     @Nullable RoaringBitmap former,
+    @Nullable RoaringBitmap expired,
     PointInTimePayloadReader payloads)
     implements FilterableSegment {
 
   /** Returns true if the row, which must be below {@code bound()}, is visible in this view. */
   public boolean isAlive(int row) {
-    return segment.deleted().isAlive(row, operation) || (former != null && former.contains(row));
+    return (segment.deleted().isAlive(row, operation) || (former != null && former.contains(row)))
+        && (expired == null || !expired.contains(row));
+  }
+
+  /** Returns a read-only bitmap of the visible rows that have expired. */
+  public RoaringBitmap findExpired(ExpiryCutoff cutoff, ExpiredRows.Use use, Deadline deadline) {
+    return segment.expired(use).in(this, cutoff, deadline);
+  }
+
+  /** Returns this view with its expired rows hidden, as if they had been deleted. */
+  public SegmentView withoutExpired(ExpiryCutoff cutoff, Deadline deadline) {
+    var rows = findExpired(cutoff, ExpiredRows.Use.READS, deadline);
+    int left = live - rows.getCardinality();
+    return rows.isEmpty()
+        ? this
+        : new SegmentView(
+            segment, schema, indexing, bound, left, operation, former, rows, payloads);
   }
 
   /** Returns the row of this point id that is visible in this view, or -1. */

@@ -1,5 +1,9 @@
 package io.sampo.storage.shard;
 
+import io.sampo.storage.model.ExpiryCutoff;
+import io.sampo.storage.model.ReplicatedPoint;
+import java.util.List;
+
 /** A point-in-time view of a shard on this node. Reads never block writers. */
 public interface LocalShardReader extends ShardReader {
 
@@ -15,6 +19,23 @@ public interface LocalShardReader extends ShardReader {
    */
   default LocalShardReader stored() {
     return this;
+  }
+
+  /**
+   * Returns a view in which expired points do not exist, except for the reads that replicas copy
+   * and compare: {@code ReadPointStates} and {@code ComputeDigest}. Cheap.
+   */
+  default LocalShardReader withoutExpired(ExpiryCutoff cutoff) {
+    return this;
+  }
+
+  /**
+   * Returns tombstones for up to {@code limit} stored points that have expired. Each overrides the
+   * version in this view, and no write that follows it.
+   */
+  default List<ReplicatedPoint> tombstonesOfExpired(
+      ExpiryCutoff cutoff, int limit, Deadline deadline) {
+    return List.of();
   }
 
   /** Returns how far client reads lag behind applied operations. Cheap and thread-safe. */

@@ -6,16 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.CollectionSetting;
 import io.sampo.storage.schema.CollectionSettings;
 import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.Expiry;
 import io.sampo.storage.schema.IgnoredSetting;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.OptimizersConfig;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.Test;
 /** Tests how the {@code sampo_} keys of a collection's metadata are changed and stored. */
 class CollectionSettingsTest {
   private static final String MIN_IN_SYNC = "sampo_min_in_sync";
+  private static final String EXPIRY = "sampo_expiry";
   private static final String CONSISTENCY = "sampo_consistency";
   private static final Map<String, @Nullable Object> BOTH =
       Map.of(MIN_IN_SYNC, 2L, CONSISTENCY, "linearizable");
@@ -136,6 +140,51 @@ class CollectionSettingsTest {
     for (var value : List.of("strong", "Linearizable", "", 1L, Map.of())) {
       assertThat(rejected(patch(stored(null), null, Map.of(CONSISTENCY, value))))
           .endsWith("must be `\"eventual\"` or `\"linearizable\"`");
+    }
+  }
+
+  @Test
+  void expiryIsStoredAsItsJsonAndEndsWithAnEmptyObject() {
+    var value = Map.of("field", "meta.seen_at", "after_sec", 60L);
+    var set = read(json(accepted(patch(stored(null), null, Map.of(EXPIRY, value)))));
+
+    assertThat(set.settings().expiry()).contains(new Expiry("meta.seen_at", Duration.ofMinutes(1)));
+    assertThat(json(set))
+        .contains("\"settings\":{\"sampo_expiry\":{\"after_sec\":60,\"field\":\"meta.seen_at\"}}");
+    assertThat(accepted(patch(set, null, Map.of(EXPIRY, Map.of()))).settings().expiry()).isEmpty();
+  }
+
+  @Test
+  void expiryFieldIsAPayloadPath() {
+    for (var field : List.of("at", "größe.1-a_", "\"@timestamp\"", "a.\"b. c\".d")) {
+      var value = Map.of("field", field, "after_sec", 0L);
+      var expiry = accepted(patch(stored(null), null, Map.of(EXPIRY, value))).settings().expiry();
+
+      assertThat(JsonPath.parse(expiry.orElseThrow().field())).contains(JsonPath.of(field));
+    }
+  }
+
+  @Test
+  void rejectsInvalidExpiry() {
+    for (var value :
+        List.of(
+            60L,
+            "at",
+            List.of(),
+            Map.of("field", "at"),
+            Map.of("after_sec", 60L),
+            Map.of("field", "at", "after_sec", -1L),
+            Map.of("field", "at", "after_sec", 1.5),
+            Map.of("field", "at", "after_sec", "60"),
+            Map.of("field", "at", "after_sec", 1L << 31),
+            Map.of("field", "", "after_sec", 60L),
+            Map.of("field", "a..b", "after_sec", 60L),
+            Map.of("field", "a[]", "after_sec", 60L),
+            Map.of("field", "a".repeat(256), "after_sec", 60L),
+            Map.of("field", 1L, "after_sec", 60L),
+            Map.of("field", "at", "after_sec", 60L, "default_sec", 1L))) {
+      assertThat(rejected(patch(stored(null), null, Map.of(EXPIRY, value))))
+          .contains("`metadata.sampo_expiry` must be", "after_sec");
     }
   }
 

@@ -135,6 +135,18 @@ class MetadataChangeLimitsTest {
     }
   }
 
+  @Test
+  void expiryWaitsForPeersThatHideExpiredPoints() {
+    ProtocolVersionCheck mixed =
+        protocol ->
+            Optional.of("7 at http://old:6335")
+                .filter(_ -> protocol > PeerProtocolVersions.RELEASE_0_2);
+    var command = update(Map.of("sampo_expiry", Map.of("field", "at", "after_sec", 60L)));
+
+    assertThat(MetadataChangeLimits.rejection(command, mixed).orElseThrow().text())
+        .contains("peer 7", "sampo_expiry");
+  }
+
   private static CatalogCommand update(Map<String, @Nullable Object> metadata) {
     return new CatalogCommand.UpdateCollection(
         "c", new CollectionDiff(null, null, null, null, null, null, null, metadata));

@@ -11,6 +11,7 @@ import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.replication.LeaderWrite;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.model.WriteOptions.Ordering;
@@ -43,10 +44,17 @@ record LocalWrite(
     boolean needsOneLeader =
         write instanceof ShardWriteRequest.Points(var part, _, var writeId)
             && (ReplicaWriteRequestFactory.readsPoints(part)
+                || editsExpiringPoints(part, set)
                 || (writeId != null && writeId.request().hasKey()));
     return needsOneLeader || options.ordering() == Ordering.MEDIUM
         ? LeaderWrite.Order.SERIAL
         : LeaderWrite.Order.NONE;
+  }
+
+  /** Such an edit depends on whether its points have expired, so it is ordered with deletions. */
+  private static boolean editsExpiringPoints(UpdateRequest part, ReplicaSet set) {
+    return set.settings().expiry().isPresent()
+        && ReplicaWriteRequestFactory.editsListedPoints(part);
   }
 
   /**
@@ -75,12 +83,15 @@ record LocalWrite(
         boolean linearizable = set.settings().isLinearizable();
         boolean findsMissing =
             linearizable
+                || editsExpiringPoints(points.part(), set)
                 || (writeId != null
                     && (writeId.request().hasKey()
                         || ReplicaWriteRequestFactory.readsPoints(points.part())));
         var identified = new WriteTerms(mayBegin, WriteTag.NONE, writeId, 0);
         if (writeId == null || !mayOverlapOtherParts(points, writeId)) {
-          yield lead.apply(ReplicaWriteRequestFactory.of(points.part(), findsMissing), identified);
+          yield lead.apply(
+              ReplicaWriteRequestFactory.of(points.part(), findsMissing, local::hideExpired),
+              identified);
         }
         // The receipts are read in the replica's order, since another attempt may be queued.
         var left = new CompletableFuture<RemainingUpdate>();
@@ -92,7 +103,8 @@ record LocalWrite(
                   left.complete(rest);
                   return rest.part();
                 },
-                findsMissing);
+                findsMissing,
+                local::hideExpired);
         yield lead.apply(draft, identified)
             .thenApply(
                 result -> left.resultNow().complete(result, options.await() || linearizable));

@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,11 @@ final class ReplicaWriteRequestFactory {
         || (request instanceof UpdateRequest.SetPayload set && set.key() != null)
         || (request instanceof UpdateRequest.DeletePayload delete
             && NestedPayloadEditResolver.isNested(delete.keys()));
+  }
+
+  /** Returns true if the request changes parts of points that it lists by id. */
+  static boolean editsListedPoints(UpdateRequest request) {
+    return !editedIds(request).isEmpty();
   }
 
   private static boolean hasCondition(UpdateRequest request) {
@@ -65,22 +71,27 @@ final class ReplicaWriteRequestFactory {
    *
    * @param findsMissing whether to look for missing points before the operation is logged, so that
    *     its receipt holds the whole result
+   * @param hideExpired removes the points that have expired from a view
    */
-  static ReplicaWriteRequest of(UpdateRequest request, boolean findsMissing) {
+  static ReplicaWriteRequest of(
+      UpdateRequest request, boolean findsMissing, UnaryOperator<LocalShardReader> hideExpired) {
     var edited = findsMissing ? editedIds(request) : List.<PointId>of();
     if (!readsPoints(request) && edited.isEmpty()) {
       return new ReplicaWriteRequest.Resolved(
           operation(request, UpdateSelections.ids(request).orElseThrow()));
     }
     return new ReplicaWriteRequest.Conditional(
-        (view, memory) -> resolve(request, edited, view, memory));
+        (stored, memory) -> resolve(request, edited, stored, hideExpired.apply(stored), memory));
   }
 
   /** Like {@link #of}, for a request that is known only after all earlier updates are applied. */
-  static ReplicaWriteRequest deferred(Supplier<UpdateRequest> request, boolean findsMissing) {
+  static ReplicaWriteRequest deferred(
+      Supplier<UpdateRequest> request,
+      boolean findsMissing,
+      UnaryOperator<LocalShardReader> hideExpired) {
     return new ReplicaWriteRequest.Conditional(
         (view, memory) -> {
-          var draft = of(request.get(), findsMissing);
+          var draft = of(request.get(), findsMissing, hideExpired);
           return draft instanceof ReplicaWriteRequest.Conditional(var resolve)
               ? resolve.apply(view, memory)
               : (ReplicaWriteRequest.Resolved) draft;
@@ -115,10 +126,17 @@ final class ReplicaWriteRequestFactory {
   }
 
   private static ReplicaWriteRequest.Resolved resolve(
-      UpdateRequest request, List<PointId> edited, LocalShardReader view, Reservation memory) {
-    var selection = select(request, view, memory);
+      UpdateRequest request,
+      List<PointId> edited,
+      LocalShardReader stored,
+      LocalShardReader view,
+      Reservation memory) {
     var existing = edited.isEmpty() ? Set.<PointId>of() : existing(view, edited);
-    var missing = edited.stream().filter(id -> !existing.contains(id)).findFirst().orElse(null);
+    var absent = edited.stream().filter(id -> !existing.contains(id)).toList();
+    var missing = absent.isEmpty() ? null : absent.getFirst();
+    // An expired point is still stored, and an edit of its payload could revive it.
+    var expired = absent.isEmpty() ? Set.<PointId>of() : existing(stored, absent);
+    var selection = select(UpdateSelections.without(request, expired), view, memory);
     var changed = selection.changed();
     return new ReplicaWriteRequest.Resolved(
         selection.operation(),

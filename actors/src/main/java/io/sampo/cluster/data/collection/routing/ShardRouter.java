@@ -191,7 +191,7 @@ public final class ShardRouter {
         .here()
         .apply(id)
         .filter(replica -> replica.isOpen() || replica.damage().isPresent())
-        .map(ReplicaHandle::data)
+        .map(replica -> replica.hideExpired(replica.data()))
         .orElseThrow(
             () ->
                 new RejectedException(

@@ -13,6 +13,7 @@ import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -62,6 +63,11 @@ public final class UpdateSelections {
   /** Returns the update for the points outside the ranges alone. */
   static UpdateRequest outside(UpdateRequest request, Condition.HashIn ranges) {
     return narrow(request, Filter.mustNot(ranges), id -> !contains(ranges, id));
+  }
+
+  /** Returns the update without these ids among those that it lists. */
+  static UpdateRequest without(UpdateRequest request, Set<PointId> ids) {
+    return ids.isEmpty() ? request : narrow(request, Filter.ALL, id -> !ids.contains(id));
   }
 
   private static UpdateRequest narrow(

@@ -1,0 +1,203 @@
+package io.sampo.shard.replication;
+
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.WriteEffect;
+import io.sampo.shard.model.WriteTerms;
+import io.sampo.shard.port.Scheduler;
+import io.sampo.storage.model.ExpiryCutoff;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.schema.Expiry;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the expired points of the shards that this peer leads. Reads hide them already, so this
+ * only frees their space, and it waits whenever a deletion could lose a renewal.
+ *
+ * <ol>
+ *   <li>It takes the time, less a grace period.
+ *   <li>It fetches the operations that only other replicas have, which may renew points.
+ *   <li>As the elected leader, it replicates tombstones that override only the versions it has
+ *       seen. A concurrent upsert on any replica wins against them.
+ * </ol>
+ */
+public final class ExpiredPointDeleter {
+  private static final Logger LOG = LoggerFactory.getLogger(ExpiredPointDeleter.class);
+
+  private static final Duration PERIOD = Duration.ofSeconds(5);
+
+  /**
+   * How long an expired point stays stored. Each peer keeps within ten seconds of the median clock,
+   * so after this time no peer shows or renews the point.
+   */
+  private static final Duration GRACE = Duration.ofSeconds(30);
+
+  /** Points per operation. Other writes to the shard wait some milliseconds for each. */
+  private static final int BATCH_POINTS = 4_096;
+
+  /** Operations per shard and round, so that one backlog does not hold up the other shards. */
+  private static final int MAX_BATCHES = 64;
+
+  private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
+
+  /**
+   * The collaborators beside replication.
+   *
+   * @param shards lists the local replicas of the collections that have {@code sampo_expiry}
+   * @param clock the time for write timestamps, which follows the other peers if it is far off
+   * @param onDeleted receives the number of points in each deletion
+   * @param scans reads payloads in the background
+   */
+  public record Dependencies(
+      Supplier<List<ReplicaId>> shards,
+      ReplicaRegistry replicas,
+      ClusterMembershipView peers,
+      InstantSource clock,
+      LongConsumer onDeleted,
+      Scheduler scheduler,
+      Executor scans) {}
+
+  private final ReplicationComponents replication;
+  private final ReplicaSetTracker sets;
+  private final ClusterMembershipView peers;
+  private final Dependencies dependencies;
+
+  /** Whether the last round had a failure. Only the first of a series is logged. */
+  private boolean failing;
+
+  public ExpiredPointDeleter(ReplicationComponents replication, Dependencies dependencies) {
+    this.replication = replication;
+    this.sets = replication.sets();
+    this.peers = dependencies.peers();
+    this.dependencies = dependencies;
+  }
+
+  /** Runs rounds periodically, on an executor that may block. */
+  public void start(Executor executor) {
+    dependencies.scheduler().repeat(PERIOD, executor, this::runRound);
+  }
+
+  /** Deletes the points that are due, shard by shard. Blocks. */
+  public synchronized void runRound() {
+    boolean failed = false;
+    for (var id : dependencies.shards().get()) {
+      try {
+        deleteFrom(id);
+      } catch (RuntimeException e) {
+        if (!failing && !failed) {
+          LOG.warn(
+              "Cannot delete the expired points of {} now, and will retry: {}",
+              sets.describe(id),
+              FutureExceptionUnwrapper.cause(e).toString());
+        }
+        failed = true;
+      }
+    }
+    failing = failed;
+  }
+
+  private void deleteFrom(ReplicaId id) {
+    var expiry = sets.of(id).settings().expiry().orElse(null);
+    var local = dependencies.replicas().find(id).filter(ReplicaHandle::leads).orElse(null);
+    if (expiry == null || local == null || !isLeader(id) || !mayDelete(id, expiry)) {
+      return;
+    }
+    var cutoff = ExpiryCutoff.of(expiry, dependencies.clock().instant().minus(GRACE));
+    if (!hasExpired(local, cutoff) || !peers.isUpToDate() || !fetchFromOthers(id)) {
+      return;
+    }
+    long deleted = BATCH_POINTS;
+    for (int batch = 0; batch < MAX_BATCHES && deleted == BATCH_POINTS; batch++) {
+      deleted = deleteBatch(id, local, expiry, cutoff);
+      dependencies.onDeleted().accept(deleted);
+    }
+  }
+
+  private boolean isLeader(ReplicaId id) {
+    return ReplicaRoutingAndConsistencyRules.leaders(
+            sets.of(id), WriteOptions.Ordering.MEDIUM, peers::isAlive)
+        .stream()
+        .findFirst()
+        .equals(Optional.of(sets.self()));
+  }
+
+  /**
+   * Returns false if a renewal may be out of reach: on a replica that is down or out of sync, or in
+   * the shard that a point is moving from. Also returns false if no other peer checks this clock.
+   */
+  private boolean mayDelete(ReplicaId id, Expiry expiry) {
+    var set = sets.of(id);
+    return set.settings().expiry().equals(Optional.of(expiry))
+        && !sets.movesPoints(id)
+        && set.states().entrySet().stream()
+            .allMatch(
+                replica ->
+                    replica.getValue() == ReplicaState.LISTENER
+                        || (replica.getValue() == ReplicaState.ACTIVE
+                            && peers.isAlive(replica.getKey())))
+        && peers.hasQuorum()
+        && (peers.known().size() == 1 || peers.alive().size() > 1);
+  }
+
+  private boolean hasExpired(ReplicaHandle local, ExpiryCutoff cutoff) {
+    return await(
+        CompletableFuture.supplyAsync(
+            () -> !local.data().tombstonesOfExpired(cutoff, 1, deadline()).isEmpty(),
+            dependencies.scans()));
+  }
+
+  private boolean fetchFromOthers(ReplicaId id) {
+    var set = sets.of(id);
+    return set.states().keySet().stream()
+        .filter(peer -> !peer.equals(set.self()) && set.isInSync(peer))
+        .allMatch(
+            peer ->
+                await(replication.catchUp().from(peer, id)) instanceof WalCatchUp.Result.CaughtUp);
+  }
+
+  private long deleteBatch(ReplicaId id, ReplicaHandle local, Expiry expiry, ExpiryCutoff cutoff) {
+    var draft =
+        new ReplicaWriteRequest.Conditional(
+            (view, _) -> {
+              var tombstones = view.tombstonesOfExpired(cutoff, BATCH_POINTS, deadline());
+              return new ReplicaWriteRequest.Resolved(
+                  new UpdateOperation.MergePoints(tombstones),
+                  new WriteEffect((long) tombstones.size(), null, null));
+            });
+    var write =
+        new LeaderWrite(
+            draft,
+            WriteTerms.when(() -> mayDelete(id, expiry)),
+            LeaderWrite.Order.EXCLUSIVE,
+            sets.of(id).leader().epoch(),
+            null);
+    var result = await(replication.writeLeader().write(id, local, write, WriteOptions.WAIT));
+    return Objects.requireNonNullElse(result.changed(), 0L);
+  }
+
+  private <T> T await(CompletionStage<T> step) {
+    return dependencies.scheduler().within(STEP_TIMEOUT, step.toCompletableFuture().copy()).join();
+  }
+
+  private static Deadline deadline() {
+    return Deadline.in("Finding expired points", STEP_TIMEOUT);
+  }
+}
