@@ -20,11 +20,9 @@ final class ClientWrite {
    * An operation that a leader made of the update. There should be at most one.
    *
    * @param index the catalog index that the leader had applied
-   * @param deposed whether its replica was committed as out of sync, which the leader did not know
    * @param alone whether the leader was cut off from the majority, in a shard that allows that
    */
-  record Run(
-      ReplicaId shard, Stamp stamp, long index, boolean deposed, boolean alone, long nanos) {}
+  record Run(ReplicaId shard, Stamp stamp, long index, boolean alone, long nanos) {}
 
   final PointId point;
   final UpdateRequest request;

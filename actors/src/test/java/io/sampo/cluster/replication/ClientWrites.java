@@ -16,9 +16,11 @@ import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>RunsOnce: it runs again only if faults keep its leader from all replicas with the first
- *       run, or to override a plain write of a removed or Dead replica. All responses to one key
+ *       run, or to override a plain write that only a removed replica had. All responses to one key
  *       agree.
  *   <li>NoLateStart: it does not start after its client has a response.
  *   <li>MinInSync: it is acknowledged only when {@code sampo_min_in_sync} replicas have it, and has
@@ -83,6 +85,13 @@ final class ClientWrites {
     return client.request(entry);
   }
 
+  void catalogChanged() {
+    clients.values().stream()
+        .flatMap(List::stream)
+        .filter(client -> client.write.endedNanos == ClientWrite.NEVER)
+        .forEach(Client::findStranded);
+  }
+
   /** Checks an operation that a leader has just stamped. */
   void stamped(ReplicaId shard, OperationLogged taken) {
     var leader = cluster.peer(taken.stamp().peer());
@@ -96,7 +105,6 @@ final class ClientWrites {
                         shard,
                         taken.stamp(),
                         leader.knows().index(),
-                        isOutOfSync(leader.id(), shard),
                         !isLinearizable() && !cluster.consensus().hasMajority(leader),
                         cluster.time().nowNanos())));
   }
@@ -122,6 +130,10 @@ final class ClientWrites {
   /** The requests of one write. */
   private final class Client {
     final ClientWrite write;
+
+    /** The runs that no other replica had when their leader's replica was removed. */
+    private final Set<ClientWrite.Run> stranded = new HashSet<>();
+
     private int requests;
     private int responses;
 
@@ -234,6 +246,7 @@ final class ClientWrites {
     void ran(ClientWrite.Run run) {
       var earlier = List.copyOf(write.runs);
       write.runs.add(run);
+      findStranded();
       if (write.endedNanos != ClientWrite.NEVER && !hasStartedInTime(run)) {
         throw new AssertionError(
             "NoLateStart: the %s had its response at %d ms"
@@ -280,38 +293,44 @@ final class ClientWrites {
       long nanos = cluster.time().nowNanos() - write.begunNanos + SETTLING;
 
       return !isLinearizable()
-          && !isOutOfSync(holder.id(), first.shard())
-          && !isOutOfSync(first.stamp().peer(), first.shard())
+          && !isOutOfSync(holder.id(), first)
+          && !isOutOfSync(first.stamp().peer(), first)
           && cluster.network().isWholeFor(nanos)
           && leader.committedFor(nanos)
           && holder.committedFor(nanos);
     }
 
-    /**
-     * A removed or Dead replica may have stamped a plain write before one that was already
-     * acknowledged.
-     */
+    /** A removed replica may have stamped a plain write below an acknowledged one. */
     private boolean mustOverride(ClientWrite.Run first) {
       return !write.request.hasCondition()
           && write.options.idempotencyKey() == null
-          && (first.deposed()
-              || cluster
-                  .consensus()
-                  .wasRemovedSince(first.index(), first.stamp().peer(), first.shard().shard()));
+          && stranded.contains(first);
+    }
+
+    void findStranded() {
+      for (var run : write.runs) {
+        var leader = run.stamp().peer();
+        if (cluster.consensus().collection().stateAt(leader, run.shard().shard()).isEmpty()
+            && cluster.peers().stream()
+                .noneMatch(
+                    peer -> !peer.id().equals(leader) && peer.has(run.shard(), run.stamp()))) {
+          stranded.add(run);
+        }
+      }
+    }
+
+    private boolean isOutOfSync(PeerId peer, ClientWrite.Run run) {
+      return cluster
+          .consensus()
+          .collection()
+          .stateAt(peer, run.shard().shard())
+          .filter(state -> !state.mayLeadWrites())
+          .isPresent();
     }
 
     private boolean wasCalm() {
       return cluster.isCalmFor(cluster.time().nowNanos() - write.begunNanos + SETTLING);
     }
-  }
-
-  private boolean isOutOfSync(PeerId peer, ReplicaId replica) {
-    return cluster
-        .consensus()
-        .collection()
-        .stateAt(peer, replica.shard())
-        .filter(state -> !state.mayLeadWrites())
-        .isPresent();
   }
 
   private boolean isLinearizable() {

@@ -49,7 +49,7 @@ class ReplicationSimTest {
   /** In these seeds, a Dead replica stamps a write below one that was acknowledged without it. */
   @ParameterizedTest
   @ValueSource(longs = {3620, 5962})
-  void aRetryOverridesItsFirstAttemptOnADeadReplica(long seed) {
+  void aRetryDoesNotAcknowledgeAnAttemptOfADeadReplica(long seed) {
     assertThat(run(seed, Set.of()).acknowledged()).isPositive();
   }
 

@@ -4,6 +4,8 @@ import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogEvent;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
@@ -215,6 +217,33 @@ class RetriedWriteSimTest {
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .withMessageContaining("has fewer than sampo_min_in_sync");
+  }
+
+  @Test
+  void aStrongLeaderStaysActiveWhenAnotherReplicaFails() {
+    ReplicationSimulation.begin(cluster, 3, 3);
+    var strong = new WriteOptions(true, WriteOptions.Ordering.STRONG, null);
+    var entry = cluster.peers().getFirst();
+    var leader = cluster.peers().getLast();
+    var _ = send(entry, upsert(POINT, UpdateMode.UPSERT), strong);
+    cluster.pass(SECOND);
+    cluster.peers().get(1).crash();
+
+    var response = send(entry, upsert(POINT, UpdateMode.UPSERT), strong);
+    var dead = new ArrayList<Long>();
+    cluster
+        .consensus()
+        .listen(
+            event -> {
+              if (event instanceof CatalogEvent.ReplicaStateSet set
+                  && set.state() == ReplicaState.DEAD) {
+                dead.add(set.peer());
+              }
+            });
+    cluster.pass(12 * SECOND);
+
+    assertThat(response).isCompletedExceptionally();
+    assertThat(dead).isNotEmpty().doesNotContain(leader.id().value());
   }
 
   @Test

@@ -19,7 +19,6 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.model.TransferStage;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -33,7 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,10 +51,6 @@ final class SimulatedConsensus {
   private @Nullable CoordinatorHost host;
   private Consumer<CatalogEvent> listener = _ -> {};
   private Consumer<TransferStage> stages = _ -> {};
-
-  /** The catalog before each change, oldest first. */
-  private final List<CatalogState> history = new ArrayList<>();
-
   private int transfers;
   private boolean supportsReshardingStates = true;
   private int looksWithout;
@@ -76,14 +70,6 @@ final class SimulatedConsensus {
   /** Returns the committed catalog entry of the only collection. */
   CollectionEntry collection() {
     return latest.resolve("c").orElseThrow();
-  }
-
-  /** Returns true if the peer had no replica of the shard at some point from the index on. */
-  boolean wasRemovedSince(long index, PeerId peer, ShardId shard) {
-    return Stream.concat(history.stream(), Stream.of(latest))
-        .filter(state -> state.index() >= index)
-        .flatMap(state -> state.resolve("c").stream())
-        .anyMatch(entry -> entry.stateAt(peer, shard).isEmpty());
   }
 
   /** Returns the number of transfers started. */
@@ -183,7 +169,6 @@ final class SimulatedConsensus {
 
   private void agree(CatalogChange change) {
     var before = latest;
-    history.add(before);
     cluster.trace(change.events(), change.outcome());
     latest = CatalogStateMachine.evolve(before, change);
     for (var event : change.events()) {
@@ -193,6 +178,7 @@ final class SimulatedConsensus {
       }
     }
     cluster.book().committed(before, latest, change);
+    cluster.writes().catalogChanged();
     change.events().forEach(listener);
   }
 

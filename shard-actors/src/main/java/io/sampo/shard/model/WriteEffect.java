@@ -18,8 +18,8 @@ public record WriteEffect(
   public static final WriteEffect NONE = new WriteEffect(null, null, null);
 
   /**
-   * The effect of a condition that a deposed leader has evaluated. Its successor may have let
-   * another update win, so the client must not be told a count.
+   * The effect of a write that only a deposed leader has run. Its successor may have let another
+   * update win, so the client must not be told that this one has.
    */
   public static final WriteEffect UNCERTAIN = new WriteEffect(-1L, null, null);
 

@@ -2,6 +2,7 @@ package io.sampo.shard.replication;
 
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.model.Receipt;
+import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.model.WriteTerms;
@@ -10,8 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Revokes the results of conditions that only a deposed leader has evaluated. Its successor has not
- * seen those writes, so a client that repeats one must not be told that it has won.
+ * Revokes the results of writes that only a deposed leader has run. Its successor has not seen a
+ * condition, so a client that repeats one must not be told that it has won. And a plain write
+ * without a key may have a timestamp below one that was acknowledged earlier, so its retry must not
+ * report success.
  */
 final class ReceiptRevoker {
   private ReceiptRevoker() {}
@@ -22,8 +25,9 @@ final class ReceiptRevoker {
    */
   static CompletionStage<?> revokeUnknown(ReplicaHandle local, List<Receipt> receipts) {
     var revocations =
-        receipts.stream()
-            .filter(receipt -> receipt.effect().changed() != null)
+        Receipts.NONE.with(receipts).toList().stream()
+            .filter(
+                receipt -> receipt.effect().changed() != null || !receipt.id().request().hasKey())
             .filter(receipt -> !local.receipts(receipt.id().request()).contains(receipt))
             .map(Receipt::revocation)
             .toList();

@@ -90,8 +90,19 @@ record ReplicaExchange(
     }
     return client
         .fence(peer, id, sets.index(), OPTIONAL_TIMEOUT)
+        .thenCompose(_ -> pullInSync(id))
         .thenCompose(_ -> catchUp.from(peer, id))
         .handle((_, _) -> null);
+  }
+
+  /** Fetches from the live in-sync replicas, whose operations keep their receipts. Never fails. */
+  private CompletionStage<Void> pullInSync(ReplicaId id) {
+    var set = sets.of(id);
+    return CompletableFuture.allOf(
+        set.states().keySet().stream()
+            .filter(peer -> !peer.equals(set.self()) && set.isInSync(peer) && view.isAlive(peer))
+            .map(peer -> catchUp.from(peer, id).handle((_, _) -> true).toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
   }
 
   /**

@@ -147,26 +147,31 @@ public final class WalCatchUp {
     };
   }
 
-  /** Returns the receipts of the operations that only a deposed leader has. */
+  /** Returns the receipts of the operations that only a deposed or out-of-sync leader has. */
   private List<Receipt> deposed(PeerId source, ReplicaId id, List<OperationLogged> operations) {
     var set = sets.of(id);
     return !set.isInSync(set.self()) || set.isInSync(source)
         ? List.of()
         : operations.stream()
-            .map(OperationLogged::tag)
-            .filter(tag -> tag.epoch() < set.leader().epoch())
-            .flatMap(tag -> tag.receipts().stream())
+            .flatMap(
+                operation ->
+                    tag(source, id, operation).receipts().stream()
+                        .filter(
+                            receipt ->
+                                receipt.effect().changed() == null
+                                    ? operation.stamp().peer().equals(source)
+                                    : operation.tag().epoch() < set.leader().epoch()))
             .toList();
   }
 
   /**
-   * Returns the tag to log with a fetched operation. A Dead or removed replica misses acknowledged
-   * writes, so its timestamp may lose against one of them. Without its receipt, the pending retry
-   * of a plain write overrides that attempt instead of standing for it.
+   * Returns the tag to log with a fetched operation. A removed replica misses acknowledged writes,
+   * so its timestamp may lose against one of them. Without its receipt, the pending retry of a
+   * plain write overrides that attempt instead of standing for it.
    */
   private WriteTag tag(PeerId source, ReplicaId id, OperationLogged operation) {
     var tag = operation.tag();
-    return operation.stamp().peer().equals(source) && !sets.of(id).isInSync(source)
+    return operation.stamp().peer().equals(source) && !sets.of(id).states().containsKey(source)
         ? new WriteTag(
             tag.epoch(),
             tag.receipts().stream()

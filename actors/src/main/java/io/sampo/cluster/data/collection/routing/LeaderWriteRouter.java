@@ -389,14 +389,16 @@ final class LeaderWriteRouter {
       case REPEAT -> tryLeader(leaders);
       case AWAIT_LOCAL -> retryLater(failedElsewhere.orElseThrow(), () -> tryLeader(leaders));
       case RESTART -> retryLater(((RejectedException) error).rejection());
-      case DEACTIVATE_LEADER -> {
+      case FAIL_STRONG -> {
         var cause =
             error instanceof RejectedException e
                 ? e.rejection().text()
                 : String.valueOf(error.getMessage());
-        dependencies
-            .deactivation()
-            .deactivate(id, leaders.first(), "it failed to lead a write: " + cause);
+        if (error instanceof NoResponseException || !(error instanceof RejectedException)) {
+          dependencies
+              .deactivation()
+              .deactivate(id, leaders.first(), "it failed to lead a write: " + cause);
+        }
         yield reject(strongFailure(leaders.first(), cause));
       }
       case FAIL -> CompletableFuture.failedFuture(error);

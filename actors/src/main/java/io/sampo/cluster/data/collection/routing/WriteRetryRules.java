@@ -16,7 +16,7 @@ import io.sampo.storage.model.WriteOptions.Ordering;
 /// | `LOCAL_DAMAGED`, `REMOTE_FAILED` | yes | | `SKIP` |
 /// | `LOCAL_NOT_READY`, `LOCAL_DAMAGED` | no | active, another peer failed | `AWAIT_LOCAL` |
 /// | `LOCAL_NOT_READY`, `LOCAL_NOT_SERVING`, `REMOTE_NOT_SERVING` | no | | `RESTART` |
-/// | `REMOTE_FAILED` | no | strong ordering | `DEACTIVATE_LEADER` |
+/// | `REMOTE_FAILED` | no | strong ordering | `FAIL_STRONG` |
 /// | `LOCAL_DAMAGED`, `REMOTE_FAILED` | no | | `FAIL` |
 final class WriteRetryRules {
   private WriteRetryRules() {}
@@ -88,10 +88,10 @@ final class WriteRetryRules {
     /** Tries the same candidate again, with more time to start the write. */
     REPEAT,
     /**
-     * Fails the write and requests that the leader replica be marked Dead, so that later writes use
-     * a different leader.
+     * Fails the write. A leader that did not respond is marked Dead, so that later writes use a
+     * different one. One that returned an error stays, because another replica may have caused it.
      */
-    DEACTIVATE_LEADER,
+    FAIL_STRONG,
     FAIL
   }
 
@@ -119,7 +119,7 @@ final class WriteRetryRules {
         if (hasNext) {
           yield Action.SKIP;
         }
-        yield ordering == Ordering.STRONG ? Action.DEACTIVATE_LEADER : Action.FAIL;
+        yield ordering == Ordering.STRONG ? Action.FAIL_STRONG : Action.FAIL;
       }
     };
   }

@@ -29,7 +29,7 @@ class WriteRetryRulesTest {
     "LOCAL_NOT_READY, false, '', '', false, RESTART",
     "LOCAL_NOT_READY, false, '', INACTIVE REMOVED, '', RESTART",
     "LOCAL_NOT_SERVING REMOTE_NOT_SERVING, false, '', '', '', RESTART",
-    "REMOTE_FAILED, false, STRONG, '', '', DEACTIVATE_LEADER",
+    "REMOTE_FAILED, false, STRONG, '', '', FAIL_STRONG",
     "REMOTE_FAILED, false, WEAK MEDIUM, '', '', FAIL",
     "LOCAL_DAMAGED, false, '', '', false, FAIL",
     "LOCAL_DAMAGED, false, '', INACTIVE REMOVED, '', FAIL",
