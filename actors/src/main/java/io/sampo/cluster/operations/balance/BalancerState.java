@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The balancer's cluster-wide state. It is stored in the free-form cluster metadata keys, which
- * every release preserves, so it survives a coordinator failover. Clients can write these keys too,
- * so malformed values are ignored.
+ * every release preserves, so it survives a coordinator failover. Earlier releases let clients
+ * write these keys too, so malformed names and values are ignored.
  *
  * @param auto the cluster-wide balancing mode, if set
  * @param traits the zone and listener flag of the peers that have either
@@ -71,7 +71,9 @@ public record BalancerState(
                                 new PeerAttributes(
                                     value.path("zone").asText(""),
                                     value.path("listener").asBoolean()))));
-    below(keys, DRAINING).forEach((name, _) -> peer(name).ifPresent(draining::add));
+    below(keys, DRAINING)
+        .forEach(
+            (name, value) -> peer(name).filter(_ -> value.booleanValue()).ifPresent(draining::add));
     below(keys, REPLICA_TARGETS_PREFIX)
         .forEach((name, value) -> replicaTargets.put(name, order(value)));
     return new BalancerState(
@@ -98,7 +100,8 @@ public record BalancerState(
 
   private static Optional<PeerId> peer(String name) {
     try {
-      return Optional.of(new PeerId(Long.parseLong(name)));
+      return Optional.of(new PeerId(Long.parseLong(name)))
+          .filter(peer -> peer.toString().equals(name));
     } catch (NumberFormatException e) {
       return Optional.empty();
     }
