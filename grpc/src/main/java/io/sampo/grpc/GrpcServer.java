@@ -1,11 +1,11 @@
 package io.sampo.grpc;
 
 import io.grpc.ServiceDescriptor;
-import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.data.access.TenantPointsApi;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
-import io.sampo.cluster.operations.snapshot.SnapshotsApi;
+import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.grpc.call.GrpcHandlerDependencies;
 import io.sampo.grpc.call.GrpcMethod;

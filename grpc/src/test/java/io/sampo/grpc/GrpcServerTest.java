@@ -42,7 +42,7 @@ import io.qdrant.client.grpc.SnapshotsGrpc;
 import io.qdrant.client.grpc.SnapshotsService;
 import io.qdrant.client.grpc.StorageReadGrpc;
 import io.qdrant.client.grpc.StorageReadService.ListFilesRequest;
-import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.control.membership.CollectionClusterInfo;
 import io.sampo.cluster.control.membership.CollectionClusterInfo.LocalShard;
 import io.sampo.cluster.control.membership.CollectionClusterInfo.RemoteShard;

@@ -1,12 +1,12 @@
 package io.sampo.grpc;
 
-import io.sampo.cluster.operations.snapshot.BackupsApi;
-import io.sampo.cluster.operations.snapshot.RestoreOptions;
-import io.sampo.cluster.operations.snapshot.ShardCollectionOrNodeRef;
-import io.sampo.cluster.operations.snapshot.ShardManifest;
-import io.sampo.cluster.operations.snapshot.SnapshotEntry;
-import io.sampo.cluster.operations.snapshot.SnapshotSource;
-import io.sampo.cluster.operations.snapshot.SnapshotsApi;
+import io.sampo.cluster.operations.snapshot.api.BackupsApi;
+import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
+import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
+import io.sampo.cluster.operations.snapshot.api.ShardManifest;
+import io.sampo.cluster.operations.snapshot.api.SnapshotEntry;
+import io.sampo.cluster.operations.snapshot.api.SnapshotSource;
+import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
 import java.io.InputStream;
 import java.net.URI;
 import java.time.LocalDateTime;

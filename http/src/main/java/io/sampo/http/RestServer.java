@@ -1,6 +1,6 @@
 package io.sampo.http;
 
-import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.data.access.TenantPointsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;

@@ -13,7 +13,7 @@ import io.sampo.cluster.operations.telemetry.RequestHistory;
 import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.cluster.operations.telemetry.SlowRequestLog;
 import io.sampo.cluster.operations.telemetry.StaticNodeInfo;
-import io.sampo.cluster.operations.upkeep.QuotaAndIssueServices;
+import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
 import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerAuthenticationPolicy;

@@ -1,9 +1,9 @@
 package io.sampo.node;
 
-import io.sampo.cluster.operations.snapshot.RestoreOptions;
-import io.sampo.cluster.operations.snapshot.ShardCollectionOrNodeRef;
-import io.sampo.cluster.operations.snapshot.SnapshotSource;
-import io.sampo.cluster.operations.snapshot.SnapshotsApi;
+import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
+import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
+import io.sampo.cluster.operations.snapshot.api.SnapshotSource;
+import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.sampo.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.operations.snapshot.HttpConnector;
+import io.sampo.cluster.operations.snapshot.download.HttpConnector;
 import io.sampo.node.admin.RestClient;
 import io.sampo.node.cli.CommandRun;
 import io.sampo.node.config.ConfigLoadResult;

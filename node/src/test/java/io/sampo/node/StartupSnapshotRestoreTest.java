@@ -3,7 +3,7 @@ package io.sampo.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.operations.snapshot.ShardCollectionOrNodeRef;
+import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

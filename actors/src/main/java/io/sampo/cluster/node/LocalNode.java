@@ -1,7 +1,7 @@
 package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.data.access.AuditLog;
 import io.sampo.cluster.data.collection.CollectionAndPointApis;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
@@ -19,13 +19,13 @@ import io.sampo.cluster.operations.overview.ClusterOverviewApi;
 import io.sampo.cluster.operations.overview.PeerResources;
 import io.sampo.cluster.operations.snapshot.SnapshotService;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
-import io.sampo.cluster.operations.snapshot.SnapshotsApi;
+import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.CollectionLoadTimes;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetryCollector;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetryProvider;
 import io.sampo.cluster.operations.telemetry.RequestHistory;
 import io.sampo.cluster.operations.telemetry.SnapshotOperationCounters;
-import io.sampo.cluster.operations.upkeep.QuotaAndIssueServices;
+import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;

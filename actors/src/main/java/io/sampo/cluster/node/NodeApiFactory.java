@@ -1,10 +1,10 @@
 package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.membership.ConsensusHealth;
-import io.sampo.cluster.control.membership.StandaloneClusterApi;
+import io.sampo.cluster.operations.cluster.StandaloneClusterApi;
 import io.sampo.cluster.data.access.AuditLog;
 import io.sampo.cluster.data.collection.CollectionAndPointApis;
 import io.sampo.cluster.data.collection.routing.RoutingTable;
@@ -23,18 +23,19 @@ import io.sampo.cluster.operations.overview.ClusterOverviewApi;
 import io.sampo.cluster.operations.overview.ClusterOverviewService;
 import io.sampo.cluster.operations.overview.PeerResources;
 import io.sampo.cluster.operations.schedule.BackupSchedules;
-import io.sampo.cluster.operations.snapshot.LostShardRecreator;
+import io.sampo.cluster.operations.snapshot.restore.LostShardRecreator;
+import io.sampo.cluster.operations.snapshot.backup.BackupService;
 import io.sampo.cluster.operations.snapshot.SnapshotService;
 import io.sampo.cluster.operations.telemetry.CollectionLoadTimes;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetryCollector;
 import io.sampo.cluster.operations.telemetry.RequestHistory;
 import io.sampo.cluster.operations.telemetry.SnapshotOperationCounters;
-import io.sampo.cluster.operations.upkeep.CatalogQuotaStore;
-import io.sampo.cluster.operations.upkeep.IssueRegistry;
-import io.sampo.cluster.operations.upkeep.NodeQuotaEnforcer;
-import io.sampo.cluster.operations.upkeep.PeerQuotaChecker;
-import io.sampo.cluster.operations.upkeep.QuotaAndIssueServices;
-import io.sampo.cluster.operations.upkeep.ShardCreationMemoryCheck;
+import io.sampo.cluster.data.upkeep.CatalogQuotaStore;
+import io.sampo.cluster.data.upkeep.IssueRegistry;
+import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
+import io.sampo.cluster.data.upkeep.PeerQuotaChecker;
+import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
+import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
 import io.sampo.storage.model.PeerId;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -216,7 +217,7 @@ final class NodeApiFactory {
             incarnations,
             data.files(),
             plane.files(),
-            new SnapshotService.ClusterAccess(
+            new BackupService.ClusterAccess(
                 plane.gateway(),
                 plane.peers(),
                 plane.queries(self, executors.gathers()),

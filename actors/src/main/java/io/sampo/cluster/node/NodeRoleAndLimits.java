@@ -1,7 +1,7 @@
 package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
-import io.sampo.cluster.operations.upkeep.QuotaAndIssueServices;
+import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
 import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.schema.OptimizersConfig;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.sampo.cluster.node;
 
-import io.sampo.cluster.operations.upkeep.IssueRegistry;
+import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.DigestAntiEntropy;
 import io.sampo.storage.model.PeerId;

@@ -3,7 +3,7 @@ package io.sampo.cluster.node;
 import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
 import io.sampo.cluster.operations.balance.BalanceSettings;
-import io.sampo.cluster.operations.snapshot.S3BucketSettings;
+import io.sampo.cluster.operations.snapshot.store.S3BucketSettings;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.telemetry.TestInstruments;
 import io.sampo.cluster.wire.FreePortAllocator;

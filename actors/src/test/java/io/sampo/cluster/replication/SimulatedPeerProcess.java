@@ -24,7 +24,7 @@ import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.cluster.data.remote.client.SimulatedShardTransport;
 import io.sampo.cluster.data.remote.server.SimulatedShardServer;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
-import io.sampo.cluster.operations.resharding.ReshardingClusterClient;
+import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.shard.actor.ModelledDisk;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;

@@ -2,7 +2,7 @@ package io.sampo.http.routes;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.data.access.RequiredAccess;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.sampo.http.routes;
 
 import io.sampo.cluster.data.collection.api.ValidationErrors;
-import io.sampo.cluster.operations.snapshot.RestoreOptions;
+import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
 import io.sampo.http.error.RequestError;
 import io.sampo.http.error.RequestError.Part;
 import io.sampo.http.error.RequestErrorException;

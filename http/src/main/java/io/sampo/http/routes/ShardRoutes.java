@@ -1,6 +1,6 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.http.json.request.ClusterOperationReader;

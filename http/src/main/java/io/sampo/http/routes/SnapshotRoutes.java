@@ -1,9 +1,9 @@
 package io.sampo.http.routes;
 
 import io.sampo.cluster.data.access.RequiredAccess;
-import io.sampo.cluster.operations.snapshot.ShardCollectionOrNodeRef;
-import io.sampo.cluster.operations.snapshot.SnapshotSource;
-import io.sampo.cluster.operations.snapshot.SnapshotsApi;
+import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
+import io.sampo.cluster.operations.snapshot.api.SnapshotSource;
+import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
 import io.sampo.http.error.ErrorResponse;
 import io.sampo.http.json.request.PartialSnapshotRequestReader;
 import io.sampo.http.json.request.SnapshotRecoveryRequestReader;

@@ -15,7 +15,7 @@ import io.sampo.cluster.control.membership.TransferProgress;
 import io.sampo.cluster.control.metadata.RaftSendFailureStats;
 import io.sampo.cluster.data.access.RequestAudit;
 import io.sampo.cluster.data.access.Rights;
-import io.sampo.cluster.operations.balance.BalanceMode;
+import io.sampo.cluster.control.membership.BalanceMode;
 import io.sampo.cluster.operations.balance.BalanceReport;
 import io.sampo.cluster.operations.balance.BalanceReport.Planned;
 import io.sampo.cluster.operations.balance.ShardSplit;

@@ -1,8 +1,8 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.operations.snapshot.LenientUrlParser;
-import io.sampo.cluster.operations.snapshot.S3BucketSettings;
-import io.sampo.cluster.operations.snapshot.S3Credentials;
+import io.sampo.cluster.operations.snapshot.download.LenientUrlParser;
+import io.sampo.cluster.operations.snapshot.store.S3BucketSettings;
+import io.sampo.cluster.operations.snapshot.store.S3Credentials;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.sampo.node.importer;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.cluster.data.hosting.TemporaryShardEngineFactory;
-import io.sampo.cluster.operations.snapshot.ExtractedSnapshot;
+import io.sampo.cluster.operations.snapshot.restore.ExtractedSnapshot;
 import io.sampo.http.json.response.CollectionConfigWriter;
 import io.sampo.http.json.response.CollectionInfoWriter;
 import io.sampo.storage.memory.MemoryBudget;

@@ -1,6 +1,6 @@
 package io.sampo.node.outbound;
 
-import io.sampo.cluster.operations.snapshot.LenientUrlParser;
+import io.sampo.cluster.operations.snapshot.download.LenientUrlParser;
 import java.net.Authenticator;
 import java.net.InetSocketAddress;
 import java.net.PasswordAuthentication;

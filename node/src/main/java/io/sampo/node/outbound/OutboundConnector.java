@@ -1,6 +1,6 @@
 package io.sampo.node.outbound;
 
-import io.sampo.cluster.operations.snapshot.HttpConnector;
+import io.sampo.cluster.operations.snapshot.download.HttpConnector;
 import io.sampo.node.tls.OutboundTls;
 import java.io.IOException;
 import java.net.Authenticator;

@@ -1,6 +1,6 @@
 package io.sampo.node.outbound;
 
-import io.sampo.cluster.operations.snapshot.LenientUrlParser;
+import io.sampo.cluster.operations.snapshot.download.LenientUrlParser;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.MalformedURLException;

@@ -1,6 +1,6 @@
 package io.sampo.node.pod;
 
-import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.control.membership.ClusterStatus;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;

@@ -8,7 +8,7 @@ import io.sampo.cluster.data.access.AuthResult;
 import io.sampo.cluster.data.access.ClientSecuritySettings;
 import io.sampo.cluster.data.access.Rights;
 import io.sampo.cluster.operations.balance.BalanceSettings;
-import io.sampo.cluster.operations.snapshot.S3BucketSettings;
+import io.sampo.cluster.operations.snapshot.store.S3BucketSettings;
 import io.sampo.cluster.wire.PeerApiKeys;
 import io.sampo.node.tls.TestCertificates;
 import io.sampo.storage.schema.QuantizationConfig;

@@ -4,11 +4,13 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.operations.recovery.RecoveryScheduler;
 import io.sampo.cluster.operations.resharding.ReshardingActor;
-import io.sampo.cluster.operations.resharding.ReshardingClusterClient;
+import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.operations.resharding.ReshardingEvent;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.List;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
@@ -50,21 +52,21 @@ public final class CollectionSupervisor {
   /**
    * The services of the peer that hosts a supervisor.
    *
+   * @param workflows creates the workflows of a new supervisor
    * @param idleTimeout time without a wake-up after which the supervisor passivates
    */
   public record Dependencies(
       Catalog catalog,
-      RecoveryScheduler.Dependencies recoveries,
-      ReshardingClusterClient reshardings,
+      Supplier<List<CollectionWorkflow>> workflows,
       Supplier<ScheduledWork> scheduled,
-      Duration idleTimeout) {}
+      LongSupplier nanoTime, Duration idleTimeout) {}
 
   private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
   private final UUID collection;
   private final Dependencies dependencies;
   private final Consumer<ActorRef<Command>> passivate;
-  private final RecoveryScheduler recoveries;
+  private final List<CollectionWorkflow> workflows;
 
   /**
    * Creates the supervisor actor. The actor stops if it fails, and the coordinator's next wake-up
@@ -93,7 +95,7 @@ public final class CollectionSupervisor {
     this.collection = collection;
     this.dependencies = dependencies;
     this.passivate = passivate;
-    this.recoveries = new RecoveryScheduler(dependencies.recoveries());
+    this.workflows = dependencies.workflows().get();
     context.getLog().debug("Supervisor of collection {} started", collection);
     timers.startSingleTimer(Timer.IDLE, dependencies.idleTimeout());
   }
@@ -124,31 +126,11 @@ public final class CollectionSupervisor {
 
   private void runWorkflows() {
     var entry = dependencies.catalog().state().collection(collection);
-    entry.ifPresent(recoveries::check);
+    workflows.forEach(workflow -> workflow.advance(context, entry));
     dependencies.scheduled().get().startDue(collection);
-    var resharding = entry.flatMap(this::runResharding);
-    context.getChildren().stream()
-        .filter(child -> !resharding.equals(Optional.of(child.path().name())))
-        .forEach(context::stop);
+    
     timers.startSingleTimer(Timer.POLL, POLL_INTERVAL);
   }
 
-  /**
-   * Starts or updates the child actor that runs the collection's resharding. Returns the actor's
-   * name, or empty if no resharding is running.
-   */
-  private Optional<String> runResharding(CollectionEntry entry) {
-    var resharding = entry.resharding();
-    if (resharding == null) {
-      return Optional.empty();
-    }
-    var name = "resharding-" + resharding.number();
-    context
-        .getChild(name)
-        .map(ActorRef::<ReshardingEvent>unsafeUpcast)
-        .orElseGet(
-            () -> context.spawn(ReshardingActor.create(entry, dependencies.reshardings()), name))
-        .tell(new ReshardingEvent.CatalogUpdated(entry));
-    return Optional.of(name);
-  }
+  
 }

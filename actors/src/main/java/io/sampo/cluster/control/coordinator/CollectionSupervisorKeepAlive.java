@@ -68,7 +68,7 @@ final class CollectionSupervisorKeepAlive {
   CollectionSupervisorKeepAlive(ActorContext<?> context, CollectionSupervisorShardRegion region) {
     this.context = context;
     this.region = region;
-    this.nanoTime = region.dependencies().recoveries().nanoTime();
+    this.nanoTime = region.dependencies().nanoTime();
     this.wakeInterval = region.dependencies().idleTimeout().dividedBy(WAKES_PER_TIMEOUT);
     this.fallbackDelay = region.dependencies().idleTimeout().multipliedBy(2);
   }

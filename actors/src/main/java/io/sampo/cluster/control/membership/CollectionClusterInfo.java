@@ -44,7 +44,7 @@ public record CollectionClusterInfo(
     return change != null && change.rollsBack() ? change : null;
   }
 
-  CollectionClusterInfo with(Map<Long, TransferProgress> told) {
+  public CollectionClusterInfo with(Map<Long, TransferProgress> told) {
     return new CollectionClusterInfo(self, shardCount, local, remote, transfers, told, change);
   }
 

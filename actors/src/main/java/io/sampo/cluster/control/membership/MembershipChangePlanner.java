@@ -5,8 +5,6 @@ import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.MembershipChange;
 import io.sampo.cluster.control.consensus.RaftMemberStatus;
 import io.sampo.cluster.control.metadata.PeerRegistry;
-import io.sampo.cluster.operations.balance.BalancerState;
-import io.sampo.cluster.operations.balance.ConditionDurationTracker;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.Comparator;

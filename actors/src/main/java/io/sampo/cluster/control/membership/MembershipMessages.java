@@ -15,7 +15,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON messages for join and status requests between peers. */
-final class MembershipMessages {
+public final class MembershipMessages {
   private static final ObjectMapper JSON = CatalogCodec.newMapper();
 
   private MembershipMessages() {}
@@ -58,7 +58,7 @@ final class MembershipMessages {
    * @param newestLife the requester's highest incarnation (join count from 0); -1 if unknown
    * @param askerMayVote true if the requester is removed, but Raft may still count its vote
    */
-  record StatusReport(
+  public record StatusReport(
       boolean knowsAsker,
       int newestLife,
       String version,
@@ -83,7 +83,7 @@ final class MembershipMessages {
    * A replica's state and size. {@code searchedBytes} counts the vector bytes that searches have
    * compared; peers on older releases report 0.
    */
-  record ReplicaReport(
+  public record ReplicaReport(
       int shard,
       String state,
       String status,

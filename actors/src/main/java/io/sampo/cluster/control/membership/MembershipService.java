@@ -11,7 +11,7 @@ import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
-import io.sampo.cluster.operations.balance.Balancer;
+
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
@@ -223,10 +223,10 @@ public final class MembershipService implements AutoCloseable {
       return JoinReply.reject("peer " + peer + " was removed from this cluster");
     }
     if (peers.of(peer).isEmpty()
-        && Balancer.draining(dependencies.metadata().catalog().state()).contains(peer)) {
+        && BalancerState.of(dependencies.metadata().catalog().state().keys()).draining().contains(peer)) {
       // Clear the drain flag left from the peer's removal, so the peer is not drained again.
       await(
-          dependencies.gateway().execute(Balancer.cancelDrainCommand(peer), STEP_TIMEOUT),
+          dependencies.gateway().execute(BalancerState.drain(peer, false), STEP_TIMEOUT),
           STEP_TIMEOUT);
     }
     await(

@@ -11,7 +11,6 @@ import io.sampo.cluster.control.membership.MembershipMessages.ReplicaReport;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusRequest;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.operations.balance.ReplicaLoadReport;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
@@ -84,7 +83,7 @@ public final class PeerStatusService {
   }
 
   /** Fetches the status of all peers. A peer that times out maps to empty. */
-  CompletionStage<SortedMap<Long, Optional<StatusReport>>> all(int detailsLevel, Duration limit) {
+  public CompletionStage<SortedMap<Long, Optional<StatusReport>>> all(int detailsLevel, Duration limit) {
     var asked = new TreeMap<Long, CompletableFuture<Optional<StatusReport>>>();
     dependencies
         .metadata()
@@ -143,7 +142,7 @@ public final class PeerStatusService {
     return respond(new StatusRequest(dependencies.group().view().self().value(), detailsLevel));
   }
 
-  RaftInfo raft() {
+  public RaftInfo raft() {
     var view = dependencies.group().view();
     boolean ran = view.term() > 0;
     return new RaftInfo(
@@ -155,7 +154,7 @@ public final class PeerStatusService {
         view.votes());
   }
 
-  ConsensusThread thread() {
+  public ConsensusThread thread() {
     var view = dependencies.group().view();
     return switch (view.condition()) {
       case Condition.Working() -> new ConsensusThread.Working(at(view.tickNanos()));

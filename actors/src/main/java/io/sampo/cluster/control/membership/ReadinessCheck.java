@@ -59,7 +59,7 @@ public final class ReadinessCheck {
   }
 
   /** Completes with true as soon as the peer is ready, or with false after the timeout. */
-  CompletionStage<Boolean> within(Duration longest) {
+  public CompletionStage<Boolean> within(Duration longest) {
     if (!isParticipating()) {
       return CompletableFuture.completedFuture(false);
     }

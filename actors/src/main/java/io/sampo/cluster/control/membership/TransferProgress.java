@@ -42,7 +42,7 @@ public record TransferProgress(
   public record Records(long done, long all) {}
 
   /** Derives a transfer's progress from its method, the target's state and the point counts. */
-  static TransferProgress of(
+  public static TransferProgress of(
       TransferMethod method, ReplicaState target, Duration took, Optional<Records> points) {
     if (method != TransferMethod.STREAM_RECORDS) {
       return new TransferProgress(
@@ -55,7 +55,7 @@ public record TransferProgress(
   }
 
   /** Derives a snapshot transfer's progress from the target's state and its file progress. */
-  static TransferProgress ofFiles(
+  public static TransferProgress ofFiles(
       ReplicaState target, Duration took, Optional<FileTransferProgress> files) {
     return new TransferProgress(
         target == ReplicaState.PARTIAL ? Stage.SYNCING : Stage.TRANSFERRING,

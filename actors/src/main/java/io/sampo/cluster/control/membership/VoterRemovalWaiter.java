@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * Waits until Raft has committed the end of a removed peer's vote. If the peer were stopped
  * earlier, it would count as a failed voter. Thread-safe.
  */
-record VoterRemovalWaiter(
+public record VoterRemovalWaiter(
     RaftGroup group, ClusterStateHolder metadata, PeerStatusService status, Scheduler scheduler) {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -32,12 +32,12 @@ record VoterRemovalWaiter(
   }
 
   /** Completes with true when the peer has no vote, or with false after ten seconds. */
-  CompletionStage<Boolean> await(PeerId peer) {
+  public CompletionStage<Boolean> await(PeerId peer) {
     return poll(peer, 0, scheduler.nanoTime() + TIMEOUT.toNanos());
   }
 
   /** Like {@link #await}, but fails with a timeout error instead of completing with false. */
-  CompletionStage<Boolean> require(PeerId peer) {
+  public CompletionStage<Boolean> require(PeerId peer) {
     var timeout = new Rejection.Timeout("remove the vote of peer " + peer, TIMEOUT);
     return await(peer)
         .thenCompose(

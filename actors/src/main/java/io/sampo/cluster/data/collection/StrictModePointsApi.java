@@ -14,7 +14,7 @@ import io.sampo.cluster.data.strict.PointCountAndBytes;
 import io.sampo.cluster.data.strict.RateLimits;
 import io.sampo.cluster.data.strict.RequestCost;
 import io.sampo.cluster.data.strict.StrictMode;
-import io.sampo.cluster.operations.upkeep.QuotaAndIssueServices;
+import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
 import io.sampo.storage.model.DistanceMatrix;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.FacetRequest;

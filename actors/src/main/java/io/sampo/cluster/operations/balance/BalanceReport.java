@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.balance;
 
+import io.sampo.cluster.control.membership.BalanceMode;
 import io.sampo.cluster.operations.balance.core.BalanceStep;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;

@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.balance;
 
+import io.sampo.cluster.control.membership.BalanceMode;
 import java.time.Duration;
 
 /**

@@ -1,5 +1,8 @@
 package io.sampo.cluster.operations.balance;
 
+import io.sampo.cluster.control.membership.BalanceMode;
+import io.sampo.cluster.control.membership.BalancerState;
+import io.sampo.cluster.control.membership.ReplicaLoadReport;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
@@ -482,13 +485,10 @@ public final class Balancer {
 
   /** Cancels draining, so that the peer retains its replicas and can receive new ones. */
   public CompletionStage<Boolean> cancelDrain(PeerId peer) {
-    return dependencies.propose().apply(cancelDrainCommand(peer));
+    return dependencies.propose().apply(BalancerState.drain(peer, false));
   }
 
-  /** Returns the command that cancels draining a peer. */
-  public static CatalogCommand cancelDrainCommand(PeerId peer) {
-    return BalancerState.drain(peer, false);
-  }
+  
 
   /**
    * Returns the command that makes the balancer rebuild a peer's replicas on other peers. Commit it

@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.balance;
 
+import io.sampo.cluster.control.membership.ConditionDurationTracker;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.HashSet;

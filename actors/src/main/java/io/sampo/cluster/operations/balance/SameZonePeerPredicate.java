@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.balance;
 
+import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.storage.model.PeerId;
 import java.util.Set;

@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.balance;
 
+import io.sampo.cluster.control.membership.ReplicaLoadReport;
 import io.sampo.shard.model.ReplicaId;
 import java.time.Duration;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package io.sampo.cluster.operations.overview;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.operations.resharding.ReshardingHashRings;
+import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.storage.model.CollectionInfo.Status;

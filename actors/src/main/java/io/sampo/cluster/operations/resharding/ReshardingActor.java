@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.resharding;
 
+import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.transfer.actor.TransferActor;
 import java.time.Duration;

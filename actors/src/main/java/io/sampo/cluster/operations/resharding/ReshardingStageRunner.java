@@ -1,5 +1,7 @@
 package io.sampo.cluster.operations.resharding;
 
+import io.sampo.cluster.data.resharding.ReshardingClusterClient;
+import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingStage;

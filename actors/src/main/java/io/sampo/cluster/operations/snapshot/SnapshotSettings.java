@@ -1,5 +1,7 @@
 package io.sampo.cluster.operations.snapshot;
 
+import io.sampo.cluster.operations.snapshot.download.HttpConnector;
+import io.sampo.cluster.operations.snapshot.store.S3BucketSettings;
 import java.nio.file.Path;
 import java.util.Optional;
 

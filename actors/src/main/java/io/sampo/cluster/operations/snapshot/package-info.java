@@ -1,7 +1,4 @@
-/**
- * Creates, stores, downloads and restores snapshots and backups. This package reaches replicas
- * through their handles and is independent of the REST and gRPC layers.
- */
+/** Implements the snapshot and backup APIs with the classes of its subpackages. It reaches replicas through their handles and is independent of REST and gRPC. */
 @NullMarked
 package io.sampo.cluster.operations.snapshot;
 

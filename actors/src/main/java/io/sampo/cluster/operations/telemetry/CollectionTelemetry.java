@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.telemetry;
 
+import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.shard.model.ReplicaState;

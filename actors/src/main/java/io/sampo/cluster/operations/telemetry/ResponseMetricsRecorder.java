@@ -1,5 +1,7 @@
 package io.sampo.cluster.operations.telemetry;
 
+import io.sampo.cluster.data.stats.DurationRecorder;
+import io.sampo.cluster.data.stats.LatencyStats;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;

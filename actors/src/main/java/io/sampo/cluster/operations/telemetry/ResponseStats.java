@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.telemetry;
 
+import io.sampo.cluster.data.stats.LatencyStats;
 import java.util.Collections;
 import java.util.SortedMap;
 

@@ -1,5 +1,8 @@
 package io.sampo.cluster.operations.balance;
 
+import io.sampo.cluster.control.membership.BalanceMode;
+import io.sampo.cluster.control.membership.BalancerState;
+import io.sampo.cluster.control.membership.ReplicaLoadReport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,5 +1,7 @@
 package io.sampo.cluster.operations.resharding;
 
+import io.sampo.cluster.data.resharding.ReshardingClusterClient;
+import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.COLLECTION_ID;
 import static io.sampo.shard.model.ReplicaState.ACTIVE;
 import static io.sampo.shard.model.ReplicaState.DEAD;

@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.telemetry;
 
+import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.shard.model.ReplicaId;

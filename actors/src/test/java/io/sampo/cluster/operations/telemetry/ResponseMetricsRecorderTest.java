@@ -1,5 +1,6 @@
 package io.sampo.cluster.operations.telemetry;
 
+import io.sampo.cluster.data.stats.LatencyStats;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.operations.balance.BalanceMode;
+import io.sampo.cluster.control.membership.BalanceMode;
 import io.sampo.cluster.operations.balance.BalanceReport;
 import io.sampo.cluster.operations.balance.core.BalanceStep;
 import io.sampo.http.json.FieldValidationContext;

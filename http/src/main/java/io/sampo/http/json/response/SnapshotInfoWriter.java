@@ -2,10 +2,10 @@ package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.operations.schedule.ScheduleStatus;
-import io.sampo.cluster.operations.snapshot.BackupsApi;
-import io.sampo.cluster.operations.snapshot.BackupsApi.Backup;
-import io.sampo.cluster.operations.snapshot.ShardManifest;
-import io.sampo.cluster.operations.snapshot.SnapshotEntry;
+import io.sampo.cluster.operations.snapshot.api.BackupsApi;
+import io.sampo.cluster.operations.snapshot.api.BackupsApi.Backup;
+import io.sampo.cluster.operations.snapshot.api.ShardManifest;
+import io.sampo.cluster.operations.snapshot.api.SnapshotEntry;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -5,7 +5,7 @@ import io.sampo.cluster.control.catalog.PersistentMap;
 import io.sampo.cluster.control.catalog.ReshardingRules;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.cluster.control.placement.HashRing;
-import io.sampo.cluster.operations.resharding.ReshardingHashRings;
+import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.storage.model.Filter;

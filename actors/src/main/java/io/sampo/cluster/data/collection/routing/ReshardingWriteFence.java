@@ -3,7 +3,7 @@ package io.sampo.cluster.data.collection.routing;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.ReshardingStage;
-import io.sampo.cluster.operations.resharding.ReshardingHashRings;
+import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.UpdateRequest;

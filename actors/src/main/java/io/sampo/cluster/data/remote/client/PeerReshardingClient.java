@@ -10,7 +10,7 @@ import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
-import io.sampo.cluster.operations.resharding.ReshardingClusterClient;
+import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.Scheduler;

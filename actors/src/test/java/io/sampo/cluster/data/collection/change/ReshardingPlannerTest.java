@@ -8,7 +8,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.cluster.data.collection.api.ReshardingControlRequest;
-import io.sampo.cluster.operations.upkeep.ShardCreationMemoryCheck;
+import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.memory.MemoryBudget;

@@ -1,0 +1,17 @@
+package io.sampo.cluster.control.coordinator;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+
+/** Long-running work on one collection, which its {@link CollectionSupervisor} drives. */
+@FunctionalInterface
+public interface CollectionWorkflow {
+  /**
+   * Starts, continues or ends the work as the catalog requires. Runs in the supervisor, and may
+   * spawn and stop its own child actors there.
+   *
+   * @param entry empty if the collection has been deleted
+   */
+  void advance(ActorContext<?> supervisor, Optional<CollectionEntry> entry);
+}

@@ -1,0 +1,212 @@
+package io.sampo.cluster.control.membership;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.cluster.control.catalog.CatalogCommand.SetKey;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The balancer's cluster-wide state. It is stored in the free-form cluster metadata keys, which
+ * every release preserves, so it survives a coordinator failover. Earlier releases let clients
+ * write these keys too, so malformed names and values are ignored.
+ *
+ * @param auto the cluster-wide balancing mode, if set
+ * @param traits the zone and listener flag of the peers that have either
+ * @param draining the peers being drained
+ * @param orders pending target replica counts per shard, keyed by the collection or peer that
+ *     caused them
+ */
+public record BalancerState(
+    Optional<BalanceMode> auto,
+    Map<PeerId, PeerAttributes> traits,
+    Set<PeerId> draining,
+    SortedMap<String, Map<ReplicaId, Integer>> orders) {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private static final String AUTO = "sampo/balance";
+  private static final String PEER_ATTRIBUTES_PREFIX = "sampo/peer/";
+  private static final String DRAINING = "sampo/drain/";
+  private static final String REPLICA_TARGETS_PREFIX = "sampo/replicas/";
+
+  /** A peer's published placement attributes. A listener receives writes but serves no reads. */
+  public record PeerAttributes(String zone, boolean listener) {
+    static final PeerAttributes NONE = new PeerAttributes("", false);
+  }
+
+  /** Returns true if the metadata key belongs to the balancer. */
+  public static boolean isOwn(String key) {
+    return key.equals(AUTO)
+        || key.startsWith(PEER_ATTRIBUTES_PREFIX)
+        || key.startsWith(DRAINING)
+        || key.startsWith(REPLICA_TARGETS_PREFIX);
+  }
+
+  public static BalancerState of(SortedMap<String, String> keys) {
+    var traits = new HashMap<PeerId, PeerAttributes>();
+    var draining = new HashSet<PeerId>();
+    var replicaTargets = new TreeMap<String, Map<ReplicaId, Integer>>();
+    below(keys, PEER_ATTRIBUTES_PREFIX)
+        .forEach(
+            (name, value) ->
+                peer(name)
+                    .ifPresent(
+                        peer ->
+                            traits.put(
+                                peer,
+                                new PeerAttributes(
+                                    value.path("zone").asText(""),
+                                    value.path("listener").asBoolean()))));
+    below(keys, DRAINING)
+        .forEach(
+            (name, value) -> peer(name).filter(_ -> value.booleanValue()).ifPresent(draining::add));
+    below(keys, REPLICA_TARGETS_PREFIX)
+        .forEach((name, value) -> replicaTargets.put(name, order(value)));
+    return new BalancerState(
+        Optional.ofNullable(keys.get(AUTO)).flatMap(text -> BalanceMode.of(read(text).asText())),
+        Map.copyOf(traits),
+        Set.copyOf(draining),
+        replicaTargets);
+  }
+
+  private static Map<String, JsonNode> below(SortedMap<String, String> keys, String prefix) {
+    var found = new TreeMap<String, JsonNode>();
+    keys.subMap(prefix, prefix + Character.MAX_VALUE)
+        .forEach((key, text) -> found.put(key.substring(prefix.length()), read(text)));
+    return found;
+  }
+
+  private static JsonNode read(String text) {
+    try {
+      return JSON.readTree(text);
+    } catch (JsonProcessingException e) {
+      return JSON.nullNode();
+    }
+  }
+
+  private static Optional<PeerId> peer(String name) {
+    try {
+      return Optional.of(new PeerId(Long.parseLong(name)))
+          .filter(peer -> peer.toString().equals(name));
+    } catch (NumberFormatException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Map<ReplicaId, Integer> order(JsonNode value) {
+    var replicas = new HashMap<ReplicaId, Integer>();
+    for (var collection : value.properties()) {
+      for (var shard : collection.getValue().properties()) {
+        try {
+          var id =
+              new ReplicaId(
+                  UUID.fromString(collection.getKey()),
+                  new ShardId(Integer.parseInt(shard.getKey())));
+          if (shard.getValue().asInt() > 0) {
+            replicas.put(id, shard.getValue().asInt());
+          }
+        } catch (IllegalArgumentException _) {
+          // ignore a malformed shard id
+        }
+      }
+    }
+    return replicas;
+  }
+
+  /**
+   * Returns the stored target replica count of a shard, if any. A target set by a replication
+   * factor change overrides one set by the removal of a peer.
+   */
+  public Optional<Integer> replicaTarget(ReplicaId shard) {
+    var own = orders.getOrDefault(shard.collection().toString(), Map.of()).get(shard);
+    if (own != null) {
+      return Optional.of(own);
+    }
+    // A loop, because after the loss of a zone this runs for every shard and every lost peer.
+    int most = 0;
+    for (var order : orders.values()) {
+      most = Math.max(most, order.getOrDefault(shard, 0));
+    }
+    return most == 0 ? Optional.empty() : Optional.of(most);
+  }
+
+  /**
+   * Returns true if the cluster metadata holds target replica counts under {@code name}. The name
+   * is the id of the collection or peer that caused those targets.
+   */
+  public static boolean isOrdered(Map<String, String> keys, String name) {
+    return keys.containsKey(REPLICA_TARGETS_PREFIX + name);
+  }
+
+  public PeerAttributes traits(PeerId peer) {
+    return traits.getOrDefault(peer, PeerAttributes.NONE);
+  }
+
+  /** Returns a lookup of the peers' zones, which gives empty text for a peer without one. */
+  public static Function<PeerId, String> zones(CatalogState catalog) {
+    var state = of(catalog.keys());
+    return peer -> state.traits(peer).zone();
+  }
+
+  /** Returns the command to set the cluster-wide mode; null restores each peer's own setting. */
+  public static SetKey set(@Nullable BalanceMode auto) {
+    return new SetKey(AUTO, auto == null ? null : JSON.valueToTree(auto.label()).toString());
+  }
+
+  public static SetKey set(PeerId peer, PeerAttributes traits) {
+    return new SetKey(
+        PEER_ATTRIBUTES_PREFIX + peer,
+        traits.equals(PeerAttributes.NONE)
+            ? null
+            : JSON.createObjectNode()
+                .put("zone", traits.zone())
+                .put("listener", traits.listener())
+                .toString());
+  }
+
+  public static SetKey drain(PeerId peer, boolean drains) {
+    return new SetKey(DRAINING + peer, drains ? "true" : null);
+  }
+
+  /**
+   * Returns the command that stores target replica counts for {@code name}, a collection UUID or
+   * peer id. An empty map removes them.
+   */
+  public static SetKey order(String name, Map<ReplicaId, Integer> replicas) {
+    var json = JSON.createObjectNode();
+    replicas.forEach(
+        (shard, number) ->
+            json.withObjectProperty(shard.collection().toString())
+                .put(shard.shard().toString(), number));
+    return new SetKey(REPLICA_TARGETS_PREFIX + name, replicas.isEmpty() ? null : json.toString());
+  }
+
+  /**
+   * Returns the commands that delete the balancer's metadata entries for peers that have left the
+   * cluster.
+   */
+  public List<SetKey> staleKeys(Set<PeerId> known) {
+    var left = new HashSet<SetKey>();
+    traits.keySet().stream()
+        .filter(peer -> !known.contains(peer))
+        .forEach(peer -> left.add(set(peer, PeerAttributes.NONE)));
+    draining.stream()
+        .filter(peer -> !known.contains(peer))
+        .forEach(peer -> left.add(drain(peer, false)));
+    return List.copyOf(left);
+  }
+}

@@ -1,0 +1,175 @@
+package io.sampo.cluster.data.upkeep;
+
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.data.upkeep.Issue.ClockSkew;
+import io.sampo.cluster.data.upkeep.Issue.DivergedReplicas;
+import io.sampo.cluster.data.upkeep.Issue.FailedIndex;
+import io.sampo.cluster.data.upkeep.Issue.IneffectiveSetting;
+import io.sampo.cluster.data.upkeep.Issue.TooManyCollections;
+import io.sampo.cluster.data.upkeep.Issue.UnindexedField;
+import io.sampo.cluster.data.upkeep.Issue.UnopenableShard;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.schema.FieldSchema.FieldType;
+import io.sampo.storage.schema.IgnoredSetting;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The unresolved issues observed since startup. Thread-safe. */
+public final class IssueRegistry {
+  /**
+   * The number of collections above which an issue is reported. At that scale, a single multitenant
+   * collection is usually the better design.
+   */
+  static final int MANY_COLLECTIONS = 30;
+
+  /** Limit on unindexed-field issues, since clients can name arbitrary fields. */
+  private static final int MAX_FIELD_ISSUES = 1000;
+
+  private final Map<Field, UnindexedField> fields = new ConcurrentHashMap<>();
+  private final Map<Pair, DivergedReplicas> differing = new ConcurrentHashMap<>();
+  private final Supplier<CatalogState> catalog;
+  private final Function<ReplicaId, Optional<ReplicaHandle>> replicas;
+  private final InstantSource clock;
+  private final Duration slow;
+
+  /**
+   * The number of collections when the issues were last cleared. The too-many-collections issue is
+   * reported again only when the count exceeds this value.
+   */
+  private volatile int accepted;
+
+  private volatile Supplier<Map<PeerId, Duration>> clockSkews = Map::of;
+
+  private record Field(String collection, JsonPath path) {}
+
+  private record Pair(ReplicaId replica, PeerId peer) {}
+
+  /**
+   * Creates an empty registry.
+   *
+   * @param replicas looks up local replicas
+   * @param slow the latency above which a read's missing indexes are reported
+   */
+  public IssueRegistry(
+      Supplier<CatalogState> catalog,
+      Function<ReplicaId, Optional<ReplicaHandle>> replicas,
+      InstantSource clock,
+      Duration slow) {
+    this.replicas = replicas;
+    this.catalog = catalog;
+    this.clock = clock;
+    this.slow = slow;
+  }
+
+  /** Returns true if a read was slow enough to check its filters for missing indexes. */
+  public boolean isSlow(long nanos) {
+    return nanos >= slow.toNanos();
+  }
+
+  /** Records an issue for each unindexed payload field in the filter of a slow read. */
+  public void add(String collection, Map<JsonPath, FieldType> missing) {
+    var now = clock.instant();
+    missing.forEach(
+        (path, type) -> {
+          var field = new Field(collection, path);
+          if (fields.size() < MAX_FIELD_ISSUES || fields.containsKey(field)) {
+            fields.put(field, new UnindexedField(collection, path, type, now));
+          }
+        });
+  }
+
+  /** Records that a peer's replica differs from the local one. */
+  public void differs(ReplicaId replica, PeerId peer, PeerId self) {
+    entry(catalog.get(), replica)
+        .ifPresent(
+            entry ->
+                differing.put(
+                    new Pair(replica, peer),
+                    new DivergedReplicas(
+                        entry.name(), replica.shard().value(), peer, self, clock.instant())));
+  }
+
+  /** Registers the supplier that reports which peers have excessive clock skew. */
+  public void watchClocks(Supplier<Map<PeerId, Duration>> skews) {
+    clockSkews = skews;
+  }
+
+  /** Records that a peer's replica matches the local one again. */
+  public void agrees(ReplicaId replica, PeerId peer) {
+    differing.remove(new Pair(replica, peer));
+  }
+
+  private static Optional<CollectionEntry> entry(CatalogState state, ReplicaId replica) {
+    return state.collection(replica.collection());
+  }
+
+  /** Returns the current issues and drops resolved ones. */
+  public List<Issue> list() {
+    var state = catalog.get();
+    fields.keySet().removeIf(field -> isSolved(state, field));
+    differing
+        .keySet()
+        .removeIf(
+            pair ->
+                entry(state, pair.replica())
+                    .flatMap(entry -> entry.stateAt(pair.peer(), pair.replica().shard()))
+                    .isEmpty());
+    var all = new ArrayList<Issue>(fields.values());
+    all.addAll(differing.values());
+    clockSkews.get().forEach((peer, ahead) -> all.add(new ClockSkew(peer, ahead, clock.instant())));
+    for (var entry : state.collections().values()) {
+      all.addAll(ofReplicas(entry));
+      for (var ignored : IgnoredSetting.in(entry.config())) {
+        all.add(new IneffectiveSetting(entry.name(), ignored, clock.instant()));
+      }
+    }
+    int collections = state.collections().size();
+    if (collections > Math.max(MANY_COLLECTIONS, accepted)) {
+      all.add(new TooManyCollections(collections, clock.instant()));
+    }
+    return all;
+  }
+
+  /**
+   * Returns the collection's unopenable shards and failed indexes on this peer. These issues are
+   * read from the replicas on each call, so they disappear only when their cause is fixed.
+   */
+  private List<Issue> ofReplicas(CollectionEntry entry) {
+    var now = clock.instant();
+    var found = new ArrayList<Issue>();
+    var indexes = new LinkedHashMap<JsonPath, String>();
+    for (var shard : entry.shardIds()) {
+      var replica = replicas.apply(entry.replica(shard));
+      replica
+          .flatMap(ReplicaHandle::damage)
+          .ifPresent(why -> found.add(new UnopenableShard(entry.name(), shard.value(), why, now)));
+      replica.map(ReplicaHandle::failedIndexes).ifPresent(indexes::putAll);
+    }
+    indexes.forEach((field, why) -> found.add(new FailedIndex(entry.name(), field, why, now)));
+    return found;
+  }
+
+  private static boolean isSolved(CatalogState state, Field field) {
+    var entry = state.collections().get(field.collection());
+    return entry == null || entry.indexes().containsKey(field.path().text());
+  }
+
+  /** Clears the recorded issues. An issue reappears if its cause is observed again. */
+  public void clear() {
+    fields.clear();
+    differing.clear();
+    accepted = catalog.get().collections().size();
+  }
+}

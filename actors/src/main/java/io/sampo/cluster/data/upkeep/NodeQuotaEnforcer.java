@@ -1,0 +1,173 @@
+package io.sampo.cluster.data.upkeep;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.cluster.data.upkeep.ResourceQuotaState.Resource;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Enforces the cluster-wide memory and disk quotas on this node. Usage is measured at most once per
+ * second. Thread-safe.
+ */
+public final class NodeQuotaEnforcer {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeQuotaEnforcer.class);
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final long FRESH_NANOS = 1_000_000_000;
+
+  private final QuotaConfig initial;
+  private final Store store;
+  private final Supplier<ResourceUsage> meter;
+  private final LongSupplier nanoTime;
+
+  private Optional<String> parsedText = Optional.empty();
+  private QuotaConfig parsed;
+  private @Nullable ResourceUsage usage;
+  private long measuredAt;
+  private ResourceQuotaState memory = new ResourceQuotaState(Resource.MEMORY, false);
+  private ResourceQuotaState disk = new ResourceQuotaState(Resource.DISK, false);
+
+  /** Persists the quota configuration as JSON. */
+  public interface Store {
+    /** Returns the stored configuration, if any. */
+    Optional<String> read();
+
+    /** Stores the configuration and completes once this node has applied it. */
+    CompletionStage<Boolean> write(String json);
+  }
+
+  /**
+   * The quota configuration and this node's usage. An {@code exceeded} flag is {@code null} if that
+   * resource is unlimited.
+   */
+  public record Status(
+      QuotaConfig config,
+      ResourceUsage usage,
+      @Nullable Boolean memoryExceeded,
+      @Nullable Boolean diskExceeded) {}
+
+  /** Creates the enforcer, which uses {@code initial} until a configuration is stored. */
+  public NodeQuotaEnforcer(
+      QuotaConfig initial, Store store, Supplier<ResourceUsage> meter, LongSupplier nanoTime) {
+    this.initial = initial;
+    this.parsed = initial;
+    this.store = store;
+    this.meter = meter;
+    this.nanoTime = nanoTime;
+  }
+
+  /** Parses each stored value once, so that an invalid one is not logged for every write. */
+  synchronized QuotaConfig config() {
+    var stored = store.read();
+    if (!stored.equals(parsedText)) {
+      parsed = stored.flatMap(NodeQuotaEnforcer::parse).orElse(initial);
+      parsedText = stored;
+    }
+    return parsed;
+  }
+
+  /** Ignores an invalid value, which earlier releases let clients store as a metadata key. */
+  private static Optional<QuotaConfig> parse(String text) {
+    try {
+      var config = JSON.readValue(text, QuotaConfig.class);
+      if (config != null && config.hasValidLimits()) {
+        return Optional.of(config);
+      }
+    } catch (JsonProcessingException e) {
+      LOG.debug("Cannot parse the stored quota configuration", e);
+    }
+    LOG.warn("Ignoring the stored quota configuration, which is invalid. PUT /quotas replaces it.");
+    return Optional.empty();
+  }
+
+  /** Replaces the quota configuration on all nodes. */
+  public CompletionStage<Boolean> change(QuotaConfig config) {
+    try {
+      return store.write(JSON.writeValueAsString(config));
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Returns the quota configuration and this node's current usage. */
+  public synchronized Status status() {
+    var config = config();
+    var now = refreshState(config);
+    return new Status(
+        config,
+        now,
+        isLimited(config, config.maxResidentMemoryPercent()) ? memory.held() : null,
+        isLimited(config, config.maxDiskUsagePercent()) ? disk.held() : null);
+  }
+
+  /** Returns the usage that this node reports to other peers. */
+  public PeerQuotaChecker.PeerUsage peerUsage() {
+    var now = status().usage();
+    return new PeerQuotaChecker.PeerUsage(
+        orNull(now.memory()),
+        orNull(now.disk()),
+        rejection(null).orElse(null) instanceof Rejection.InsufficientStorage(var why)
+            ? why
+            : null);
+  }
+
+  private static @Nullable Integer orNull(OptionalInt percent) {
+    return percent.isPresent() ? percent.getAsInt() : null;
+  }
+
+  private static boolean isLimited(QuotaConfig config, @Nullable Integer limit) {
+    return config.enabled() && limit != null;
+  }
+
+  /**
+   * Returns the error for writes if this node is over quota.
+   *
+   * @param ofCollection the collection's own memory limit, in percent
+   */
+  public synchronized Optional<Rejection> rejection(@Nullable Long ofCollection) {
+    var config = config();
+    if (!config.enabled() && ofCollection == null) {
+      return Optional.empty();
+    }
+    var now = refreshState(config);
+    int margin = config.margin();
+    return ResourceQuotaState.ofCollection(now.memory(), ofCollection)
+        .or(() -> memory.rejection(now.memory(), config.maxResidentMemoryPercent(), margin))
+        .or(() -> disk.rejection(now.disk(), config.maxDiskUsagePercent(), margin));
+  }
+
+  /**
+   * Throws if this node exceeds a cluster-wide quota or the collection's own memory limit. {@code
+   * ofCollection} is that limit, in percent.
+   */
+  public void check(Optional<Long> ofCollection) {
+    rejection(ofCollection.orElse(null))
+        .ifPresent(
+            rejection -> {
+              throw new RejectedException(rejection);
+            });
+  }
+
+  private ResourceUsage refreshState(QuotaConfig config) {
+    long time = nanoTime.getAsLong();
+    var now = usage;
+    if (now == null || time - measuredAt >= FRESH_NANOS) {
+      now = meter.get();
+      usage = now;
+      measuredAt = time;
+    }
+    boolean on = config.enabled();
+    int margin = config.margin();
+    memory = memory.at(now.memory(), on ? config.maxResidentMemoryPercent() : null, margin);
+    disk = disk.at(now.disk(), on ? config.maxDiskUsagePercent() : null, margin);
+    return now;
+  }
+}

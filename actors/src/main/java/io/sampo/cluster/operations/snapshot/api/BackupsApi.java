@@ -1,0 +1,71 @@
+package io.sampo.cluster.operations.snapshot.api;
+
+import io.sampo.cluster.operations.schedule.BackupSchedules;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Incremental, cluster-wide backups of collections. Backups share the snapshot store, and a file
+ * that an earlier backup contains is not stored again. Any peer serves the backups of all reachable
+ * peers. Futures fail with {@link io.sampo.storage.model.RejectedException}. Thread-safe.
+ */
+public interface BackupsApi {
+  /**
+   * The description of a backup returned to clients.
+   *
+   * @param createdMillis when the backup was stored
+   * @param sizeBytes total size of the files that it references
+   * @param addedBytes size of the files that no earlier backup contained
+   * @param origin {@code null} for a backup of an earlier release
+   */
+  record Backup(
+      String name,
+      long createdMillis,
+      List<String> collections,
+      long sizeBytes,
+      long addedBytes,
+      @Nullable Origin origin) {}
+
+  /**
+   * When and why a backup was taken. It holds each shard as of one moment between the two times.
+   */
+  record Origin(
+      long startedMillis,
+      long capturedMillis,
+      @Nullable String schedule,
+      @Nullable UUID scheduleId) {}
+
+  /** What a successful verification has read. */
+  record Verification(int shards, int files, long sizeBytes) {}
+
+  /**
+   * Backs up all writes acknowledged so far, without blocking reads or writes.
+   *
+   * @param collections collection names or aliases; empty means all
+   */
+  CompletionStage<Backup> create(List<String> collections);
+
+  /** Lists all backups, oldest first. */
+  CompletionStage<List<Backup>> list();
+
+  /**
+   * Restores collections from a backup, creating missing ones with their original replication
+   * factor. A corrupt or incompatible backup is rejected before anything changes.
+   *
+   * @param collections the collections to restore; empty means all
+   */
+  CompletionStage<Boolean> restore(String backup, List<String> collections);
+
+  /** Deletes a backup and the files that no other backup references. */
+  CompletionStage<Boolean> delete(String backup);
+
+  /**
+   * Makes all checks of a restore into an empty cluster: reads every file, compares its checksums
+   * and decodes every segment. Changes no collection.
+   */
+  CompletionStage<Verification> verify(String backup);
+
+  BackupSchedules schedules();
+}

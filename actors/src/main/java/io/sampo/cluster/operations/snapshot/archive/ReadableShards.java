@@ -1,0 +1,61 @@
+package io.sampo.cluster.operations.snapshot.archive;
+
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.data.resharding.ReshardingHashRings;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * The shards that a snapshot or backup takes: those that serve reads. During a resharding they hold
+ * every point, and may also store copies of points that other shards own.
+ */
+public final class ReadableShards {
+  private ReadableShards() {}
+
+  static List<ShardId> of(CollectionEntry entry) {
+    var rings = ReshardingHashRings.of(entry);
+    var unfilled =
+        entry.keys().stream()
+            .filter(key -> awaitsPoints(entry, key))
+            .flatMap(key -> key.shardIds().stream())
+            .collect(Collectors.toSet());
+    return entry.shardIds().stream()
+        .filter(shard -> !unfilled.contains(shard))
+        .filter(
+            shard ->
+                rings.stream()
+                    .allMatch(both -> !both.concerns(shard) || both.readers().contains(shard)))
+        .toList();
+  }
+
+  /**
+   * Returns true if the key's points are still in its fallback key, until {@code replicate_points}
+   * has copied them.
+   */
+  private static boolean awaitsPoints(CollectionEntry entry, ShardKeyEntry key) {
+    return key.shards().stream()
+        .map(shard -> entry.shards().getOrDefault(shard, Map.of()).values())
+        .allMatch(
+            states -> !states.isEmpty() && states.stream().allMatch(ReplicaState.PARTIAL::equals));
+  }
+
+  /**
+   * Returns true if no resharding of the collection has started, advanced or ended in {@code now}.
+   * Otherwise points may have left a shard before its files were pinned.
+   */
+  public static boolean areUnchanged(CollectionEntry entry, CatalogState now) {
+    return now.collection(entry.uuid()).stream().allMatch(entry::hasSameReshardingState);
+  }
+
+  public static RejectedException changed() {
+    return new RejectedException(
+        new Rejection.ShardUnavailable("a resharding changed the shards meanwhile; try again"));
+  }
+}

@@ -1,0 +1,61 @@
+package io.sampo.cluster.operations.snapshot.archive;
+
+import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+
+/** Looks up a snapshot request's collection and shard, and fails if they do not exist. */
+public final class SnapshotCollectionResolver {
+  private SnapshotCollectionResolver() {}
+
+  public static CollectionEntry entry(CatalogState state, String nameOrAlias) {
+    return state
+        .resolve(nameOrAlias)
+        .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(nameOrAlias)));
+  }
+
+  /** Rejects the request if the collection is being resharded. */
+  public static void requireNotResharding(CollectionEntry entry) {
+    if (entry.resharding() != null) {
+      throw new RejectedException(
+          new Rejection.Precondition(
+              "the number of shards of collection %s changes just now; try again when that is over"
+                  .formatted(entry.name())));
+    }
+  }
+
+  /**
+   * Fails a restore that began with {@code entry}, if its points may now belong in other shards.
+   */
+  public static void requireNotReshardedSince(CollectionEntry entry, CatalogState now) {
+    if (!ReadableShards.areUnchanged(entry, now)) {
+      throw new RejectedException(
+          new Rejection.Precondition(
+              "a resharding of collection %s started during its restore, which may have left points in the wrong shards"
+                  .formatted(entry.name())));
+    }
+  }
+
+  public static void require(CollectionEntry entry, ShardId shard) {
+    if (!entry.shards().containsKey(shard.value())) {
+      throw new RejectedException(new Rejection.NotFound("shard " + shard + " not found"));
+    }
+  }
+
+  /** Returns the scope with any alias resolved to the collection name. */
+  public static ShardCollectionOrNodeRef known(CatalogState state, ShardCollectionOrNodeRef scope) {
+    return switch (scope) {
+      case ShardCollectionOrNodeRef.OfCollection(var name) ->
+          new ShardCollectionOrNodeRef.OfCollection(entry(state, name).name());
+      case ShardCollectionOrNodeRef.OfShard(var name, var shard) -> {
+        var entry = entry(state, name);
+        require(entry, shard);
+        yield new ShardCollectionOrNodeRef.OfShard(entry.name(), shard);
+      }
+      case ShardCollectionOrNodeRef.OfNode all -> all;
+    };
+  }
+}

@@ -1,0 +1,288 @@
+package io.sampo.cluster.operations.snapshot.backup;
+
+import io.sampo.cluster.operations.snapshot.api.BackupsApi;
+import io.sampo.cluster.operations.snapshot.archive.PinnedReplicaFiles;
+import io.sampo.cluster.operations.snapshot.archive.ReadableShards;
+import io.sampo.cluster.operations.snapshot.archive.ReplicaFilePinner;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotCollectionResolver;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
+import io.sampo.cluster.operations.schedule.StoredBackupSchedule;
+import io.sampo.cluster.operations.snapshot.backup.BackupDescriptor.CollectionBackup;
+import io.sampo.cluster.operations.snapshot.archive.ReplicaFilePinner.PinnedShard;
+import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.shard.FutureExceptionUnwrapper;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates a backup in this peer's store. Peers that share the store upload their own files. Those
+ * of other peers are downloaded, so that a backup is always complete in one place. Methods block.
+ */
+record BackupCreator(
+    Catalog catalog,
+    ReplicaFilePinner pinner,
+    BackupRepository repository,
+    BackupSweeper sweeper,
+    BackupPeers peers,
+    InstantSource clock) {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupCreator.class);
+
+  /** With backoff, the attempts to pin the shards take about six seconds in total. */
+  private static final int MAX_PIN_ATTEMPTS = 7;
+
+  private static final Duration PIN_BACKOFF = Duration.ofMillis(50);
+  private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(5);
+
+  private record Pinned(Collection<CollectionEntry> entries, List<PinnedShard> shards) {}
+
+  /** The new files of a shard, and whether its own peer has stored them. */
+  private record ShardUpload(
+      PinnedReplicaFiles from,
+      List<ShardSnapshotFileEntry> files,
+      CompletableFuture<Boolean> byOwner) {}
+
+  /** Backs up the named collections, or all if none is named. */
+  BackupsApi.Backup create(List<String> named, Optional<StoredBackupSchedule> schedule) {
+    // A scheduled backup of half-restored collections could expire the backup being restored.
+    schedule.ifPresent(_ -> peers.requireNoRestore());
+    long started = clock.millis();
+    var pinned = pin(named);
+    try {
+      var origin =
+          new BackupsApi.Origin(
+              started,
+              clock.millis(),
+              schedule.map(StoredBackupSchedule::name).orElse(null),
+              schedule.map(stored -> stored.definition().id()).orElse(null));
+      schedule.ifPresent(_ -> peers.requireNoRestore());
+      var descriptor = describe(pinned, origin);
+      var keys =
+          pinned.shards().stream()
+              .flatMap(BackupCreator::files)
+              .map(ShardSnapshotFileEntry::key)
+              .collect(Collectors.toSet());
+      var backup =
+          sweeper.protecting(
+              descriptor,
+              keys,
+              pending -> {
+                long added = storeNewFiles(pinned.shards(), pending);
+                requireStored(keys);
+                return repository.publish(
+                    descriptor.withAddedBytes(added), peers.self(), clock.instant());
+              });
+      LOG.info(
+          "Created backup {} of {} bytes, {} of them new",
+          backup.name(),
+          backup.sizeBytes(),
+          backup.addedBytes());
+      return backup;
+    } finally {
+      pinned.shards().forEach(PinnedShard::close);
+    }
+  }
+
+  /**
+   * Retries with the current catalog, because a resharding may advance, and a collection being
+   * created or deleted has shards that are not open.
+   */
+  private Pinned pin(List<String> named) {
+    var entries = entries(named);
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return pinOnce(entries);
+      } catch (CompletionException | RejectedException e) {
+        if (attempt == MAX_PIN_ATTEMPTS || !isTransient(FutureExceptionUnwrapper.cause(e))) {
+          throw e;
+        }
+      }
+      SystemClockScheduler.INSTANCE.pause(PIN_BACKOFF.multipliedBy(1L << attempt)).join();
+      entries = named.isEmpty() ? remaining(entries) : entries(named);
+    }
+  }
+
+  private Pinned pinOnce(Collection<CollectionEntry> entries) {
+    var shards = pinner.hold(entries);
+    try {
+      catchUpWithPeers(shards);
+      if (!entries.stream()
+          .allMatch(entry -> ReadableShards.areUnchanged(entry, catalog.state()))) {
+        throw ReadableShards.changed();
+      }
+      return new Pinned(entries, shards);
+    } catch (RuntimeException e) {
+      shards.forEach(PinnedShard::close);
+      throw e;
+    }
+  }
+
+  /** Waits until this peer knows all metadata that the peers of the pinned replicas know. */
+  private void catchUpWithPeers(List<PinnedShard> shards) {
+    var waits =
+        shards.stream()
+            .flatMap(shard -> remote(shard).stream())
+            .map(PinnedReplicaFiles.Remote::peer)
+            .distinct()
+            .map(
+                peer ->
+                    peers
+                        .ask(peer, new BackupRequest.CatalogIndex())
+                        .thenCompose(this::awaitCatalog))
+            .toList();
+    BackupPeers.awaitAll(waits);
+  }
+
+  private CompletionStage<Void> awaitCatalog(long index) {
+    return catalog
+        .await(index, CATALOG_TIMEOUT)
+        .exceptionallyCompose(
+            _ ->
+                CompletableFuture.failedStage(
+                    new RejectedException(
+                        new Rejection.ShardUnavailable("this peer's metadata is out of date"))));
+  }
+
+  /** Returns the shard's files if they are on another peer that takes backup requests. */
+  private Optional<PinnedReplicaFiles.Remote> remote(PinnedShard shard) {
+    return shard.files() instanceof PinnedReplicaFiles.Remote files && peers.canAsk(files.peer())
+        ? Optional.of(files)
+        : Optional.empty();
+  }
+
+  private static boolean isTransient(Throwable failure) {
+    return failure instanceof RejectedException e && !(e.rejection() instanceof Rejection.Internal);
+  }
+
+  private Collection<CollectionEntry> entries(List<String> named) {
+    var state = catalog.state();
+    return named.isEmpty()
+        ? state.collections().values()
+        : named.stream()
+            .map(name -> SnapshotCollectionResolver.entry(state, name))
+            .distinct()
+            .toList();
+  }
+
+  private Collection<CollectionEntry> remaining(Collection<CollectionEntry> entries) {
+    var state = catalog.state();
+    return entries.stream().flatMap(entry -> state.collection(entry.uuid()).stream()).toList();
+  }
+
+  private BackupDescriptor describe(Pinned pinned, BackupsApi.Origin origin) {
+    var byCollection =
+        pinned.shards().stream().collect(Collectors.groupingBy(shard -> shard.entry().uuid()));
+    var collections = new ArrayList<CollectionBackup>();
+    for (var entry : pinned.entries()) {
+      var manifests = new TreeMap<Integer, String>();
+      for (var shard : byCollection.getOrDefault(entry.uuid(), List.of())) {
+        manifests.put(
+            shard.shard().value(), new String(shard.files().manifest(), StandardCharsets.UTF_8));
+      }
+      collections.add(
+          new CollectionBackup(
+              SnapshotHeader.Content.of(entry, List.copyOf(manifests.keySet())), manifests));
+    }
+    var descriptor =
+        new BackupDescriptor(
+            SnapshotHeader.formatOf(collections.stream().map(CollectionBackup::content).toList()),
+            BackupDescriptor.SHARED_POOL,
+            bytes(pinned.shards().stream().flatMap(BackupCreator::files)),
+            0,
+            collections,
+            catalog.state().aliases(),
+            origin);
+    return descriptor.only(descriptor.collectionNames());
+  }
+
+  /** Stores the files that no earlier backup has, and returns their size. */
+  private long storeNewFiles(List<PinnedShard> shards, UUID pending) {
+    var damaged = repository.damagedKeys();
+    var reusable = repository.reusable(damaged);
+    var added = new HashSet<String>();
+    var uploads = new ArrayDeque<ShardUpload>();
+    for (var shard : shards) {
+      var files =
+          files(shard).filter(file -> !reusable.test(file) && added.add(file.key())).toList();
+      var keys = files.stream().map(ShardSnapshotFileEntry::key).collect(Collectors.toSet());
+      // This peer's own work goes first, so that it overlaps with that of the others.
+      remote(shard)
+          .map(
+              owner ->
+                  peers.ask(owner.peer(), new BackupRequest.Upload(pending, owner.hold(), keys)))
+          .ifPresentOrElse(
+              byOwner -> uploads.addLast(new ShardUpload(shard.files(), files, byOwner)),
+              () ->
+                  uploads.addFirst(
+                      new ShardUpload(
+                          shard.files(), files, CompletableFuture.completedFuture(false))));
+    }
+    for (var upload : uploads) {
+      if (!upload.byOwner().join()) {
+        upload
+            .files()
+            .forEach(file -> repository.add(file.key(), to -> upload.from().fetch(file, to)));
+      }
+    }
+    damaged.stream().filter(added::contains).forEach(repository::unmarkDamaged);
+    return bytes(uploads.stream().flatMap(upload -> upload.files().stream()));
+  }
+
+  /**
+   * Stores this peer's files for a backup that another peer creates, if both have the same store.
+   */
+  boolean upload(BackupRequest.Upload request) {
+    if (!sweeper.isPending(request.pending())) {
+      return false;
+    }
+    var folder = ReplicaFileSnapshotStore.place(pinner.frozen(), request.hold());
+    var left = new HashSet<>(request.keys());
+    for (var file :
+        ShardSnapshotFileEntry.of(
+            LocalDisk.INSTANCE.read(folder.resolve(ShardSnapshotFileEntry.MANIFEST)))) {
+      if (left.remove(file.key())) {
+        repository.add(file.key(), to -> file.place(folder.resolve(file.path()), to));
+      }
+    }
+    return true;
+  }
+
+  /** Guards against deletions that ignore pending backups, such as those of an earlier release. */
+  private void requireStored(Set<String> keys) {
+    if (!repository.keys(BackupDescriptor.SHARED_POOL).containsAll(keys)) {
+      throw new RejectedException(
+          new Rejection.Internal("files of the backup have disappeared from the store; try again"));
+    }
+  }
+
+  private static Stream<ShardSnapshotFileEntry> files(PinnedShard shard) {
+    return ShardSnapshotFileEntry.of(shard.files().manifest()).stream();
+  }
+
+  private static long bytes(Stream<ShardSnapshotFileEntry> files) {
+    return files.mapToLong(file -> file.extent().lengthBytes()).sum();
+  }
+}

@@ -1,0 +1,144 @@
+package io.sampo.cluster.operations.snapshot.backup;
+
+import io.sampo.cluster.operations.snapshot.api.BackupsApi;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.schema.NewVector;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * A request for a peer's part in a backup or restore. The kinds and component names are wire
+ * format.
+ */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
+@JsonSubTypes({
+  @JsonSubTypes.Type(name = "list", value = BackupRequest.ListBackups.class),
+  @JsonSubTypes.Type(name = "has", value = BackupRequest.Has.class),
+  @JsonSubTypes.Type(name = "restore", value = BackupRequest.Restore.class),
+  @JsonSubTypes.Type(name = "verify", value = BackupRequest.Verify.class),
+  @JsonSubTypes.Type(name = "delete", value = BackupRequest.Delete.class),
+  @JsonSubTypes.Type(name = "expire", value = BackupRequest.Expire.class),
+  @JsonSubTypes.Type(name = "catalog_index", value = BackupRequest.CatalogIndex.class),
+  @JsonSubTypes.Type(name = "is_restoring", value = BackupRequest.IsRestoring.class),
+  @JsonSubTypes.Type(name = "upload", value = BackupRequest.Upload.class),
+  @JsonSubTypes.Type(name = "read_chunk", value = BackupRequest.ReadChunk.class),
+  @JsonSubTypes.Type(name = "stage", value = BackupRequest.Stage.class),
+  @JsonSubTypes.Type(name = "hosts", value = BackupRequest.Hosts.class),
+  @JsonSubTypes.Type(name = "install", value = BackupRequest.Install.class),
+  @JsonSubTypes.Type(name = "discard", value = BackupRequest.Discard.class)
+})
+sealed interface BackupRequest<R> {
+  Class<R> responseType();
+
+  /** A request whose response is true or false. */
+  sealed interface BooleanRequest extends BackupRequest<Boolean> {
+    @Override
+    default Class<Boolean> responseType() {
+      return Boolean.class;
+    }
+  }
+
+  record Listing(List<BackupsApi.Backup> backups) {}
+
+  record DamagedFiles(List<String> keys) {}
+
+  /**
+   * One shard of a backup.
+   *
+   * @param operation the id of the restore or verification
+   * @param source a peer whose store has the backup
+   * @param place the collection's position among those that are restored
+   * @param vectors the collection's vectors, which the shard must match
+   */
+  record StoredShard(
+      UUID operation,
+      PeerId source,
+      String backup,
+      long pool,
+      int place,
+      int id,
+      String manifest,
+      Map<String, NewVector> vectors) {}
+
+  /** Lists the backups in the peer's store, except for the known ones. */
+  record ListBackups(Set<String> known) implements BackupRequest<Listing> {
+    @Override
+    public Class<Listing> responseType() {
+      return Listing.class;
+    }
+  }
+
+  /** Asks whether the peer's store has the backup, even if it is damaged. */
+  record Has(String backup) implements BooleanRequest {}
+
+  /** Restores a backup from the peer's store. */
+  record Restore(String backup, List<String> collections) implements BooleanRequest {}
+
+  /** Verifies a backup in the peer's store. */
+  record Verify(String backup) implements BackupRequest<BackupsApi.Verification> {
+    @Override
+    public Class<BackupsApi.Verification> responseType() {
+      return BackupsApi.Verification.class;
+    }
+  }
+
+  /** Deletes a backup from the peer's store. */
+  record Delete(String backup) implements BooleanRequest {}
+
+  /** Deletes a backup that is past its retention, unless a restore still needs it. */
+  record Expire(String backup) implements BooleanRequest {}
+
+  /** Asks whether the peer is leading the restore of a backup or, optionally, a snapshot. */
+  record IsRestoring(boolean snapshotsToo) implements BooleanRequest {}
+
+  /** Requests the index of the peer's catalog. */
+  record CatalogIndex() implements BackupRequest<Long> {
+    @Override
+    public Class<Long> responseType() {
+      return Long.class;
+    }
+  }
+
+  /**
+   * Stores the pinned files with these keys; false if the peer's store is not that of the pending
+   * backup.
+   */
+  record Upload(UUID pending, long hold, Set<String> keys) implements BooleanRequest {}
+
+  /** Reads part of a data file for a peer that has another store. */
+  record ReadChunk(long pool, UUID key, long offsetBytes, int lengthBytes)
+      implements BackupRequest<byte[]> {
+    @Override
+    public Class<byte[]> responseType() {
+      return byte[].class;
+    }
+  }
+
+  /** Downloads and validates a shard, and deletes the copy again unless {@code retain} is set. */
+  record Stage(StoredShard shard, boolean retain) implements BackupRequest<DamagedFiles> {
+    @Override
+    public Class<DamagedFiles> responseType() {
+      return DamagedFiles.class;
+    }
+  }
+
+  /**
+   * Asks whether the peer still has a replica of the shard, once its catalog has reached the index.
+   */
+  record Hosts(UUID collection, ShardId shard, long catalogIndex) implements BooleanRequest {}
+
+  /**
+   * Replaces the files of a shard's only replica with a staged shard; false if that is not
+   * possible.
+   */
+  record Install(StoredShard shard, UUID collection, ShardId target, long catalogIndex)
+      implements BooleanRequest {}
+
+  /** Deletes the shards that were staged for a restore. */
+  record Discard(UUID operation) implements BooleanRequest {}
+}

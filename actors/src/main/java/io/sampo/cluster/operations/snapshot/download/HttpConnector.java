@@ -1,0 +1,15 @@
+package io.sampo.cluster.operations.snapshot.download;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+
+/** Chooses the proxy and the certificates for snapshot URLs and S3. Thread-safe. */
+@FunctionalInterface
+public interface HttpConnector {
+  /** Uses only the settings of the JVM. */
+  HttpConnector DEFAULT = url -> (HttpURLConnection) url.toURL().openConnection();
+
+  /** Prepares a request without connecting. Throws if the settings for this URL are unusable. */
+  HttpURLConnection open(URI url) throws IOException;
+}

@@ -1,0 +1,177 @@
+package io.sampo.cluster.operations.snapshot.restore;
+
+import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotCollectionResolver;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.data.collection.api.ValidationErrors;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Content;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Kind;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.ShardingMethod;
+import io.sampo.storage.snapshot.BadSnapshotException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+
+/**
+ * Describes how one collection in a snapshot is restored: into which collection, and which shards.
+ *
+ * @param collection the target collection
+ * @param place the collection's position in the snapshot header
+ * @param shards the shards to restore, by their ids in the snapshot
+ */
+public record RestorePlan(String collection, Content content, int place, List<Integer> shards) {
+  /** The most shards that a restored collection may have, the same as for a new collection. */
+  private static final int MAX_SHARDS = 1024;
+
+  /** Plans the restore. Rejects a snapshot incompatible with existing collections or aliases. */
+  public static List<RestorePlan> check(
+      ShardCollectionOrNodeRef scope, SnapshotHeader header, CatalogState state, boolean overwrites)
+      throws BadSnapshotException {
+    var all = scope instanceof ShardCollectionOrNodeRef.OfNode;
+    if (all != (header.kind() == Kind.NODE)) {
+      throw new BadSnapshotException(
+          all
+              ? "it is no full snapshot"
+              : "it is a full snapshot, which a server restores when it starts with"
+                  + " --storage-snapshot");
+    }
+    if (header.kind() == Kind.PARTIAL && !(scope instanceof ShardCollectionOrNodeRef.OfShard)) {
+      throw new BadSnapshotException("it is a partial snapshot, for one shard");
+    }
+    var fits = new ArrayList<RestorePlan>();
+    for (int place = 0; place < header.collections().size(); place++) {
+      var content = header.collections().get(place);
+      fits.add(
+          switch (scope) {
+            case ShardCollectionOrNodeRef.OfCollection(var name) ->
+                whole(name, content, place, state);
+            case ShardCollectionOrNodeRef.OfNode() -> whole(content.name(), content, place, state);
+            case ShardCollectionOrNodeRef.OfShard(var name, var shard) ->
+                one(SnapshotCollectionResolver.entry(state, name), shard, content, place);
+          });
+    }
+    var targets = new HashSet<String>();
+    for (var fit : fits) {
+      if (!targets.add(fit.collection())) {
+        throw new BadSnapshotException(
+            "two of its collections would be restored into `" + fit.collection() + "`");
+      }
+      if (!overwrites && state.resolve(fit.collection()).isPresent()) {
+        throw new RejectedException(
+            new Rejection.AlreadyExists(
+                "Collection %s already exists. Use --force-snapshot to overwrite it."
+                    .formatted(fit.collection())));
+      }
+    }
+    for (var alias : header.aliases().entrySet()) {
+      if (targets.contains(alias.getKey()) || state.collections().containsKey(alias.getKey())) {
+        throw new BadSnapshotException(
+            "its alias `" + alias.getKey() + "` is the name of a collection");
+      }
+      if (!targets.contains(alias.getValue())) {
+        throw new BadSnapshotException(
+            "its collection `" + alias.getValue() + "` is the name of an alias");
+      }
+    }
+    return fits;
+  }
+
+  private static RestorePlan whole(String name, Content content, int place, CatalogState state) {
+    var known = state.resolve(name);
+    known.ifPresentOrElse(entry -> compare(entry, content), () -> requireCreatable(name, content));
+    return new RestorePlan(
+        known.map(CollectionEntry::name).orElse(name), content, place, content.shards());
+  }
+
+  /** Rejects an invalid collection name or a missing shard before the snapshot is read. */
+  public static void checkTarget(ShardCollectionOrNodeRef scope, CatalogState state) {
+    if (scope instanceof ShardCollectionOrNodeRef.OfCollection(var name)
+        && state.resolve(name).isEmpty()) {
+      var violations = new ValidationErrors();
+      violations.newCollectionName("collection_name", name);
+      enforce(violations);
+    } else {
+      SnapshotCollectionResolver.known(state, scope);
+    }
+  }
+
+  private static void requireCreatable(String name, Content content) {
+    var violations = new ValidationErrors();
+    violations.newCollectionName("collection_name", name);
+    if (content.config().params().shardingMethod() != ShardingMethod.CUSTOM) {
+      violations.atMost("shard_number", Integer.toUnsignedLong(content.shardCount()), MAX_SHARDS);
+    }
+    enforce(violations);
+  }
+
+  private static void enforce(ValidationErrors violations) {
+    if (!violations.isEmpty()) {
+      throw new RejectedException(new Rejection.BadInput(violations.toString()));
+    }
+  }
+
+  private static RestorePlan one(CollectionEntry entry, ShardId shard, Content content, int place)
+      throws BadSnapshotException {
+    SnapshotCollectionResolver.require(entry, shard);
+    compare(entry, content);
+    if (!content.shards().contains(shard.value())) {
+      throw new BadSnapshotException("it does not hold shard " + shard);
+    }
+    return new RestorePlan(entry.name(), content, place, List.of(shard.value()));
+  }
+
+  /** Rejects a snapshot whose vector configuration or sharding differs from the collection's. */
+  static void compare(CollectionEntry entry, Content content) {
+    SnapshotCollectionResolver.requireNotResharding(entry);
+    if (!NewVector.of(entry.config().params()).equals(NewVector.of(content.config().params()))) {
+      throw incompatible("its vectors differ");
+    }
+    if (entry.config().params().shardingMethod() != content.config().params().shardingMethod()
+        || (!entry.isKeyed() && entry.shards().size() != content.shardCount())) {
+      throw incompatible(
+          "it has %d shards, and the collection has %d"
+              .formatted(content.shardCount(), entry.shards().size()));
+    }
+    for (var key : content.keys()) {
+      if (entry.key(key.key()).stream()
+          .anyMatch(known -> known.shards().size() != key.shards().size())) {
+        throw incompatible("the shard key " + key.key().shown() + " has another number of shards");
+      }
+    }
+  }
+
+  static RejectedException incompatible(String why) {
+    return new RejectedException(
+        new Rejection.BadInput("Snapshot is not compatible with existing collection: " + why));
+  }
+
+  /**
+   * Returns the shard keys whose points must be redistributed on restore. These are the keys with
+   * several shards whose ids in the snapshot differ from those in the collection. The hash ring
+   * depends on the shard ids.
+   */
+  List<ShardKeyEntry> renumbered(CollectionEntry entry) {
+    return content.keys().stream()
+        .filter(key -> key.shards().size() > 1)
+        .filter(key -> !entry.key(key.key()).orElseThrow().shards().equals(key.shards()))
+        .toList();
+  }
+
+  /** Returns the target shard for a snapshot shard. With custom sharding the ids may differ. */
+  static ShardId target(CollectionEntry entry, Content content, int shard) {
+    for (var key : content.keys()) {
+      int place = key.shards().indexOf(shard);
+      if (place >= 0) {
+        return entry.key(key.key()).orElseThrow().shardIds().get(place);
+      }
+    }
+    return new ShardId(shard);
+  }
+}

@@ -1,0 +1,72 @@
+package io.sampo.cluster.operations.snapshot.store;
+
+import io.sampo.storage.io.ImmutableFileOperations;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Stores whole files under slash-separated names such as {@code c/one.snapshot}. Thread-safe;
+ * methods block.
+ */
+public interface SnapshotStore {
+  /**
+   * The metadata of a stored file.
+   *
+   * @param archived true if a listing reports a storage class that cannot be read directly, such as
+   *     Glacier
+   */
+  public record StoredFile(String name, long sizeBytes, Instant written, boolean archived) {
+    public StoredFile(String name, long sizeBytes, Instant written) {
+      this(name, sizeBytes, written, false);
+    }
+
+    /** Returns the file name without its folders. */
+    public String shortName() {
+      return name.substring(name.lastIndexOf('/') + 1);
+    }
+  }
+
+  /** Lists the files directly in a folder, sorted by name. */
+  List<StoredFile> list(String folder);
+
+  Optional<StoredFile> find(String name);
+
+  /** Opens an existing file. The caller closes the stream. */
+  InputStream read(String name);
+
+  /** Opens a byte range, which must be within the file. */
+  default InputStream read(String name, long offsetBytes, long lengthBytes) {
+    return ImmutableFileOperations.part(read(name), Path.of(name), offsetBytes, lengthBytes);
+  }
+
+  /** Durably adds a local file to the store. The source file may be moved. */
+  void add(Path file, String name);
+
+  /** Durably writes a small file, replacing any file with that name. */
+  void write(String name, byte[] content);
+
+  /** Deletes a file if it exists. */
+  void remove(String name);
+
+  /** The outcome of one attempt to delete a file. */
+  enum Removal {
+    DONE,
+    /** The store reported a transient failure, so the attempt is over. */
+    FAILED,
+    /** The store did not respond, and may still delete the file. */
+    UNKNOWN
+  }
+
+  /** Deletes a file without retrying. Throws if a retry would not help. */
+  default Removal tryRemove(String name) {
+    remove(name);
+    return Removal.DONE;
+  }
+
+  /** Returns how long after its start a deletion can take effect. */
+  Duration maxRemovalDelay();
+}

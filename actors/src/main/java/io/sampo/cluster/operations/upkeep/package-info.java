@@ -1,5 +1,0 @@
-/** Memory and disk quotas, and the issues reported to operators. Independent of REST and gRPC. */
-@NullMarked
-package io.sampo.cluster.operations.upkeep;
-
-import org.jspecify.annotations.NullMarked;
