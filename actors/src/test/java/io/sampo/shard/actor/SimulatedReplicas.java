@@ -6,7 +6,6 @@ import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,11 +50,10 @@ public final class SimulatedReplicas {
     this.diskNanos = diskNanos;
   }
 
-  /** Opens the desired replicas and removes all others. */
+  /** Opens the desired replicas and removes those that are no longer assigned. */
   public void want(LocalReplicaManager.Command.SetDesired want) {
-    var wanted = want.replicas().stream().map(LocalReplicaAssignment::id).toList();
-    for (var gone : List.copyOf(new ArrayList<>(desired.keySet()))) {
-      if (!wanted.contains(gone)) {
+    for (var gone : List.copyOf(desired.keySet())) {
+      if (want.removed().contains(gone)) {
         desired.remove(gone);
         end(gone);
         registry.remove(gone, new Rejection.ShardUnavailable("the shard was removed"));

@@ -12,8 +12,8 @@ import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import io.sampo.storage.shard.ShardEngine;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -45,11 +45,17 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
   /** The messages of the actor that manages this peer's replicas. */
   public sealed interface Command {
     /**
-     * Sets the complete list of replicas that this peer must host.
+     * Changes the replicas that this peer must host. Those that it does not name stay as they are.
      *
-     * @param outcome completes when each one has reached its desired state or has failed to open
+     * @param replicas the new and the changed assignments
+     * @param removed the replicas that are no longer assigned
+     * @param outcome completes when each of {@code replicas} has reached its desired state or has
+     *     failed to open
      */
-    record SetDesired(List<LocalReplicaAssignment> replicas, CompletableFuture<Void> outcome)
+    record SetDesired(
+        List<LocalReplicaAssignment> replicas,
+        List<ReplicaId> removed,
+        CompletableFuture<Void> outcome)
         implements Command {}
 
     /**
@@ -155,7 +161,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       }
     }
     var wanted = want.replicas().stream().map(LocalReplicaAssignment::id).toList();
-    hosted.without(new HashSet<>(wanted)).forEach(this::unassign);
+    want.removed().stream().map(hosted::get).filter(Objects::nonNull).forEach(this::unassign);
     hosted.whenSettledOrFailed(wanted, want.outcome());
     return this;
   }

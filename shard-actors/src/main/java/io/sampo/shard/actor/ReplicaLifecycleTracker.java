@@ -4,7 +4,8 @@ import io.sampo.shard.actor.ReplicaLifecycleState.Stage;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import java.util.Collection;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,31 +23,35 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaLifecycleTracker {
   private final Map<ReplicaId, ReplicaLifecycleState> replicas = new HashMap<>();
 
+  /** The replicas of each directory, oldest first. A replica's directory never changes. */
+  private final Map<Path, List<ReplicaLifecycleState>> byFolder = new HashMap<>();
+
   @Nullable ReplicaLifecycleState get(ReplicaId id) {
     return replicas.get(id);
   }
 
   void add(ReplicaLifecycleState replica) {
     replicas.put(replica.id(), replica);
+    byFolder.computeIfAbsent(replica.desired().folder(), _ -> new ArrayList<>(1)).add(replica);
   }
 
   @Nullable ReplicaLifecycleState remove(ReplicaId id) {
-    return replicas.remove(id);
+    var removed = replicas.remove(id);
+    if (removed != null) {
+      byFolder.computeIfPresent(
+          removed.desired().folder(),
+          (_, users) -> users.remove(removed) && users.isEmpty() ? null : users);
+    }
+    return removed;
   }
 
   List<ReplicaLifecycleState> all() {
     return List.copyOf(replicas.values());
   }
 
-  /** Returns the hosted replicas other than those with the given ids. */
-  List<ReplicaLifecycleState> without(Collection<ReplicaId> ids) {
-    return replicas.values().stream().filter(replica -> !ids.contains(replica.id())).toList();
-  }
-
   /** Returns true if another replica uses this replica's directory. */
   boolean isFolderTaken(ReplicaLifecycleState replica) {
-    return replicas.values().stream()
-        .anyMatch(other -> other != replica && hasFolderOf(other, replica));
+    return inFolderOf(replica).stream().anyMatch(other -> other != replica);
   }
 
   /**
@@ -54,13 +59,11 @@ final class ReplicaLifecycleTracker {
    * there is one.
    */
   Optional<ReplicaLifecycleState> waitsForFolderOf(ReplicaLifecycleState removed) {
-    return replicas.values().stream()
-        .filter(other -> other.stage() == Stage.WAITING && hasFolderOf(other, removed))
-        .findFirst();
+    return inFolderOf(removed).stream().filter(other -> other.stage() == Stage.WAITING).findFirst();
   }
 
-  private static boolean hasFolderOf(ReplicaLifecycleState one, ReplicaLifecycleState other) {
-    return one.desired().folder().equals(other.desired().folder());
+  private List<ReplicaLifecycleState> inFolderOf(ReplicaLifecycleState replica) {
+    return byFolder.getOrDefault(replica.desired().folder(), List.of());
   }
 
   /**

@@ -551,7 +551,9 @@ class LocalReplicaManagerTest {
   @Test
   void anUnwantedReplicaIsClosedAndItsFolderAndLogAreRemoved() {
     want(true);
-    host.tell(new LocalReplicaManager.Command.SetDesired(List.of(), new CompletableFuture<>()));
+    host.tell(
+        new LocalReplicaManager.Command.SetDesired(
+            List.of(), List.of(ID), new CompletableFuture<>()));
     eventually(() -> removed.equals(List.of(Path.of("shard"))));
     assertThat(engines.getLast().closed).isTrue();
     assertThat(truncations).contains(Long.MAX_VALUE);
@@ -658,7 +660,9 @@ class LocalReplicaManagerTest {
     wantIn(ReplicaState.RECOVERY);
     eventually(() -> handle().state() == ReplicaState.RECOVERY);
     assertThat(removed).isEmpty();
-    host.tell(new LocalReplicaManager.Command.SetDesired(List.of(), new CompletableFuture<>()));
+    host.tell(
+        new LocalReplicaManager.Command.SetDesired(
+            List.of(), List.of(ID), new CompletableFuture<>()));
     eventually(() -> removed.equals(List.of(Path.of("shard"))));
     assertThat(registry.find(ID)).isEmpty();
   }
@@ -750,7 +754,9 @@ class LocalReplicaManagerTest {
   void aReplicaThatIsWantedAgainWhileItIsRemovedIsMadeAnew() {
     want(true);
     await(submit(upsert(1)).here().applied().toCompletableFuture());
-    host.tell(new LocalReplicaManager.Command.SetDesired(List.of(), new CompletableFuture<>()));
+    host.tell(
+        new LocalReplicaManager.Command.SetDesired(
+            List.of(), List.of(ID), new CompletableFuture<>()));
     wantIn(ReplicaState.PARTIAL);
     eventually(() -> removed.size() == 1 && registry.find(ID).isPresent() && handle().isOpen());
     await(submit(upsert(2)).here().applied().toCompletableFuture());
@@ -794,7 +800,7 @@ class LocalReplicaManagerTest {
     var outcome = new CompletableFuture<Void>();
     var wish =
         new LocalReplicaAssignment(ID, Path.of("shard"), ReplicaFixture.config(), state, alone);
-    host.tell(new LocalReplicaManager.Command.SetDesired(List.of(wish), outcome));
+    host.tell(new LocalReplicaManager.Command.SetDesired(List.of(wish), List.of(), outcome));
     return outcome;
   }
 

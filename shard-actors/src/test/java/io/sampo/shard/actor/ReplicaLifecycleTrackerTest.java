@@ -9,7 +9,6 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardId;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -40,8 +39,7 @@ class ReplicaLifecycleTrackerTest {
   }
 
   @Test
-  void thoseThatAreNotAmongTheWantedAreGiven() {
-    assertThat(replicas.without(Set.of(first.id()))).containsExactly(second);
+  void listsAllReplicas() {
     assertThat(replicas.all()).containsExactlyInAnyOrder(first, second);
   }
 

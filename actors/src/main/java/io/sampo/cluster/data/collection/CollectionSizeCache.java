@@ -5,7 +5,6 @@ import io.sampo.cluster.data.strict.PointCountAndBytes;
 import io.sampo.cluster.data.strict.StrictMode;
 import io.sampo.storage.model.RejectedException;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -59,8 +58,8 @@ final class CollectionSizeCache {
             });
   }
 
-  /** Evicts the estimates of all collections except the given ones. */
-  void retainOnly(Set<UUID> collections) {
-    known.keySet().retainAll(collections);
+  /** Evicts the estimate of a deleted collection. */
+  void evict(UUID collection) {
+    known.remove(collection);
   }
 }

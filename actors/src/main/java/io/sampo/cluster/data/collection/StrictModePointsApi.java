@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.collection;
 
 import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.collection.api.GroupOrBatchResultPage;
 import io.sampo.cluster.data.collection.api.PointsApi;
@@ -39,11 +40,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,17 +72,18 @@ final class StrictModePointsApi implements PointsApi {
     this.points = points;
     this.dependencies = dependencies;
     this.charges = new RequestRateLimiter(points, dependencies.rates());
+    var seen = new AtomicReference<>(dependencies.catalog().state());
     dependencies
         .catalog()
         .listenToCollections(
-            state -> {
-              var there =
-                  state.collections().values().stream()
-                      .map(CollectionEntry::uuid)
-                      .collect(Collectors.toSet());
-              dependencies.rates().retainOnly(there);
-              dependencies.sizes().retainOnly(there);
-            });
+            state -> state.changesSince(seen.getAndSet(state)).forEach(this::evictIfDeleted));
+  }
+
+  private void evictIfDeleted(CollectionChange change) {
+    if (change.after() == null) {
+      dependencies.rates().evict(change.entry().uuid());
+      dependencies.sizes().evict(change.entry().uuid());
+    }
   }
 
   /**

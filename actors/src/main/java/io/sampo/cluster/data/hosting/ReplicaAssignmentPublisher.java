@@ -13,23 +13,20 @@ import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.OptimizersConfig;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives from the catalog which replicas this peer must host, and sends the list to the actor that
- * opens and removes them. Only the shards that have changed are derived again. Thread-safe.
+ * Derives from the catalog which replicas this peer must host, and sends the changes to the actor
+ * that opens and removes them. Thread-safe.
  */
 public final class ReplicaAssignmentPublisher {
-  private static final Comparator<ReplicaId> BY_ID =
-      Comparator.comparing(ReplicaId::collection).thenComparingInt(id -> id.shard().value());
 
   private final Catalog catalog;
   private final ShardFolders folders;
@@ -38,17 +35,15 @@ public final class ReplicaAssignmentPublisher {
   private final Consumer<LocalReplicaManager.Command.SetDesired> host;
   private final DeferredReplicaDeleter departing;
   private final Predicate<LocalReplicaAssignment> isOnDisk;
-  private final SortedMap<ReplicaId, LocalReplicaAssignment> assigned = new TreeMap<>(BY_ID);
+  private final Map<ReplicaId, LocalReplicaAssignment> assigned = new HashMap<>();
 
-  private @Nullable Published last;
+  /** Completes when the replicas that this peer had at its start have opened. */
+  private final CompletableFuture<Void> started = new CompletableFuture<>();
 
-  /**
-   * The last list that was sent, besides {@link #assigned}.
-   *
-   * @param state the latest catalog for which that list is valid
-   */
-  private record Published(
-      CatalogState state, List<LocalReplicaAssignment> leaving, CompletableFuture<Void> outcome) {}
+  private List<LocalReplicaAssignment> leaving = List.of();
+
+  /** The catalog of the last call, or {@code null} before the first. */
+  private @Nullable CatalogState published;
 
   /**
    * Creates the publisher without sending anything.
@@ -74,52 +69,55 @@ public final class ReplicaAssignmentPublisher {
   }
 
   /**
-   * Tells the local replica manager which replicas to keep open, unless none of their shards has
-   * changed. Synchronized, so that an older list cannot arrive after a newer one.
+   * Tells the local replica manager what has changed since the last call. Synchronized, so that the
+   * changes arrive in order.
    *
-   * @param outcome completed once replicas have been opened and removed accordingly
+   * @param outcome completed once these changes and those of the first call have taken effect
    */
   public synchronized void publish(CompletableFuture<Void> outcome) {
     var state = catalog.state();
-    var previous = last;
+    var previous = published;
+    var wanted = new ArrayList<LocalReplicaAssignment>();
     var unassigned = new ArrayList<>(previous == null ? leftOver(state) : List.of());
-    boolean changed = false;
-    for (var change :
-        state.changesSince(previous == null ? CatalogState.EMPTY : previous.state())) {
-      changed |= apply(change, unassigned);
+    for (var change : state.changesSince(previous == null ? CatalogState.EMPTY : previous)) {
+      apply(change, wanted, unassigned);
     }
-    var leaving = departing.retain(unassigned, state, () -> publish(new CompletableFuture<>()));
-    if (previous != null && !changed && leaving.equals(previous.leaving())) {
-      last = new Published(state, leaving, previous.outcome());
-      previous.outcome().thenRun(() -> outcome.complete(null));
-      return;
-    }
-    last = new Published(state, leaving, outcome);
-    var wanted = new ArrayList<>(assigned.values());
+    published = state;
+    var removed = new LinkedHashSet<ReplicaId>();
+    unassigned.forEach(replica -> removed.add(replica.id()));
+    leaving.forEach(replica -> removed.add(replica.id()));
+    leaving = departing.retain(unassigned, state, () -> publish(new CompletableFuture<>()));
     wanted.addAll(leaving);
-    host.accept(new LocalReplicaManager.Command.SetDesired(wanted, outcome));
+    wanted.forEach(replica -> removed.remove(replica.id()));
+    var done = previous == null ? started : new CompletableFuture<Void>();
+    done.runAfterBoth(started, () -> outcome.complete(null));
+    if (wanted.isEmpty() && removed.isEmpty()) {
+      done.complete(null);
+    } else {
+      host.accept(new LocalReplicaManager.Command.SetDesired(wanted, List.copyOf(removed), done));
+    }
   }
 
   /**
-   * Updates the assignments of a collection, and returns true if a changed shard is or was local.
-   * That includes a new incarnation, which the manager checks although the assignment is the same.
+   * Collects the local replicas of a collection's changed shards. That includes a shard in a new
+   * incarnation, which the manager checks although the assignment is the same.
    */
-  private boolean apply(CollectionChange change, List<LocalReplicaAssignment> unassigned) {
+  private void apply(
+      CollectionChange change,
+      List<LocalReplicaAssignment> wanted,
+      List<LocalReplicaAssignment> unassigned) {
     var entry = change.entry();
     var config = entry.config().withOptimizers(optimizers);
-    boolean changed = false;
     for (var shard : change.shardsAffectedBy(CollectionEntry::config)) {
-      var id = entry.replica(shard);
       var state = entry.stateAt(self, shard).filter(_ -> change.after() != null);
       if (state.isPresent()) {
-        assigned.put(id, assignment(entry, shard, config, state.get()));
-        changed = true;
-      } else if (assigned.containsKey(id)) {
-        unassigned.add(assigned.remove(id));
-        changed = true;
+        var replica = assignment(entry, shard, config, state.get());
+        assigned.put(replica.id(), replica);
+        wanted.add(replica);
+      } else if (assigned.containsKey(entry.replica(shard))) {
+        unassigned.add(assigned.remove(entry.replica(shard)));
       }
     }
-    return changed;
   }
 
   /**

@@ -2,7 +2,6 @@ package io.sampo.cluster.data.strict;
 
 import io.sampo.storage.model.RejectedException;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -53,9 +52,9 @@ public final class RateLimits {
             });
   }
 
-  /** Evicts the buckets of all collections except the given ones. */
-  public void retainOnly(Set<UUID> collections) {
-    reads.keySet().retainAll(collections);
-    writes.keySet().retainAll(collections);
+  /** Evicts the buckets of a deleted collection. */
+  public void evict(UUID collection) {
+    reads.remove(collection);
+    writes.remove(collection);
   }
 }

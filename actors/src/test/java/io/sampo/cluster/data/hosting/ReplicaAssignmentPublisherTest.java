@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -67,7 +68,12 @@ class ReplicaAssignmentPublisherTest {
     }
 
     List<LocalReplicaAssignment> desired() {
-      return sent.getLast().replicas();
+      var desired = new TreeMap<String, LocalReplicaAssignment>();
+      for (var command : sent) {
+        command.removed().forEach(id -> desired.remove(id.persistenceId()));
+        command.replicas().forEach(replica -> desired.put(replica.id().persistenceId(), replica));
+      }
+      return List.copyOf(desired.values());
     }
   }
 
@@ -100,7 +106,7 @@ class ReplicaAssignmentPublisherTest {
   }
 
   @Test
-  void aChangeOnOtherPeersSendsNothingAndCompletesWithTheLastList() {
+  void aChangeOnOtherPeersSendsNothingAndCompletesWithTheFirstList() {
     var state = ShardKeyFixtures.withTenants(3);
     var host = new Host(state, false);
     var elsewhere =
@@ -129,6 +135,18 @@ class ReplicaAssignmentPublisherTest {
                 new CatalogCommand.ReviveShard.Renewal.Restore(0))));
 
     assertThat(host.sent).hasSize(2);
+  }
+
+  @Test
+  void aNewShardKeySendsOnlyItsOwnReplica() {
+    var state = ShardKeyFixtures.withTenants(100);
+    var host = new Host(state, false);
+
+    host.publish(CatalogFixtures.after(state, ShardKeyFixtures.tenant(0, ReplicaState.ACTIVE)));
+
+    assertThat(host.sent.getLast().replicas())
+        .extracting(replica -> replica.id().shard())
+        .containsExactly(new ShardId(101));
   }
 
   @Test

@@ -2,12 +2,12 @@ package io.sampo.cluster.data.collection.routing;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.PersistentMap;
 import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.UpdateRequest;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,13 +19,13 @@ import java.util.UUID;
  */
 public final class ReshardingWriteFence {
   private final Catalog catalog;
-  private volatile CachedRings known = new CachedRings(-1, Map.of());
+  private volatile CachedRings known = new CachedRings(CatalogState.EMPTY, PersistentMap.empty());
 
   /**
    * The cached hash ring state of each collection that has ever been resharded. It is valid for
-   * catalog version {@code index}.
+   * catalog version {@code state}.
    */
-  private record CachedRings(long index, Map<UUID, RingState> collections) {}
+  private record CachedRings(CatalogState state, PersistentMap<UUID, RingState> collections) {}
 
   private record RingState(long ring, Optional<ReshardingHashRings> division) {}
 
@@ -72,14 +72,19 @@ public final class ReshardingWriteFence {
 
   private Map<UUID, RingState> known(CatalogState state) {
     var now = known;
-    if (now.index() != state.index()) {
-      var collections = new HashMap<UUID, RingState>();
-      for (var entry : state.collections().values()) {
-        if (entry.resharding() != null || entry.ring() != 0) {
-          collections.put(entry.uuid(), new RingState(entry.ring(), ReshardingHashRings.of(entry)));
-        }
+    if (now.state().index() != state.index()) {
+      var collections = now.collections();
+      for (var change : state.changesSince(now.state())) {
+        var entry = change.entry();
+        boolean resharded =
+            change.after() != null && (entry.resharding() != null || entry.ring() != 0);
+        collections =
+            collections.with(
+                entry.uuid(),
+                resharded ? new RingState(entry.ring(), ReshardingHashRings.of(entry)) : null);
       }
-      now = new CachedRings(state.index(), Map.copyOf(collections));
+      now = new CachedRings(state, collections);
+
       known = now;
     }
     return now.collections();
