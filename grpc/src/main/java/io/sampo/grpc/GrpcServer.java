@@ -1,10 +1,10 @@
 package io.sampo.grpc;
 
 import io.grpc.ServiceDescriptor;
-import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.data.access.TenantPointsApi;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
 import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.grpc.call.GrpcHandlerDependencies;

@@ -1,8 +1,8 @@
 package io.sampo.http;
 
-import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.data.access.TenantPointsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry;
 import io.sampo.cluster.operations.telemetry.ResponseMetricsRecorder;
 import io.sampo.http.routes.BackupRoutes;

@@ -1,13 +1,13 @@
 package io.sampo.http;
 
-import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
+import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.incarnation.ReplicaPromotionApi;
 import io.sampo.cluster.operations.overview.ClusterOverviewApi;
 import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
-import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
 import java.util.Optional;
 
 /** The dependencies of the REST server: the node's APIs and the dashboard's static files. */

@@ -2,12 +2,12 @@ package io.sampo.node;
 
 import io.sampo.cluster.data.access.AuditLog;
 import io.sampo.cluster.data.access.JwtValueExistsClaimValidator;
+import io.sampo.cluster.data.upkeep.Issue;
 import io.sampo.cluster.node.ClusterJoinException;
 import io.sampo.cluster.node.DistributedModeSettings;
 import io.sampo.cluster.node.LocalNode;
 import io.sampo.cluster.node.NodeMetrics;
 import io.sampo.cluster.operations.telemetry.RequestHistory;
-import io.sampo.cluster.data.upkeep.Issue;
 import io.sampo.cluster.wire.PeerBindException;
 import io.sampo.grpc.GrpcServer;
 import io.sampo.http.RestServer;

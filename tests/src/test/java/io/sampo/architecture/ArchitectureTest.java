@@ -75,20 +75,31 @@ class ArchitectureTest {
 
   @Test
   void operationsUseTheDataPlaneWhichUsesTheControlPlane() {
-    layeredArchitecture().consideringOnlyDependenciesInLayers()
-        .layer("wire").definedBy("io.sampo.cluster.wire..")
-        .layer("control").definedBy("io.sampo.cluster.control..")
-        .layer("data").definedBy("io.sampo.cluster.data..")
-        .layer("operations").definedBy("io.sampo.cluster.operations..")
-        .layer("node").definedBy("io.sampo.cluster.node..")
-        .whereLayer("node").mayNotBeAccessedByAnyLayer()
-        .whereLayer("operations").mayOnlyBeAccessedByLayers("node")
-        .whereLayer("data").mayOnlyBeAccessedByLayers("operations", "node")
-        .whereLayer("control").mayOnlyBeAccessedByLayers("data", "operations", "node")
+    layeredArchitecture()
+        .consideringOnlyDependenciesInLayers()
+        .layer("wire")
+        .definedBy("io.sampo.cluster.wire..")
+        .layer("control")
+        .definedBy("io.sampo.cluster.control..")
+        .layer("data")
+        .definedBy("io.sampo.cluster.data..")
+        .layer("operations")
+        .definedBy("io.sampo.cluster.operations..")
+        .layer("node")
+        .definedBy("io.sampo.cluster.node..")
+        .whereLayer("node")
+        .mayNotBeAccessedByAnyLayer()
+        .whereLayer("operations")
+        .mayOnlyBeAccessedByLayers("node")
+        .whereLayer("data")
+        .mayOnlyBeAccessedByLayers("operations", "node")
+        .whereLayer("control")
+        .mayOnlyBeAccessedByLayers("data", "operations", "node")
         .check(ProductClasses.ALL);
   }
 
-  @Test void packagesHaveNoCycles() {
+  @Test
+  void packagesHaveNoCycles() {
     slices().matching("io.sampo.(**)").should().beFreeOfCycles().check(ProductClasses.ALL);
   }
 

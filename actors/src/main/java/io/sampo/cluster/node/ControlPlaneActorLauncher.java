@@ -16,9 +16,9 @@ import io.sampo.cluster.operations.balance.BalancerActor;
 import io.sampo.cluster.operations.recovery.RecoveryScheduler;
 import io.sampo.cluster.operations.recovery.RecoveryWorkflow;
 import io.sampo.cluster.operations.resharding.ReshardingWorkflow;
-import java.util.List;
 import io.sampo.shard.replication.ClusterMembershipView;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -51,13 +51,17 @@ record ControlPlaneActorLauncher(
   ActorRef<Coordinator.Command> start(ActorSystem<Void> system) {
     RaftJournalExtension.of(system).connect(log, metadata, settings.uuids().get());
     var transfers = new PeerTransferClient(others, metadata.catalog(), gateway, peers);
-    var reshardings = new ReshardingWorkflow(new PeerReshardingClient(others, metadata.catalog(), gateway, peers));
- var supervisors =
+    var reshardings =
+        new ReshardingWorkflow(
+            new PeerReshardingClient(others, metadata.catalog(), gateway, peers));
+    var supervisors =
         new CollectionSupervisorShardRegion(
             system,
             new CollectionSupervisor.Dependencies(
                 metadata.catalog(),
-                () -> List.of(new RecoveryWorkflow(recoveries), reshardings), scheduled, recoveries.nanoTime(),
+                () -> List.of(new RecoveryWorkflow(recoveries), reshardings),
+                scheduled,
+                recoveries.nanoTime(),
                 SUPERVISOR_IDLE_TIMEOUT));
     var singletons = ClusterSingleton.get(system);
     singletons.init(SingletonActor.of(BalancerActor.create(balance), "balancer"));

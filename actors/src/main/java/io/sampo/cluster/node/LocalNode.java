@@ -1,7 +1,6 @@
 package io.sampo.cluster.node;
 
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.data.access.AuditLog;
 import io.sampo.cluster.data.collection.CollectionAndPointApis;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
@@ -10,6 +9,8 @@ import io.sampo.cluster.data.collection.change.CollectionDefaults;
 import io.sampo.cluster.data.hosting.IncarnationFence;
 import io.sampo.cluster.data.hosting.PayloadIndexReconciler;
 import io.sampo.cluster.data.hosting.RaftStateFileWriter;
+import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
+import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.operations.diagnostics.DiagnosticsApi;
 import io.sampo.cluster.operations.diagnostics.NodeHealthProbe;
 import io.sampo.cluster.operations.diagnostics.RuntimeLoggingConfigurator;
@@ -25,7 +26,6 @@ import io.sampo.cluster.operations.telemetry.CollectionTelemetryCollector;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetryProvider;
 import io.sampo.cluster.operations.telemetry.RequestHistory;
 import io.sampo.cluster.operations.telemetry.SnapshotOperationCounters;
-import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
+import io.sampo.cluster.data.upkeep.Issue;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.telemetry.TestInstruments;
-import io.sampo.cluster.data.upkeep.Issue;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Condition;

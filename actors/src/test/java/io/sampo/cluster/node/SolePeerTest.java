@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.control.coordinator.CollectionSupervisorShardRegion;
+import io.sampo.cluster.control.membership.BalanceMode;
 import io.sampo.cluster.control.membership.ClusterStatus;
 import io.sampo.cluster.data.collection.change.CollectionDefaults;
-import io.sampo.cluster.control.membership.BalanceMode;
 import io.sampo.cluster.operations.balance.BalanceSettings;
 import io.sampo.cluster.operations.snapshot.SnapshotSettings;
 import io.sampo.cluster.operations.telemetry.TestInstruments;

@@ -1,8 +1,10 @@
 package io.sampo.cluster.replication;
 
 import io.sampo.shard.core.ReplicaStateMachine;
+import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.RequestId;
 import io.sampo.storage.model.PayloadKeyEdit;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
@@ -101,6 +103,7 @@ final class ClientWrites {
         .forEach(
             client ->
                 client.ran(
+                    taken.tag().receipts(),
                     new ClientWrite.Run(
                         shard,
                         taken.stamp(),
@@ -131,9 +134,10 @@ final class ClientWrites {
   private final class Client {
     final ClientWrite write;
 
-    /** The runs that no other replica had when their leader's replica was removed. */
+    /** The runs of a removed replica that no other one had, or that a fault may hide. */
     private final Set<ClientWrite.Run> stranded = new HashSet<>();
 
+    private final Set<RequestId> ids = new HashSet<>();
     private int requests;
     private int responses;
 
@@ -226,7 +230,10 @@ final class ClientWrites {
       if (applied && write.runs.isEmpty() && !write.isDelete()) {
         throw new AssertionError("the %s is acknowledged, and nobody stamped it".formatted(write));
       }
-      long copies = cluster.peers().stream().filter(write::hasReached).count();
+      long copies =
+          cluster.peers().stream()
+              .filter(peer -> write.hasReached(peer) || hasMigratedTo(peer))
+              .count();
       if (applied && !write.runs.isEmpty() && copies < minInSync()) {
         throw new AssertionError("MinInSync: the %s has %d copies".formatted(write, copies));
       }
@@ -243,7 +250,20 @@ final class ClientWrites {
       write.listener.run();
     }
 
-    void ran(ClientWrite.Run run) {
+    /**
+     * Returns true if a resharding has brought the write's receipt to another shard on the peer.
+     */
+    private boolean hasMigratedTo(SimulatedPeer peer) {
+      var entry = cluster.consensus().collection();
+      return entry.shardIds().stream()
+          .map(entry::replica)
+          .filter(shard -> write.runs.stream().noneMatch(run -> run.shard().equals(shard)))
+          .flatMap(shard -> peer.disk().logged(shard).stream())
+          .anyMatch(state -> ids.stream().anyMatch(id -> !state.receipts().of(id).isEmpty()));
+    }
+
+    void ran(List<Receipt> receipts, ClientWrite.Run run) {
+      receipts.forEach(receipt -> ids.add(receipt.id().request()));
       var earlier = List.copyOf(write.runs);
       write.runs.add(run);
       findStranded();
@@ -265,15 +285,17 @@ final class ClientWrites {
     }
 
     /**
-     * A condition starts before it is evaluated and stamped, and a pause may come between. Its
-     * timestamp then shows when it started. It has seen no later write.
+     * A write that reads points or receipts starts before it is stamped, and a pause may come
+     * between. Its timestamp then shows when it started. It has seen no later write.
      */
     private boolean hasStartedInTime(ClientWrite.Run run) {
       var leader = cluster.peer(run.stamp().peer());
       long millis = ReplicaStateMachine.millis(run.stamp().hlt());
       long seenMillis =
           ReplicaStateMachine.millis(leader.disk().logged(run.shard()).orElseThrow().latestHlt());
-      return (write.request.hasCondition() || write.request instanceof UpdateRequest.SetPayload)
+      return (write.request.hasCondition()
+              || write.request instanceof UpdateRequest.SetPayload
+              || write.options.idempotencyKey() != null)
           && millis <= Math.max(endedMillis + 100, seenMillis);
     }
 
@@ -311,9 +333,10 @@ final class ClientWrites {
       for (var run : write.runs) {
         var leader = run.stamp().peer();
         if (cluster.consensus().collection().stateAt(leader, run.shard().shard()).isEmpty()
-            && cluster.peers().stream()
-                .noneMatch(
-                    peer -> !peer.id().equals(leader) && peer.has(run.shard(), run.stamp()))) {
+            && (!wasCalm()
+                || cluster.peers().stream()
+                    .noneMatch(
+                        peer -> !peer.id().equals(leader) && peer.has(run.shard(), run.stamp())))) {
           stranded.add(run);
         }
       }

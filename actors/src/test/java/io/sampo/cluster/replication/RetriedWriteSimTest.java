@@ -247,6 +247,21 @@ class RetriedWriteSimTest {
   }
 
   @Test
+  void aWriteToASilentLeaderEndsWhenTheClockIsSetBack() {
+    ReplicationSimulation.begin(cluster, 3, 1);
+    var entry = cluster.peers().getFirst();
+    var strong = new WriteOptions(true, WriteOptions.Ordering.STRONG, null);
+    cluster.isolate(cluster.peers().getLast());
+
+    var response = send(entry, upsert(POINT, UpdateMode.UPSERT), strong);
+    cluster.pass(100 * MILLI);
+    entry.shiftClock(-3_600_000);
+    cluster.pass(12 * SECOND);
+
+    assertThat(response).isDone();
+  }
+
+  @Test
   void linearizableReadsContinueBelowTheMinimumOfReplicas() {
     ReplicationSimulation.begin(
         cluster,

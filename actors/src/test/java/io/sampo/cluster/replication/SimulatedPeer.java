@@ -26,7 +26,7 @@ final class SimulatedPeer {
   private static final long BEGINNING_MILLIS = 1_800_000_000_000L;
 
   private final PeerId id;
-  private final long skewMillis;
+  private long skewMillis;
   private final SimulatedCluster cluster;
   private final SplittableRandom random;
   private final ModelledDisk disk;
@@ -92,6 +92,10 @@ final class SimulatedPeer {
   /** Returns a unique, deterministic substitute for a random UUID. */
   UUID newId() {
     return new UUID(id.value(), ++ids);
+  }
+
+  void shiftClock(long millis) {
+    skewMillis += millis;
   }
 
   Instant clock() {

@@ -1,8 +1,8 @@
 package io.sampo.grpc.services;
 
-import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.grpc.call.Call;
 import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.grpc.error.InvalidArgumentException;

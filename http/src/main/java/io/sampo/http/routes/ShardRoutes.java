@@ -1,8 +1,8 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.http.json.request.ClusterOperationReader;
 import io.sampo.http.json.request.ClusterOperationRequest;
 import io.sampo.http.json.response.CollectionInfoWriter;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.control.catalog.TransferEntry;
+import io.sampo.cluster.control.membership.BalanceMode;
 import io.sampo.cluster.control.membership.ClusterStatus;
 import io.sampo.cluster.control.membership.ClusterStatus.ConsensusThread;
 import io.sampo.cluster.control.membership.ClusterStatus.RaftInfo;
@@ -15,7 +16,6 @@ import io.sampo.cluster.control.membership.TransferProgress;
 import io.sampo.cluster.control.metadata.RaftSendFailureStats;
 import io.sampo.cluster.data.access.RequestAudit;
 import io.sampo.cluster.data.access.Rights;
-import io.sampo.cluster.control.membership.BalanceMode;
 import io.sampo.cluster.operations.balance.BalanceReport;
 import io.sampo.cluster.operations.balance.BalanceReport.Planned;
 import io.sampo.cluster.operations.balance.ShardSplit;

@@ -2,9 +2,9 @@ package io.sampo.node.config;
 
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.membership.BalanceMode;
+import io.sampo.cluster.data.upkeep.QuotaConfig;
 import io.sampo.cluster.operations.balance.BalanceSettings;
 import io.sampo.cluster.operations.diagnostics.RuntimeLoggingConfigurator.Format;
-import io.sampo.cluster.data.upkeep.QuotaConfig;
 import io.sampo.node.config.StorageSettings.Fsync;
 import io.sampo.node.outbound.OutboundSettings;
 import io.sampo.node.outbound.ProxyVariables;

@@ -3,6 +3,7 @@ package io.sampo.shard.replication;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ShardLeader;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.port.StaleLeaderException;
@@ -81,28 +82,30 @@ record ReplicaExchange(
    * the replica may be gone.
    */
   CompletionStage<?> collectRemoved(ReplicaId id, PeerId peer) {
+    return sets.of(id).states().containsKey(peer)
+        ? CompletableFuture.completedFuture(null)
+        : collect(id, peer);
+  }
+
+  /** Like {@link #collectRemoved}, and also for a leader whose replica a transfer is replacing. */
+  CompletionStage<?> collectDeposed(ReplicaId id, PeerId leader) {
+    var set = sets.of(id);
+    return set.isInSync(leader) || set.states().get(leader) == ReplicaState.DEAD
+        ? CompletableFuture.completedFuture(null)
+        : collect(id, leader);
+  }
+
+  private CompletionStage<?> collect(ReplicaId id, PeerId peer) {
     var set = sets.of(id);
     if (peer.equals(ShardLeader.NONE.peer())
-        || set.states().containsKey(peer)
         || set.settings().isLinearizable()
         || !view.isAlive(peer)) {
       return CompletableFuture.completedFuture(null);
     }
     return client
         .fence(peer, id, sets.index(), OPTIONAL_TIMEOUT)
-        .thenCompose(_ -> pullInSync(id))
         .thenCompose(_ -> catchUp.from(peer, id))
         .handle((_, _) -> null);
-  }
-
-  /** Fetches from the live in-sync replicas, whose operations keep their receipts. Never fails. */
-  private CompletionStage<Void> pullInSync(ReplicaId id) {
-    var set = sets.of(id);
-    return CompletableFuture.allOf(
-        set.states().keySet().stream()
-            .filter(peer -> !peer.equals(set.self()) && set.isInSync(peer) && view.isAlive(peer))
-            .map(peer -> catchUp.from(peer, id).handle((_, _) -> true).toCompletableFuture())
-            .toArray(CompletableFuture[]::new));
   }
 
   /**

@@ -163,7 +163,7 @@ public final class ShardLeadership {
     long expected = leads ? Math.max(leader.epoch(), seenEpoch) : seenEpoch;
     return deactivation
         .pending(id)
-        .thenCompose(_ -> exchange.collectRemoved(id, leader.peer()))
+        .thenCompose(_ -> exchange.collectDeposed(id, leader.peer()))
         .thenCompose(_ -> elector.claim(id, sets.self(), expected, CLAIM_TIMEOUT))
         .thenCompose(elected -> elected ? reconcile(id, local, replicaEpoch, rounds) : deposed(id));
   }

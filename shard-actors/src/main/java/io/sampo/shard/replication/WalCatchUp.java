@@ -81,6 +81,20 @@ public final class WalCatchUp {
    * running, waits for it first.
    */
   public CompletionStage<Result> from(PeerId source, ReplicaId id) {
+    var set = sets.of(id);
+    if (set.states().containsKey(source) || !set.isInSync(set.self())) {
+      return fetch(source, id);
+    }
+    // Operations of a removed replica keep their receipts only if an in-sync one delivers them.
+    var inSync =
+        set.states().keySet().stream()
+            .filter(peer -> !peer.equals(set.self()) && set.isInSync(peer))
+            .map(peer -> fetch(peer, id).handle((_, _) -> true).toCompletableFuture())
+            .toArray(CompletableFuture[]::new);
+    return CompletableFuture.allOf(inSync).thenCompose(_ -> fetch(source, id));
+  }
+
+  private CompletionStage<Result> fetch(PeerId source, ReplicaId id) {
     return taskQueue.take(new SourceAndReplica(source, id), () -> fetchBatch(source, id, 0));
   }
 

@@ -24,6 +24,7 @@ import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.shard.FutureExceptionUnwrapper;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -38,6 +39,7 @@ final class WriteCoordinator {
   private final ReplicaSetTracker sets;
   private final ReplicaDeactivator deactivation;
   private final Scheduler scheduler;
+  private final WritesInFlight inFlight = new WritesInFlight();
 
   WriteCoordinator(ReplicaSetTracker sets, ReplicaDeactivator deactivation, Scheduler scheduler) {
     this.sets = sets;
@@ -87,11 +89,12 @@ final class WriteCoordinator {
       boolean exclusive) {
     var set = sets.of(id);
     int epoch = local.leadershipEpoch();
+    var write = set.settings().isLinearizable() ? inFlight.begin(id) : null;
     var submission = local.submit(draft, options.await(), terms);
     var here = outcome(set.self(), submission.here(), options);
     return submission
         .copies()
-        .thenCompose(copies -> gather(set, here, copies, options))
+        .thenCompose(copies -> afterOthers(write, copies, gather(set, here, copies, options)))
         .thenCompose(
             outcomes ->
                 new Completion(id, local, epoch, set, outcomes, options)
@@ -99,10 +102,26 @@ final class WriteCoordinator {
                         exclusive,
                         exclusive || movesPoints(draft),
                         LeaderWrite.isBarrier(draft, terms)))
+        .whenComplete((_, _) -> Optional.ofNullable(write).ifPresent(inFlight::end))
         .thenCombine(
             submission.effect(),
             (result, effect) ->
                 withEffect(result, effect, options.await() || set.settings().isLinearizable()));
+  }
+
+  /** Makes the outcomes of a linearizable write depend on the other unfinished ones. */
+  private CompletionStage<List<WriteOutcome>> afterOthers(
+      WritesInFlight.@Nullable Write write,
+      List<RemoteWriteCompletionFutures> copies,
+      CompletionStage<List<WriteOutcome>> outcomes) {
+    if (write == null) {
+      return outcomes;
+    }
+    all(copies.stream()
+            .map(copy -> logged(copy.peer(), copy.progress(), Status.ACKNOWLEDGED))
+            .toList())
+        .thenAccept(write.logged::complete);
+    return inFlight.merge(write, outcomes);
   }
 
   private static UpdateResult withEffect(
@@ -134,8 +153,13 @@ final class WriteCoordinator {
               ? listening(copy)
               : outcome(copy.peer(), copy.progress(), options));
     }
-    return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-        .thenApply(_ -> all.stream().map(CompletableFuture::join).toList());
+    return all(all);
+  }
+
+  private static CompletionStage<List<WriteOutcome>> all(
+      List<CompletableFuture<WriteOutcome>> outcomes) {
+    return CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
+        .thenApply(_ -> outcomes.stream().map(CompletableFuture::join).toList());
   }
 
   /**

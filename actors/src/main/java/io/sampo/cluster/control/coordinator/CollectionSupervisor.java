@@ -1,17 +1,11 @@
 package io.sampo.cluster.control.coordinator;
 
 import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.operations.recovery.RecoveryScheduler;
-import io.sampo.cluster.operations.resharding.ReshardingActor;
-import io.sampo.cluster.data.resharding.ReshardingClusterClient;
-import io.sampo.cluster.operations.resharding.ReshardingEvent;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.LongSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -59,7 +53,8 @@ public final class CollectionSupervisor {
       Catalog catalog,
       Supplier<List<CollectionWorkflow>> workflows,
       Supplier<ScheduledWork> scheduled,
-      LongSupplier nanoTime, Duration idleTimeout) {}
+      LongSupplier nanoTime,
+      Duration idleTimeout) {}
 
   private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
@@ -128,9 +123,7 @@ public final class CollectionSupervisor {
     var entry = dependencies.catalog().state().collection(collection);
     workflows.forEach(workflow -> workflow.advance(context, entry));
     dependencies.scheduled().get().startDue(collection);
-    
+
     timers.startSingleTimer(Timer.POLL, POLL_INTERVAL);
   }
-
-  
 }

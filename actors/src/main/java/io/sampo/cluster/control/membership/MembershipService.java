@@ -11,7 +11,6 @@ import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
-
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
@@ -223,7 +222,9 @@ public final class MembershipService implements AutoCloseable {
       return JoinReply.reject("peer " + peer + " was removed from this cluster");
     }
     if (peers.of(peer).isEmpty()
-        && BalancerState.of(dependencies.metadata().catalog().state().keys()).draining().contains(peer)) {
+        && BalancerState.of(dependencies.metadata().catalog().state().keys())
+            .draining()
+            .contains(peer)) {
       // Clear the drain flag left from the peer's removal, so the peer is not drained again.
       await(
           dependencies.gateway().execute(BalancerState.drain(peer, false), STEP_TIMEOUT),

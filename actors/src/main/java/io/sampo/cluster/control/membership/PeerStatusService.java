@@ -83,7 +83,8 @@ public final class PeerStatusService {
   }
 
   /** Fetches the status of all peers. A peer that times out maps to empty. */
-  public CompletionStage<SortedMap<Long, Optional<StatusReport>>> all(int detailsLevel, Duration limit) {
+  public CompletionStage<SortedMap<Long, Optional<StatusReport>>> all(
+      int detailsLevel, Duration limit) {
     var asked = new TreeMap<Long, CompletableFuture<Optional<StatusReport>>>();
     dependencies
         .metadata()

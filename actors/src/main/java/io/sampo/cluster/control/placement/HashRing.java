@@ -24,20 +24,27 @@ public final class HashRing {
 
   private final ShardId[] owners;
 
-  private record Node(long position, ShardId owner) {}
-
   public HashRing(Collection<ShardId> shards) {
-    var nodes = new Node[shards.size() * VIRTUAL_NODES];
-    int at = 0;
-    for (var shard : shards) {
-      for (long index = 0; index < VIRTUAL_NODES; index++) {
-        long word = Integer.toUnsignedLong(shard.value()) | index << 32;
-        nodes[at++] = new Node(SipHash.of(word) ^ Long.MIN_VALUE, shard);
-      }
+    var ids = shards.toArray(ShardId[]::new);
+    var hashes = new long[ids.length * VIRTUAL_NODES];
+    for (int i = 0; i < hashes.length; i++) {
+      long index = i % VIRTUAL_NODES;
+      long word = Integer.toUnsignedLong(ids[i / VIRTUAL_NODES].value()) | index << 32;
+      hashes[i] = SipHash.of(word) ^ Long.MIN_VALUE;
     }
-    Arrays.sort(nodes, (a, b) -> Long.compare(a.position, b.position));
-    positions = Arrays.stream(nodes).mapToLong(Node::position).toArray();
-    owners = Arrays.stream(nodes).map(Node::owner).toArray(ShardId[]::new);
+    positions = hashes.clone();
+    Arrays.sort(positions);
+    owners = new ShardId[hashes.length];
+    for (int i = 0; i < hashes.length; i++) {
+      int at = Arrays.binarySearch(positions, hashes[i]);
+      while (at > 0 && positions[at - 1] == hashes[i]) {
+        at--;
+      }
+      while (owners[at] != null) { // equal hashes keep the order of their shards
+        at++;
+      }
+      owners[at] = ids[i / VIRTUAL_NODES];
+    }
   }
 
   /** Returns the shard that owns a point. The ring must not be empty. */

@@ -1,11 +1,11 @@
 package io.sampo.cluster.operations.balance;
 
-import io.sampo.cluster.control.membership.BalanceMode;
-import io.sampo.cluster.control.membership.BalancerState;
-import io.sampo.cluster.control.membership.ReplicaLoadReport;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.membership.BalanceMode;
+import io.sampo.cluster.control.membership.BalancerState;
+import io.sampo.cluster.control.membership.ReplicaLoadReport;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.operations.balance.BalanceReport.Planned;
 import io.sampo.cluster.operations.balance.core.BalancePlanner;
@@ -487,8 +487,6 @@ public final class Balancer {
   public CompletionStage<Boolean> cancelDrain(PeerId peer) {
     return dependencies.propose().apply(BalancerState.drain(peer, false));
   }
-
-  
 
   /**
    * Returns the command that makes the balancer rebuild a peer's replicas on other peers. Commit it

@@ -1,8 +1,8 @@
 package io.sampo.cluster.operations.balance;
 
-import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.operations.balance.core.ClusterLayout;
 import io.sampo.cluster.operations.balance.core.ReplicaHealth;
 import io.sampo.cluster.operations.balance.core.ReplicaPlacementCandidate;

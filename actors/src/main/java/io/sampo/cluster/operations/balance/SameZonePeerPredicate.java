@@ -1,7 +1,7 @@
 package io.sampo.cluster.operations.balance;
 
-import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.storage.model.PeerId;
 import java.util.Set;
 import java.util.function.Predicate;

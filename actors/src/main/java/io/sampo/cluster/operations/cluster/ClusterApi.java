@@ -1,9 +1,9 @@
 package io.sampo.cluster.operations.cluster;
 
+import io.sampo.cluster.control.membership.BalanceMode;
 import io.sampo.cluster.control.membership.ClusterStatus;
 import io.sampo.cluster.control.membership.ClusterTelemetry;
 import io.sampo.cluster.control.membership.CollectionClusterInfo;
-import io.sampo.cluster.control.membership.BalanceMode;
 import io.sampo.cluster.operations.balance.BalanceReport;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;

@@ -1,10 +1,10 @@
 package io.sampo.cluster.operations.cluster;
 
-import io.sampo.cluster.control.membership.TransferProgress;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
+import io.sampo.cluster.control.membership.TransferProgress;
 import io.sampo.cluster.control.membership.TransferProgress.Records;
 import io.sampo.cluster.data.collection.routing.RemoteShardClient;
 import io.sampo.shard.actor.ReplicaRegistry;

@@ -2,8 +2,8 @@ package io.sampo.cluster.operations.diagnostics;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.TransferEntry;
-import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.control.membership.CollectionClusterInfo;
+import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.operations.schedule.BackupSchedules;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;

@@ -2,10 +2,10 @@ package io.sampo.cluster.operations.overview;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.cluster.operations.cluster.ClusterApi;
+import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.control.membership.TransferProgress;
 import io.sampo.cluster.data.collection.routing.PeerReadLatencyReport;
-import io.sampo.cluster.control.membership.BalancerState;
+import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.operations.diagnostics.ClusterWideResult;
 import io.sampo.cluster.operations.diagnostics.PeerBroadcastClient;
 import io.sampo.cluster.operations.diagnostics.SingleFlight;

@@ -1,7 +1,7 @@
 package io.sampo.cluster.operations.resharding;
 
-import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.transfer.actor.TransferActor;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.Behavior;

@@ -1,10 +1,10 @@
 package io.sampo.cluster.operations.resharding;
 
-import io.sampo.cluster.data.resharding.ReshardingClusterClient;
-import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingStage;
+import io.sampo.cluster.data.resharding.ReshardingClusterClient;
+import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;

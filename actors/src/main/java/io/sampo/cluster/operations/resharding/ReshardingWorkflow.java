@@ -1,8 +1,8 @@
 package io.sampo.cluster.operations.resharding;
 
-import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.coordinator.CollectionWorkflow;
+import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;

@@ -1,50 +1,47 @@
 package io.sampo.cluster.operations.snapshot;
 
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.coordinator.ScheduledWork;
+import io.sampo.cluster.data.collection.RestoredPointWriter;
+import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.operations.incarnation.ShardIncarnations;
+import io.sampo.cluster.operations.schedule.BackupScheduler;
+import io.sampo.cluster.operations.snapshot.api.BackupsApi;
+import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
+import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
+import io.sampo.cluster.operations.snapshot.api.ShardManifest;
+import io.sampo.cluster.operations.snapshot.api.SnapshotEntry;
+import io.sampo.cluster.operations.snapshot.api.SnapshotSource;
+import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
+import io.sampo.cluster.operations.snapshot.api.SnapshotsApi.Download;
+import io.sampo.cluster.operations.snapshot.api.SnapshotsApi.Stored;
+import io.sampo.cluster.operations.snapshot.archive.PinnedReplicaFiles;
+import io.sampo.cluster.operations.snapshot.archive.ReplicaFilePinner;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotCollectionResolver;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotCreator;
 import io.sampo.cluster.operations.snapshot.backup.BackupRepository;
 import io.sampo.cluster.operations.snapshot.backup.BackupService;
-import io.sampo.cluster.operations.snapshot.api.BackupsApi;
-import io.sampo.cluster.operations.snapshot.store.FolderSnapshotStore;
+import io.sampo.cluster.operations.snapshot.backup.ScheduledBackups;
 import io.sampo.cluster.operations.snapshot.download.HttpSnapshotDownloader;
 import io.sampo.cluster.operations.snapshot.download.LenientUrlParser;
 import io.sampo.cluster.operations.snapshot.restore.LostShardRecreator;
 import io.sampo.cluster.operations.snapshot.restore.PartialSnapshotSynchronizer;
-import io.sampo.cluster.operations.snapshot.archive.PinnedReplicaFiles;
 import io.sampo.cluster.operations.snapshot.restore.QdrantSnapshotRestorer;
-import io.sampo.cluster.operations.snapshot.archive.ReplicaFilePinner;
 import io.sampo.cluster.operations.snapshot.restore.RestoreLock;
-import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
 import io.sampo.cluster.operations.snapshot.restore.RestorePlan;
+import io.sampo.cluster.operations.snapshot.restore.SnapshotRestorer;
+import io.sampo.cluster.operations.snapshot.restore.SoleReplicaFiles;
+import io.sampo.cluster.operations.snapshot.store.FolderSnapshotStore;
 import io.sampo.cluster.operations.snapshot.store.S3SnapshotStore;
-import io.sampo.cluster.operations.snapshot.backup.ScheduledBackups;
-import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
-import io.sampo.cluster.operations.snapshot.api.ShardManifest;
-import io.sampo.cluster.operations.snapshot.archive.SnapshotCollectionResolver;
-import io.sampo.cluster.operations.snapshot.archive.SnapshotCreator;
 import io.sampo.cluster.operations.snapshot.store.SnapshotDirectory;
-import io.sampo.cluster.operations.snapshot.api.SnapshotEntry;
 import io.sampo.cluster.operations.snapshot.store.SnapshotNames;
 import io.sampo.cluster.operations.snapshot.store.SnapshotRecoveryUrlResolver;
-import io.sampo.cluster.operations.snapshot.restore.SnapshotRestorer;
-import io.sampo.cluster.operations.snapshot.api.SnapshotSource;
 import io.sampo.cluster.operations.snapshot.store.SnapshotStore;
-import io.sampo.cluster.operations.snapshot.api.SnapshotsApi;
-import io.sampo.cluster.operations.snapshot.restore.SoleReplicaFiles;
 import io.sampo.cluster.operations.snapshot.store.TemporaryFiles;
-import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.coordinator.MetadataCommandClient;
-import io.sampo.cluster.control.coordinator.ScheduledWork;
-import io.sampo.cluster.data.collection.RestoredPointWriter;
-import io.sampo.cluster.data.collection.api.CollectionsApi;
-import io.sampo.cluster.operations.diagnostics.PeerBroadcastClient;
-import io.sampo.cluster.operations.incarnation.ShardIncarnations;
-import io.sampo.cluster.operations.schedule.BackupScheduler;
-import io.sampo.cluster.operations.snapshot.api.SnapshotsApi.Download;
-import io.sampo.cluster.operations.snapshot.api.SnapshotsApi.Stored;
 import io.sampo.cluster.operations.telemetry.SnapshotOperationCounters;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.port.EngineFactory;
-import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
@@ -122,8 +119,6 @@ public final class SnapshotService implements SnapshotsApi {
       Executor shortTasks,
       Executor longTasks) {}
 
-  
-
   private final Dependencies dependencies;
   private final TemporaryFiles temporary;
   private final SnapshotStore store;
@@ -186,7 +181,17 @@ public final class SnapshotService implements SnapshotsApi {
             temporary::folder,
             (shard, archive, own) -> restore(shard, archive, SNAPSHOT_PRIORITY, own));
     this.backups =
-        new BackupService(new BackupService.Dependencies(dependencies.self(), dependencies.catalog(), dependencies.replicas(), dependencies.cluster(), dependencies.memory(), dependencies.clock(), dependencies.ids(), dependencies.shortTasks(), dependencies.longTasks()),
+        new BackupService(
+            new BackupService.Dependencies(
+                dependencies.self(),
+                dependencies.catalog(),
+                dependencies.replicas(),
+                dependencies.cluster(),
+                dependencies.memory(),
+                dependencies.clock(),
+                dependencies.ids(),
+                dependencies.shortTasks(),
+                dependencies.longTasks()),
             new BackupRepository(store, temporary, dependencies.memory()),
             holds,
             restorer,

@@ -1,4 +1,7 @@
-/** Implements the snapshot and backup APIs with the classes of its subpackages. It reaches replicas through their handles and is independent of REST and gRPC. */
+/**
+ * Implements the snapshot and backup APIs with the classes of its subpackages. It reaches replicas
+ * through their handles and is independent of REST and gRPC.
+ */
 @NullMarked
 package io.sampo.cluster.operations.snapshot;
 

@@ -1,8 +1,8 @@
 package io.sampo.cluster.operations.telemetry;
 
-import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
+import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVectorSummary;
 import io.sampo.storage.model.PeerId;

@@ -1,9 +1,9 @@
 package io.sampo.cluster.operations.telemetry;
 
-import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
+import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Local;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Remote;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Shard;

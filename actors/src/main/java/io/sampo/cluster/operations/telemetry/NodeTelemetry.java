@@ -1,8 +1,8 @@
 package io.sampo.cluster.operations.telemetry;
 
-import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.cluster.control.membership.ClusterStatus;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
+import io.sampo.cluster.operations.cluster.ClusterApi;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;

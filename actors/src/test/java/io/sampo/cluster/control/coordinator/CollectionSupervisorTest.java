@@ -16,11 +16,10 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
+import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.operations.recovery.RecoveryScheduler;
 import io.sampo.cluster.operations.recovery.RecoveryWorkflow;
 import io.sampo.cluster.operations.resharding.ReshardingWorkflow;
-import java.util.List;
-import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -200,7 +199,11 @@ class CollectionSupervisorTest {
           new CollectionSupervisorShardRegion(
               system,
               new CollectionSupervisor.Dependencies(
-                  catalog, () -> List.of(new RecoveryWorkflow(recovery), new ReshardingWorkflow(resharding)), () -> ScheduledWork.NONE, recovery.nanoTime(), idleTimeout));
+                  catalog,
+                  () -> List.of(new RecoveryWorkflow(recovery), new ReshardingWorkflow(resharding)),
+                  () -> ScheduledWork.NONE,
+                  recovery.nanoTime(),
+                  idleTimeout));
       coordinator =
           system.systemActorOf(
               Behaviors.setup(

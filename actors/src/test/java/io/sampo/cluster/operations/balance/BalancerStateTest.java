@@ -1,8 +1,8 @@
 package io.sampo.cluster.operations.balance;
 
-import io.sampo.cluster.control.membership.BalancerState;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.storage.model.PeerId;
 import java.util.Map;
 import java.util.Set;

@@ -1,8 +1,5 @@
 package io.sampo.cluster.operations.balance;
 
-import io.sampo.cluster.control.membership.BalanceMode;
-import io.sampo.cluster.control.membership.BalancerState;
-import io.sampo.cluster.control.membership.ReplicaLoadReport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +7,9 @@ import io.sampo.cluster.control.catalog.Allocations;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.control.membership.BalanceMode;
+import io.sampo.cluster.control.membership.BalancerState;
+import io.sampo.cluster.control.membership.ReplicaLoadReport;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.MemoryStore;

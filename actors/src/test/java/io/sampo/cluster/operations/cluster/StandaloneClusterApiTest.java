@@ -1,7 +1,5 @@
 package io.sampo.cluster.operations.cluster;
 
-import io.sampo.cluster.control.membership.CollectionClusterInfo;
-import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,8 +7,10 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RecentCommandOutcomes;
+import io.sampo.cluster.control.membership.CollectionClusterInfo;
 import io.sampo.cluster.control.membership.CollectionClusterInfo.LocalShard;
 import io.sampo.cluster.control.membership.CollectionClusterInfo.RemoteShard;
+import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;

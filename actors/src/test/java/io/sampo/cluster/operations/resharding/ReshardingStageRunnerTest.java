@@ -1,7 +1,5 @@
 package io.sampo.cluster.operations.resharding;
 
-import io.sampo.cluster.data.resharding.ReshardingClusterClient;
-import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import static io.sampo.cluster.control.catalog.CatalogFixtures.COLLECTION_ID;
 import static io.sampo.shard.model.ReplicaState.ACTIVE;
 import static io.sampo.shard.model.ReplicaState.DEAD;
@@ -17,6 +15,8 @@ import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingStage;
+import io.sampo.cluster.data.resharding.ReshardingClusterClient;
+import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;

@@ -1,12 +1,12 @@
 package io.sampo.cluster.operations.telemetry;
 
-import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.TransferEntry;
+import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Shard;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;

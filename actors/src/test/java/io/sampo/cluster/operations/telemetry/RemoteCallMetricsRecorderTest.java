@@ -1,8 +1,8 @@
 package io.sampo.cluster.operations.telemetry;
 
-import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;

@@ -1,8 +1,8 @@
 package io.sampo.cluster.operations.telemetry;
 
-import io.sampo.cluster.data.stats.LatencyStats;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.data.stats.LatencyStats;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.CountDownLatch;

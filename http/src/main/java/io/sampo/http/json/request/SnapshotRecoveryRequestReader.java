@@ -1,9 +1,9 @@
 package io.sampo.http.json.request;
 
-import io.sampo.cluster.operations.snapshot.download.LenientUrlParser;
 import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
 import io.sampo.cluster.operations.snapshot.api.RestoreOptions.Priority;
 import io.sampo.cluster.operations.snapshot.api.SnapshotSource;
+import io.sampo.cluster.operations.snapshot.download.LenientUrlParser;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;

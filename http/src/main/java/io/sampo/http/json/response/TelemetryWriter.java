@@ -2,8 +2,8 @@ package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.control.membership.ClusterStatus;
-import io.sampo.cluster.operations.telemetry.HostTelemetry;
 import io.sampo.cluster.data.stats.LatencyStats;
+import io.sampo.cluster.operations.telemetry.HostTelemetry;
 import io.sampo.cluster.operations.telemetry.NodeTelemetry.View;
 import io.sampo.cluster.operations.telemetry.ResponseStats;
 import io.sampo.cluster.operations.telemetry.StaticNodeInfo;

@@ -55,6 +55,9 @@ final class LeaderWriteRouter {
   /** The time within which healthy peers learn of a committed catalog change. */
   private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(1);
 
+  /** A deadline that has not passed this long after its timeout is on a clock that was set back. */
+  private static final Duration MAX_CLOCK_DRIFT = Duration.ofSeconds(5);
+
   private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
   private final ReplicaId id;
@@ -73,6 +76,9 @@ final class LeaderWriteRouter {
 
   /** The shard's epoch when the current candidates were chosen. */
   private volatile long seenEpoch;
+
+  /** The start deadline of the latest forwarded attempt, on the monotonic clock. */
+  private volatile long deadlineNanos;
 
   /** The leader of an earlier attempt that may have started. */
   private volatile @Nullable PeerId previous;
@@ -117,6 +123,12 @@ final class LeaderWriteRouter {
                         ReplicaRoutingAndConsistencyRules.tooFewLogged(
                             id, dependencies.sets().of(id)))
                     : CompletableFuture.failedFuture(failure));
+  }
+
+  /** Like {@link #run}, for a write of which an earlier attempt may have run. */
+  CompletionStage<UpdateResult> retry() {
+    mayHaveRun = true;
+    return run();
   }
 
   private boolean isTooFewInSync(Throwable error) {
@@ -228,6 +240,7 @@ final class LeaderWriteRouter {
     boolean patient = !leaders.hasNext() && ordering(set) != Ordering.STRONG;
     var usual = patient ? leaderWaitTimeout() : START_TIMEOUT;
     var startTimeout = extendedTimeout.orElse(usual);
+    deadlineNanos = dependencies.scheduler().nanoTime() + startTimeout.toNanos();
     var terms = handover.orElseGet(() -> newHandover(set, startTimeout));
     // A 0.2.0 peer would send a strongly ordered write back to the highest peer.
     var sent =
@@ -452,7 +465,13 @@ final class LeaderWriteRouter {
 
   /** Waits until the peer that does not respond can no longer start the write. */
   private CompletionStage<Void> awaitExpiry(Handover terms) {
-    return hasExpired(terms)
+    long lateNanos = dependencies.scheduler().nanoTime() - deadlineNanos;
+    // This peer's clock may be set while it waits, so its own deadline is also checked by the
+    // timer.
+    boolean expired =
+        lateNanos > MAX_CLOCK_DRIFT.toNanos()
+            || (hasExpired(terms) && (lateNanos >= 0 || handover.isPresent()));
+    return expired
         ? CompletableFuture.completedFuture(null)
         : dependencies.scheduler().pause(RETRY_DELAY).thenCompose(_ -> awaitExpiry(terms));
   }

@@ -321,6 +321,13 @@ public final class ShardRouter {
     return write(write, options, MAX_HOPS, Optional.empty());
   }
 
+  /** Routes a write again, whose earlier attempt may have run on this shard or on another one. */
+  public CompletableFuture<UpdateResult> retry(ShardWriteRequest write, WriteOptions options) {
+    return new LeaderWriteRouter(id, dependencies, write, options, MAX_HOPS, Optional.empty())
+        .retry()
+        .toCompletableFuture();
+  }
+
   /**
    * Routes a write to a leader replica. The write may be forwarded at most {@code hops} more times,
    * and must start before the deadline {@code handover}.

@@ -74,7 +74,16 @@ public final class ShardUpdateDispatcher {
   }
 
   /** The identity, the write options and the retry deadline of one update. */
-  private record RetryContext(RequestId id, WriteOptions options, long untilNanos) {}
+  private record RetryContext(
+      RequestId id, WriteOptions options, long untilNanos, boolean retried) {
+    RetryContext(RequestId id, WriteOptions options, long untilNanos) {
+      this(id, options, untilNanos, false);
+    }
+
+    RetryContext retry() {
+      return new RetryContext(id, options, untilNanos, true);
+    }
+  }
 
   /** One shard's part of an update, which covers the points in all slices of {@code scope}. */
   private record Part(
@@ -103,14 +112,13 @@ public final class ShardUpdateDispatcher {
 
   private CompletionStage<UpdateResult> send(CollectionRoutes target, Part part, RetryContext way) {
     var id = new WriteId(way.id(), part.scope(), 0);
-    return target
-        .router(part.shard())
-        .write(
-            ShardWriteRequest.Points.of(part.request(), target.entry().ring(), id), way.options())
+    var router = target.router(part.shard());
+    var write = ShardWriteRequest.Points.of(part.request(), target.entry().ring(), id);
+    return (way.retried() ? router.retry(write, way.options()) : router.write(write, way.options()))
         .exceptionallyCompose(
             failure ->
                 FutureExceptionUnwrapper.cause(failure) instanceof PointsMovedException
-                    ? later(target, part, way)
+                    ? later(target, part, way.retry())
                     : CompletableFuture.failedFuture(failure));
   }
 

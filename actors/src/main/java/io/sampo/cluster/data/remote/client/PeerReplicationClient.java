@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.remote.client;
 
-import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec;
@@ -8,6 +7,7 @@ import io.sampo.cluster.data.remote.codec.ReplicationCodec.Result;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
+import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.shard.actor.VersionVectorCodec;
 import io.sampo.shard.model.Receipt;

@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.remote.client;
 
-import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.data.collection.routing.Handover;
 import io.sampo.cluster.data.collection.routing.NoResponseException;
@@ -17,6 +16,7 @@ import io.sampo.cluster.data.remote.codec.ShardCodec;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
+import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerProtocolVersions;

@@ -1,10 +1,10 @@
 package io.sampo.cluster.operations.snapshot.archive;
 
-import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
-import io.sampo.cluster.operations.snapshot.api.ShardManifest;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
+import io.sampo.cluster.operations.snapshot.api.ShardManifest;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;

@@ -1,17 +1,17 @@
 package io.sampo.cluster.operations.snapshot.backup;
 
-import io.sampo.cluster.operations.snapshot.api.BackupsApi;
-import io.sampo.cluster.operations.snapshot.archive.PinnedReplicaFiles;
-import io.sampo.cluster.operations.snapshot.archive.ReadableShards;
-import io.sampo.cluster.operations.snapshot.archive.ReplicaFilePinner;
-import io.sampo.cluster.operations.snapshot.archive.SnapshotCollectionResolver;
-import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.cluster.operations.schedule.StoredBackupSchedule;
-import io.sampo.cluster.operations.snapshot.backup.BackupDescriptor.CollectionBackup;
+import io.sampo.cluster.operations.snapshot.api.BackupsApi;
+import io.sampo.cluster.operations.snapshot.archive.PinnedReplicaFiles;
+import io.sampo.cluster.operations.snapshot.archive.ReadableShards;
+import io.sampo.cluster.operations.snapshot.archive.ReplicaFilePinner;
 import io.sampo.cluster.operations.snapshot.archive.ReplicaFilePinner.PinnedShard;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotCollectionResolver;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
+import io.sampo.cluster.operations.snapshot.backup.BackupDescriptor.CollectionBackup;
 import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.LocalDisk;

@@ -1,11 +1,11 @@
 package io.sampo.cluster.operations.snapshot.backup;
 
-import io.sampo.cluster.operations.snapshot.api.BackupsApi;
-import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
+import io.sampo.cluster.operations.snapshot.api.BackupsApi;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;

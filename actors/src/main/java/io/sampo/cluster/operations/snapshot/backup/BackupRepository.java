@@ -1,10 +1,10 @@
 package io.sampo.cluster.operations.snapshot.backup;
 
+import io.sampo.cluster.operations.snapshot.api.BackupsApi.Backup;
 import io.sampo.cluster.operations.snapshot.archive.JsonMemoryEstimator;
 import io.sampo.cluster.operations.snapshot.store.SnapshotStore;
-import io.sampo.cluster.operations.snapshot.store.TemporaryFiles;
-import io.sampo.cluster.operations.snapshot.api.BackupsApi.Backup;
 import io.sampo.cluster.operations.snapshot.store.SnapshotStore.StoredFile;
+import io.sampo.cluster.operations.snapshot.store.TemporaryFiles;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;

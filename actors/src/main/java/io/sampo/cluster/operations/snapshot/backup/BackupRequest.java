@@ -1,8 +1,8 @@
 package io.sampo.cluster.operations.snapshot.backup;
 
-import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.NewVector;

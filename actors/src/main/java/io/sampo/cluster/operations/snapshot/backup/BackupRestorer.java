@@ -1,14 +1,14 @@
 package io.sampo.cluster.operations.snapshot.backup;
 
+import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
-import io.sampo.cluster.operations.snapshot.restore.RestorePlan;
-import io.sampo.cluster.operations.snapshot.restore.RestoreSource;
 import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeaderValidator;
-import io.sampo.cluster.operations.snapshot.restore.SnapshotRestorer;
-import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.operations.snapshot.backup.BackupRequest.StoredShard;
+import io.sampo.cluster.operations.snapshot.restore.RestorePlan;
+import io.sampo.cluster.operations.snapshot.restore.RestoreSource;
+import io.sampo.cluster.operations.snapshot.restore.SnapshotRestorer;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;

@@ -1,70 +1,36 @@
 package io.sampo.cluster.operations.snapshot.backup;
 
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.operations.diagnostics.PeerBroadcastClient;
+import io.sampo.cluster.operations.schedule.BackupSchedules;
+import io.sampo.cluster.operations.schedule.StoredBackupSchedule;
 import io.sampo.cluster.operations.snapshot.api.BackupsApi;
+import io.sampo.cluster.operations.snapshot.api.BackupsApi.Backup;
 import io.sampo.cluster.operations.snapshot.archive.ReplicaFilePinner;
 import io.sampo.cluster.operations.snapshot.restore.RestoreLock;
 import io.sampo.cluster.operations.snapshot.restore.SnapshotRestorer;
 import io.sampo.cluster.operations.snapshot.restore.SoleReplicaFiles;
-import io.sampo.cluster.control.catalog.Catalog;
-import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.coordinator.ScheduledWork;
-import io.sampo.cluster.data.collection.RestoredPointWriter;
-import io.sampo.cluster.data.collection.api.CollectionsApi;
-import io.sampo.cluster.operations.diagnostics.PeerBroadcastClient;
-import io.sampo.cluster.operations.incarnation.ShardIncarnations;
-import io.sampo.cluster.operations.schedule.BackupScheduler;
-import io.sampo.cluster.operations.snapshot.api.SnapshotsApi.Download;
-import io.sampo.cluster.operations.snapshot.api.SnapshotsApi.Stored;
-import io.sampo.cluster.operations.telemetry.SnapshotOperationCounters;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.port.EngineFactory;
-import io.sampo.shard.replication.ClusterMembershipView;
-import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.ImmutableFileOperations;
-import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.io.StorageException;
-import io.sampo.storage.memory.MemoryBudget;
-import io.sampo.storage.model.Reservation;
-import io.sampo.storage.qdrant.QdrantStorageReader;
-import io.sampo.storage.snapshot.SnapshotWriter;
-import io.sampo.storage.snapshot.UnpackedSnapshot;
-import io.sampo.transfer.files.LocalReplicaFileStore;
-import io.sampo.transfer.files.RemoteFileDownloader;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.PushbackInputStream;
-import java.io.UncheckedIOException;
-import java.net.URI;
-import java.nio.file.Path;
-import java.time.InstantSource;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
-import java.util.HashSet;
-import java.util.UUID;
-import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.sampo.cluster.control.coordinator.MetadataCommandClient;
-import io.sampo.cluster.operations.schedule.BackupSchedules;
-import io.sampo.cluster.operations.schedule.StoredBackupSchedule;
-import io.sampo.cluster.operations.snapshot.api.BackupsApi.Backup;
 import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
@@ -80,14 +46,27 @@ public final class BackupService implements BackupsApi {
    * @param shortTasks the executor for short tasks such as listing
    * @param longTasks the executor for whole backups and restores
    */
-  public record Dependencies(PeerId self, Catalog catalog, ReplicaRegistry replicas, ClusterAccess cluster, MemoryBudget memory, InstantSource clock, Supplier<UUID> ids, Executor shortTasks, Executor longTasks) {}
+  public record Dependencies(
+      PeerId self,
+      Catalog catalog,
+      ReplicaRegistry replicas,
+      ClusterAccess cluster,
+      MemoryBudget memory,
+      InstantSource clock,
+      Supplier<UUID> ids,
+      Executor shortTasks,
+      Executor longTasks) {}
 
   /**
    * What backups need to work across peers.
    *
    * @param fileTasks uploads and downloads shards; separate from the long tasks, which wait for it
    */
-  public record ClusterAccess(MetadataCommandClient gateway, ClusterMembershipView members, PeerBroadcastClient queries, Executor fileTasks) {}
+  public record ClusterAccess(
+      MetadataCommandClient gateway,
+      ClusterMembershipView members,
+      PeerBroadcastClient queries,
+      Executor fileTasks) {}
 
   private final Dependencies node;
   private final RestoreLock restoreLock;

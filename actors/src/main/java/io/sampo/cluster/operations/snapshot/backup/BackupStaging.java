@@ -1,11 +1,11 @@
 package io.sampo.cluster.operations.snapshot.backup;
 
-import io.sampo.cluster.operations.snapshot.restore.ExtractedShardsDirectory;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
-import io.sampo.cluster.operations.snapshot.store.SnapshotStore;
-import io.sampo.cluster.operations.snapshot.store.TemporaryFiles;
 import io.sampo.cluster.operations.snapshot.backup.BackupRequest.DamagedFiles;
 import io.sampo.cluster.operations.snapshot.backup.BackupRequest.StoredShard;
+import io.sampo.cluster.operations.snapshot.restore.ExtractedShardsDirectory;
+import io.sampo.cluster.operations.snapshot.store.SnapshotStore;
+import io.sampo.cluster.operations.snapshot.store.TemporaryFiles;
 import io.sampo.shard.actor.SystemClockScheduler;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.Disk;

@@ -1,10 +1,10 @@
 package io.sampo.cluster.operations.snapshot.backup;
 
-import io.sampo.cluster.operations.snapshot.restore.RestoreWait;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.operations.snapshot.restore.RestoreWait;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;

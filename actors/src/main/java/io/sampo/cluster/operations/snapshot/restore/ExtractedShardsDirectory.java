@@ -34,7 +34,8 @@ public record ExtractedShardsDirectory(Path folder, Reservation memory) {
   }
 
   /** Opens and validates one shard of the collection at position {@code place}. */
-  public void validate(int place, int shard, Map<String, NewVector> vectors) throws BadSnapshotException {
+  public void validate(int place, int shard, Map<String, NewVector> vectors)
+      throws BadSnapshotException {
     var copy = folder.resolve(SnapshotHeader.folder(place, shard));
     long before = memory.bytes();
     manifest(copy);

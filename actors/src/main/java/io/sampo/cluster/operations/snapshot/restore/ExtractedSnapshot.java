@@ -1,7 +1,7 @@
 package io.sampo.cluster.operations.snapshot.restore;
 
-import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.FieldSchema;

@@ -1,15 +1,15 @@
 package io.sampo.cluster.operations.snapshot.restore;
 
-import io.sampo.cluster.operations.snapshot.download.HttpSnapshotDownloader;
-import io.sampo.cluster.operations.snapshot.download.LenientUrlParser;
-import io.sampo.cluster.operations.snapshot.archive.PinnedReplicaFiles;
-import io.sampo.cluster.operations.snapshot.archive.ReplicaFilePinner;
-import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
-import io.sampo.cluster.operations.snapshot.api.ShardManifest;
-import io.sampo.cluster.operations.snapshot.archive.SnapshotCollectionResolver;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
+import io.sampo.cluster.operations.snapshot.api.ShardManifest;
+import io.sampo.cluster.operations.snapshot.archive.PinnedReplicaFiles;
+import io.sampo.cluster.operations.snapshot.archive.ReplicaFilePinner;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotCollectionResolver;
+import io.sampo.cluster.operations.snapshot.download.HttpSnapshotDownloader;
+import io.sampo.cluster.operations.snapshot.download.LenientUrlParser;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -86,7 +86,8 @@ public final class PartialSnapshotSynchronizer {
   }
 
   /** Synchronizes a shard from {@code server} and returns false if it was already up to date. */
-  public boolean follow(ShardCollectionOrNodeRef.OfShard shard, URI server, @Nullable String apiKey) {
+  public boolean follow(
+      ShardCollectionOrNodeRef.OfShard shard, URI server, @Nullable String apiKey) {
     if (!following.add(shard)) {
       throw new RejectedException(
           new Rejection.ShardUnavailable(

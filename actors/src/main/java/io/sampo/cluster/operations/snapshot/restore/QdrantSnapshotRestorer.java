@@ -1,12 +1,12 @@
 package io.sampo.cluster.operations.snapshot.restore;
 
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
 import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotCollectionResolver;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
-import io.sampo.cluster.operations.snapshot.archive.SnapshotHeaderValidator;
-import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Content;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotHeaderValidator;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.Reservation;

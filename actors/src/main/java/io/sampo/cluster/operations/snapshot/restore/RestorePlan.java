@@ -1,12 +1,12 @@
 package io.sampo.cluster.operations.snapshot.restore;
 
-import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
-import io.sampo.cluster.operations.snapshot.archive.SnapshotCollectionResolver;
-import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.cluster.data.collection.api.ValidationErrors;
+import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotCollectionResolver;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Content;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Kind;
 import io.sampo.storage.model.RejectedException;

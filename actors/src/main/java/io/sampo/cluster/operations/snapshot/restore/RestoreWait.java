@@ -14,7 +14,8 @@ public final class RestoreWait {
   private RestoreWait() {}
 
   /** Blocks until the condition holds, or fails the restore with the reason {@code otherwise}. */
-  public static void until(ReplicaId id, String otherwise, Duration limit, BooleanSupplier condition) {
+  public static void until(
+      ReplicaId id, String otherwise, Duration limit, BooleanSupplier condition) {
     var scheduler = SystemClockScheduler.INSTANCE;
     long start = scheduler.nanoTime();
     while (!condition.getAsBoolean()) {

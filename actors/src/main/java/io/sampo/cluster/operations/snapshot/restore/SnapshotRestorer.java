@@ -1,11 +1,5 @@
 package io.sampo.cluster.operations.snapshot.restore;
 
-import io.sampo.cluster.operations.snapshot.archive.JsonMemoryEstimator;
-import io.sampo.cluster.operations.snapshot.archive.PinnedReplicaFiles;
-import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
-import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
-import io.sampo.cluster.operations.snapshot.archive.SnapshotCollectionResolver;
-import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
@@ -13,6 +7,12 @@ import io.sampo.cluster.data.collection.RestoredPointWriter;
 import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.cluster.data.collection.api.NewShardKey;
 import io.sampo.cluster.operations.incarnation.ShardIncarnations;
+import io.sampo.cluster.operations.snapshot.api.RestoreOptions;
+import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
+import io.sampo.cluster.operations.snapshot.archive.JsonMemoryEstimator;
+import io.sampo.cluster.operations.snapshot.archive.PinnedReplicaFiles;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotCollectionResolver;
+import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
 import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader.Content;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.EngineFactory;

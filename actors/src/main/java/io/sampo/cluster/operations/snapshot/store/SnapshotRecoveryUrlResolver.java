@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotRecoveryUrlResolver {
   private SnapshotRecoveryUrlResolver() {}
 
-  
-
   /** Returns true for an S3 URL if a bucket is configured. */
   public static boolean isInBucket(URI location, Optional<S3BucketSettings> bucket) {
     return bucket.isPresent() && "s3".equalsIgnoreCase(location.getScheme());

@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.remote.client;
 
-import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.collection.routing.Handover;
@@ -16,6 +15,7 @@ import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.server.SimulatedShardServer;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
+import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;

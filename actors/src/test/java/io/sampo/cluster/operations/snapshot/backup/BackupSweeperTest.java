@@ -1,12 +1,12 @@
 package io.sampo.cluster.operations.snapshot.backup;
 
-import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
-import io.sampo.cluster.operations.snapshot.store.SnapshotStore;
-import io.sampo.cluster.operations.snapshot.store.TemporaryFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.operations.snapshot.archive.SnapshotHeader;
+import io.sampo.cluster.operations.snapshot.store.SnapshotStore;
 import io.sampo.cluster.operations.snapshot.store.SnapshotStore.Removal;
+import io.sampo.cluster.operations.snapshot.store.TemporaryFiles;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;

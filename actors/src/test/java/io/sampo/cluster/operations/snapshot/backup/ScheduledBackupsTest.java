@@ -1,8 +1,8 @@
 package io.sampo.cluster.operations.snapshot.backup;
 
-import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.operations.snapshot.api.BackupsApi;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

@@ -1,14 +1,14 @@
 package io.sampo.cluster.operations.snapshot.store;
 
-import io.sampo.cluster.operations.snapshot.download.HttpConnector;
-import io.sampo.cluster.operations.snapshot.download.LoopbackNames;
-import io.sampo.cluster.operations.snapshot.download.ScriptedServer;
 import static io.sampo.cluster.operations.snapshot.download.ScriptedServer.broken;
 import static io.sampo.cluster.operations.snapshot.download.ScriptedServer.reply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpHandler;
+import io.sampo.cluster.operations.snapshot.download.HttpConnector;
+import io.sampo.cluster.operations.snapshot.download.LoopbackNames;
+import io.sampo.cluster.operations.snapshot.download.ScriptedServer;
 import io.sampo.cluster.operations.snapshot.store.SnapshotStore.StoredFile;
 import java.io.IOException;
 import java.net.URI;

@@ -1,8 +1,8 @@
 package io.sampo.cluster.operations.snapshot.store;
 
-import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.operations.snapshot.api.ShardCollectionOrNodeRef;
 import io.sampo.storage.io.PortableFileNames;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;

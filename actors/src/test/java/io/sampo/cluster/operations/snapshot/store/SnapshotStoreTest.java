@@ -1,10 +1,10 @@
 package io.sampo.cluster.operations.snapshot.store;
 
-import io.sampo.cluster.operations.snapshot.download.HttpConnector;
-import io.sampo.cluster.operations.snapshot.download.LoopbackNames;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.operations.snapshot.download.HttpConnector;
+import io.sampo.cluster.operations.snapshot.download.LoopbackNames;
 import io.sampo.cluster.operations.snapshot.store.SnapshotStore.StoredFile;
 import io.sampo.storage.model.RejectedException;
 import java.io.IOException;
