@@ -268,13 +268,17 @@ class ExpiryTest {
 
   @Test
   void renewalThatOnlyAnotherReplicaHasPreventsTheDeletion() {
-    var other = start(1, FreePortAllocator.next(), clockAhead(Duration.ZERO));
-    var leader = start(2, FreePortAllocator.next(), clockAhead(Duration.ZERO));
-    other.create(1, 2, null);
-    write(other, upsert(ids(0, 20), LONG_AGO));
+    var first = start(1, FreePortAllocator.next(), clockAhead(Duration.ZERO));
+    var second = start(2, FreePortAllocator.next(), clockAhead(Duration.ZERO));
+    first.create(1, 2, null);
+    write(first, upsert(ids(0, 20), LONG_AGO));
     // An elected leader does not reconcile with the other replica again.
-    write(other, upsert(ids(20, 21), LONG_AGO, UpdateRequest.UpdateMode.INSERT_ONLY));
-    var id = other.node().catalog().resolve("c").orElseThrow().replica(new ShardId(0));
+    write(first, upsert(ids(20, 21), LONG_AGO, UpdateRequest.UpdateMode.INSERT_ONLY));
+    awaitCatalogs();
+    var entry = first.node().catalog().resolve("c").orElseThrow();
+    var id = entry.replica(new ShardId(0));
+    var leader = entry.epochsOf(id.shard()).leader() == first.id().value() ? first : second;
+    var other = leader.id().equals(first.id()) ? second : first;
     var replica = other.node().dataPlane().registry().find(id).orElseThrow();
     var stamp = new Stamp(other.id(), 1, 1, get(replica.replica()).latestHlt() + 1);
     var renewal = new UpdateOperation.SetPayload(ids(0, 10), seenAt(START), null);
