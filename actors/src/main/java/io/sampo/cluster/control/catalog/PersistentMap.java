@@ -23,10 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It is a weight-balanced tree with the parameters (3, 2) of Hirai and Yamamoto (2011).
  */
-@SuppressWarnings({
-  "ReferenceEquality", // a subtree that two versions share is the same object
-  "JdkObsolete" // no caller needs the rest of NavigableMap
-})
+// Two versions share a subtree as the same object, and no caller needs the rest of NavigableMap.
+@SuppressWarnings({"ReferenceEquality", "JdkObsolete"})
 public final class PersistentMap<K, V> extends AbstractMap<K, V> implements SortedMap<K, V> {
   /** A subtree may weigh at most this many times as much as its sibling. */
   private static final int MAX_IMBALANCE = 3;
