@@ -42,6 +42,14 @@ class ReshardingSimTest {
     runSeeds(7, 194);
   }
 
+  /**
+   * In this seed, the next leader learns only by its claim that a transfer replaces the last one.
+   */
+  @Test
+  void aNewLeaderCollectsTheWritesOfAReplacedOne() {
+    assertThat(run(5359, Set.of()).acknowledged()).isPositive();
+  }
+
   private static void runSeeds(long first, long count) {
     var all = SimulationCounts.NONE;
     for (long seed = first; seed < first + count; seed++) {

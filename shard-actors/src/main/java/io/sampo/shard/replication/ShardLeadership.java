@@ -160,12 +160,25 @@ public final class ShardLeadership {
       return CompletableFuture.failedFuture(new RejectedException(noQuorum(id)));
     }
     int replicaEpoch = local.leadershipEpoch();
+    boolean wasInSync = sets.of(id).isInSync(leader.peer());
     long expected = leads ? Math.max(leader.epoch(), seenEpoch) : seenEpoch;
     return deactivation
         .pending(id)
         .thenCompose(_ -> exchange.collectDeposed(id, leader.peer()))
         .thenCompose(_ -> elector.claim(id, sets.self(), expected, CLAIM_TIMEOUT))
-        .thenCompose(elected -> elected ? reconcile(id, local, replicaEpoch, rounds) : deposed(id));
+        .thenCompose(
+            elected -> {
+              if (!elected) {
+                return deposed(id);
+              }
+              // The claim has brought this peer's metadata up to date, which may show that a
+              // transfer is replacing the last leader's replica.
+              CompletionStage<?> collected =
+                  wasInSync
+                      ? exchange.collectDeposed(id, leader.peer())
+                      : CompletableFuture.completedFuture(null);
+              return collected.thenCompose(_ -> reconcile(id, local, replicaEpoch, rounds));
+            });
   }
 
   private CompletionStage<Term> reconcile(
