@@ -103,7 +103,7 @@ public sealed interface CatalogCommand {
    */
   record StartTransfer(
       UUID collection, ShardId shard, PeerId from, PeerId to, boolean sync, TransferMethod method)
-      implements CatalogCommand {}
+      implements Batchable {}
 
   /**
    * Starts recovering a Dead replica, if the transfer limits allow it.
@@ -118,7 +118,7 @@ public sealed interface CatalogCommand {
       PeerId from,
       PeerId to,
       @Nullable ShardTransferSettings policy)
-      implements CatalogCommand {}
+      implements Batchable {}
 
   /**
    * Starts copying matching points into another shard that has a single replica.
@@ -133,10 +133,10 @@ public sealed interface CatalogCommand {
    * Sets the target replica of a transfer to the Partial state, so that it receives live writes.
    * {@code number} is the transfer's id.
    */
-  record OpenTransfer(UUID collection, long number) implements CatalogCommand {}
+  record OpenTransfer(UUID collection, long number) implements Batchable {}
 
   /** Completes a transfer and makes its target Active. */
-  record FinishTransfer(UUID collection, long number) implements CatalogCommand {}
+  record FinishTransfer(UUID collection, long number) implements Batchable {}
 
   /**
    * Aborts a transfer. The target replica is removed if the transfer was a shard move, and is
@@ -146,7 +146,15 @@ public sealed interface CatalogCommand {
 
   /** Restarts a transfer between the same replicas with another method. */
   record ReplaceTransfer(UUID collection, long number, TransferMethod method)
-      implements CatalogCommand {}
+      implements Batchable {}
+
+  /** A command about one replica that can be part of a {@link Batch}. */
+  sealed interface Batchable extends CatalogCommand {
+    UUID collection();
+  }
+
+  /** Commits the commands in order as one change, or none of them if any is rejected. */
+  record Batch(List<Batchable> commands) implements CatalogCommand {}
 
   /**
    * Starts adding or removing shards of a collection or shard key.
@@ -226,7 +234,7 @@ public sealed interface CatalogCommand {
   record AbortResharding(UUID collection, long number, String why) implements CatalogCommand {}
 
   /** Removes a replica, unless it is the last Active one. */
-  record DropReplica(UUID collection, ShardId shard, PeerId peer) implements CatalogCommand {}
+  record DropReplica(UUID collection, ShardId shard, PeerId peer) implements Batchable {}
 
   /**
    * Gives a shard a new start, through {@code peer}. Without a renewal, it recreates a shard that

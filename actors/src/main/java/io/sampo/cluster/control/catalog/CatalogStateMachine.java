@@ -134,6 +134,8 @@ public final class CatalogStateMachine {
       case CatalogCommand.AbortResharding abort -> ReshardingRules.abort(state, abort);
       case CatalogCommand.ReviveShard revive -> ReplicaCommandRules.revive(state, revive);
       case DropReplica drop -> ReplicaCommandRules.drop(state, drop);
+      case CatalogCommand.Batch batch ->
+          BatchRules.decide(state, batch, (now, one) -> follow(now, one, maxCollections));
       case RemovePeer(var peer, var force) -> removePeer(state, peer, force);
       case SetKey(var key, var json) when json != null ->
           CatalogCommandDecision.accept(true, new KeySet(next, key, json));

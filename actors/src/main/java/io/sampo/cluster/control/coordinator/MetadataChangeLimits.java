@@ -43,6 +43,12 @@ final class MetadataChangeLimits {
 
   /** Returns an error if the command is too large, or some peer could not parse it. */
   static Optional<Rejection> rejection(CatalogCommand command, ProtocolVersionCheck readers) {
+    if (command instanceof CatalogCommand.Batch) {
+      var older = readers.unsupportedBy(PeerProtocolVersions.RELEASE_0_3);
+      if (older.isPresent()) {
+        return Optional.of(unreadable(command, older.get(), "a batch of commands"));
+      }
+    }
     var json = CatalogCodec.write(command, CatalogCommand.class);
     if (json.length > MAX_COMMAND_BYTES) {
       return Optional.of(tooLarge(command, "%d bytes", json.length, MAX_COMMAND_BYTES));
@@ -189,6 +195,7 @@ final class MetadataChangeLimits {
           CatalogCommand.FinishTransfer _,
           CatalogCommand.AbortTransfer _,
           CatalogCommand.ReplaceTransfer _,
+          CatalogCommand.Batch _,
           CatalogCommand.StartResharding _,
           CatalogCommand.AdvanceResharding _,
           CatalogCommand.EndResharding _,
