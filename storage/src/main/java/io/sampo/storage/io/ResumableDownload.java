@@ -36,7 +36,7 @@ public final class ResumableDownload implements AutoCloseable {
 
   /** Starts a download, or resumes it after the last complete block with a valid checksum. */
   public static ResumableDownload open(Disk disk, Path path, FileLengthAndChecksums extent) {
-    var unfinished = path.resolveSibling(path.getFileName() + UNFINISHED);
+    var unfinished = unfinished(path);
     var file = disk.exists(unfinished) ? disk.open(unfinished) : disk.create(unfinished);
     try {
       var received =
@@ -48,6 +48,15 @@ public final class ResumableDownload implements AutoCloseable {
       file.close();
       throw e;
     }
+  }
+
+  /** Returns true if an earlier download of the file was left incomplete. */
+  public static boolean hasBegun(Disk disk, Path path) {
+    return disk.exists(unfinished(path));
+  }
+
+  private static Path unfinished(Path path) {
+    return path.resolveSibling(path.getFileName() + UNFINISHED);
   }
 
   /** Returns true if the file exists and has the checksums recorded in {@code extent}. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.sampo.storage.io.FileLengthAndChecksums;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
@@ -203,11 +204,10 @@ class ValidatedShardSnapshotTest {
 
   private void receive() {
     var manifest = DISK.read(copy.resolve(Manifest.NAME));
-    try (var incoming = ShardSnapshotReceiver.open(folder.resolve("incoming"), manifest, folder)) {
-      incoming
-          .chunks()
-          .forEachRemaining(
-              chunk -> incoming.add(chunk, ByteBuffer.wrap(DISK.read(copy.resolve(chunk.file())))));
+    try (var incoming = ShardImage.open(folder.resolve("incoming"), manifest)) {
+      incoming.fetchFrom(
+          ImageSource.ofStreams(
+              rest -> ImmutableFileOperations.read(copy.resolve(rest.file().path()))));
       incoming.finish();
     }
   }

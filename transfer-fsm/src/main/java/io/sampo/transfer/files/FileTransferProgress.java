@@ -1,5 +1,6 @@
 package io.sampo.transfer.files;
 
+import io.sampo.storage.engine.ShardImage;
 import java.util.Optional;
 
 /**
@@ -14,8 +15,9 @@ public record FileTransferProgress(
     long bytes, long ofBytes, int failures, Optional<String> lastFailure) {
   static final FileTransferProgress NONE = new FileTransferProgress(0, 0, 0, Optional.empty());
 
-  FileTransferProgress at(long now, long of) {
-    return new FileTransferProgress(now, of, failures, lastFailure);
+  FileTransferProgress at(ShardImage image) {
+    long total = image.totalBytes();
+    return new FileTransferProgress(total - image.missingBytes(), total, failures, lastFailure);
   }
 
   FileTransferProgress failed(Throwable why) {

@@ -1,15 +1,15 @@
 package io.sampo.transfer.files;
 
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.engine.ImageSource;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
-import io.sampo.storage.engine.ShardSnapshotReceiver.Chunk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.ResumableDownload;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Downloads files from other peers' replicas, within the transfer rate limit. Thread-safe. */
@@ -35,21 +35,12 @@ public record RemoteFileDownloader(ReplicaFileClient line, TransferRateLimiter t
 
   /** Downloads one of the files pinned under id {@code hold} and verifies its checksums. Blocks. */
   public void fetch(PeerId from, long hold, ShardSnapshotFileEntry file, Path to) {
-    long length = file.extent().lengthBytes();
-    if (length == 0) {
-      LocalDisk.INSTANCE.create(to).close();
-      return;
-    }
-    var window = new InFlightChunkRequests(this, from, hold);
-    var chunks = Chunk.of(file.path(), 0, length).iterator();
-    try (var received = ResumableDownload.open(LocalDisk.INSTANCE, to, file.extent())) {
-      while (received.lengthBytes() < length) {
-        window.fill(chunks);
-        if (!window.take((_, content) -> received.append(content))) {
-          throw new RejectedException(
-              new Rejection.ShardUnavailable("peer " + from + " has released the frozen files"));
-        }
-      }
+    try (var download = ResumableDownload.open(LocalDisk.INSTANCE, to, file.extent())) {
+      download.append(ByteBuffer.allocate(0)); // completes an empty file
+      new PeerImageSource(line, throttle, from, hold, () -> {}, () -> false)
+          .read(
+              List.of(new ImageSource.Remainder(file, download.lengthBytes())),
+              (_, content) -> download.append(content));
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.sampo.transfer.files;
 
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.storage.engine.ShardSnapshotReceiver.Chunk;
+import io.sampo.storage.engine.ImageSource.Chunk;
 import io.sampo.storage.model.PeerId;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -2,15 +2,13 @@ package io.sampo.transfer.files;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.PerKeyTaskQueue;
-import io.sampo.storage.engine.ShardSnapshotReceiver;
-import io.sampo.storage.engine.ShardSnapshotReceiver.Chunk;
+import io.sampo.storage.engine.ShardImage;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -26,7 +24,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces the files of a local replica with those of a remote one, including all indexes. Missing
@@ -59,7 +56,7 @@ public final class ReplicaFileCopier {
     long transfer();
   }
 
-  private record Downloading(long transfer, ShardSnapshotReceiver shard) implements Progress {}
+  private record Downloading(long transfer, ShardImage shard) implements Progress {}
 
   private record Installing(long transfer, CompletableFuture<Void> adopted) implements Progress {}
 
@@ -99,7 +96,9 @@ public final class ReplicaFileCopier {
 
   /** Returns the progress of the copy to a replica, or empty if none is running. */
   public Optional<FileTransferProgress> progress(ReplicaId id) {
-    return Optional.ofNullable(reported.get(id)).map(ReportedProgress::progress);
+    return Optional.ofNullable(reported.get(id))
+        .map(ReportedProgress::progress)
+        .map(last -> progress.get(id) instanceof Downloading(_, var shard) ? last.at(shard) : last);
   }
 
   private void report(ReplicaId id, long transfer, UnaryOperator<FileTransferProgress> change) {
@@ -133,10 +132,15 @@ public final class ReplicaFileCopier {
   private void remove(ReplicaId id) {
     if (isOver(id)) {
       reported.remove(id);
-      if (progress.remove(id) instanceof Downloading(_, var shard)) {
-        shard.close();
-      }
+      discard(id);
       files.folder(id).ifPresent(folder -> LocalDisk.INSTANCE.delete(folder.resolve(INCOMING)));
+    }
+  }
+
+  /** Makes the next step start with a new manifest. Downloaded data stays on disk. */
+  private void discard(ReplicaId id) {
+    if (progress.remove(id) instanceof Downloading(_, var shard)) {
+      shard.close();
     }
   }
 
@@ -161,7 +165,7 @@ public final class ReplicaFileCopier {
       }
       var now = progress.get(id);
       if (now == null || now.transfer() != transfer) {
-        now = begin(now);
+        now = begin();
       }
       return switch (now) {
         case Downloading(_, var shard) ->
@@ -183,17 +187,15 @@ public final class ReplicaFileCopier {
       return folder().resolve(INCOMING);
     }
 
-    private Progress begin(@Nullable Progress before) {
-      if (before instanceof Downloading(_, var shard)) {
-        shard.close();
-      }
-      progress.remove(id);
+    private Progress begin() {
+      discard(id);
       var manifest = join(client.freeze(source, id, transfer, FREEZE_TIMEOUT));
-      var shard = ShardSnapshotReceiver.open(incoming(), manifest, folder());
+      var shard = ShardImage.open(incoming(), manifest);
+      shard.fetchFrom(folder());
       var begun = new Downloading(transfer, shard);
       progress.put(id, begun);
       requireSpace(shard.missingBytes());
-      tell(begun.shard());
+      tell(shard);
       return begun;
     }
 
@@ -204,7 +206,7 @@ public final class ReplicaFileCopier {
     private void requireSpace(long bytes) {
       long free = Math.max(0, files.freeBytes() - reservedByOthers());
       if (bytes > free) {
-        progress.remove(id);
+        discard(id);
         throw new RejectedException(
             new Rejection.InsufficientStorage(
                 "shard %s takes %d bytes more, and %d are free"
@@ -225,33 +227,30 @@ public final class ReplicaFileCopier {
       return bytes;
     }
 
-    private void tell(ShardSnapshotReceiver shard) {
-      ReplicaFileCopier.this.report(
-          id, transfer, said -> said.at(shard.receivedBytes(), shard.totalBytes()));
+    private void tell(ShardImage shard) {
+      report(id, transfer, said -> said.at(shard));
     }
 
     /** Downloads chunks until the step's deadline, and returns true if the download is complete. */
-    private boolean receive(ShardSnapshotReceiver shard) {
-      var chunks = shard.chunks();
-      var window =
-          new InFlightChunkRequests(new RemoteFileDownloader(client, throttle), source, transfer);
-      while (true) {
-        while (window.isEmpty() && chunks.hasNext() && throttle.mustYield(transfer) && !isLate()) {
-          LockSupport.parkNanos(YIELD_DELAY.toNanos());
+    private boolean receive(ShardImage shard) {
+      try {
+        return shard.fetchFrom(
+            new PeerImageSource(
+                client, throttle, source, transfer, this::yieldToOlder, this::isLate));
+      } catch (StorageException | RejectedException e) {
+        if (!(e instanceof StorageException failed
+            && failed.failure() instanceof StorageFailure.Corrupt)) {
+          discard(id);
         }
-        if (!isLate()) {
-          window.fill(chunks);
-        }
-        if (window.isEmpty()) {
-          return !chunks.hasNext();
-        }
-        if (!window.take((chunk, content) -> add(shard, chunk, content))) {
-          progress.remove(id);
-          shard.close();
-          throw new RejectedException(
-              new Rejection.ShardUnavailable("peer " + source + " has released the frozen files"));
-        }
+        throw e;
+      } finally {
         tell(shard);
+      }
+    }
+
+    private void yieldToOlder() {
+      while (throttle.mustYield(transfer) && !isLate()) {
+        LockSupport.parkNanos(YIELD_DELAY.toNanos());
       }
     }
 
@@ -259,19 +258,7 @@ public final class ReplicaFileCopier {
       return nanoTime.getAsLong() - untilNanos >= 0;
     }
 
-    private void add(ShardSnapshotReceiver shard, Chunk chunk, ByteBuffer content) {
-      try {
-        shard.add(chunk, content);
-      } catch (StorageException e) {
-        if (!(e.failure() instanceof StorageFailure.Corrupt)) {
-          progress.remove(id);
-          shard.close();
-        }
-        throw e;
-      }
-    }
-
-    private Installing adopt(ShardSnapshotReceiver shard) {
+    private Installing adopt(ShardImage shard) {
       progress.remove(id); // a failed installation restarts the copy
       // Validate asynchronously: reading the whole shard may exceed the time limit of one step.
       var adopted =

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.digest.Digest;
+import io.sampo.storage.engine.ImageSource.Chunk;
 import io.sampo.storage.engine.SegmentedShard;
 import io.sampo.storage.engine.ShardSnapshotInstaller;
-import io.sampo.storage.engine.ShardSnapshotReceiver.Chunk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Payload;

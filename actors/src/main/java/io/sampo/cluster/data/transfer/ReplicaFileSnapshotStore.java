@@ -6,7 +6,7 @@ import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.PerKeyTaskQueue;
-import io.sampo.storage.engine.ShardSnapshotReceiver.Chunk;
+import io.sampo.storage.engine.ImageSource.Chunk;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
@@ -45,6 +45,12 @@ public final class ReplicaFileSnapshotStore {
    */
   private static final long HOLD_TIMEOUT_NANOS = Duration.ofDays(1).toNanos();
 
+  /**
+   * Files up to this size are read onto the heap. Only the garbage collector releases a mapping, so
+   * thousands of small shards could exhaust the process's limit.
+   */
+  private static final int MAX_UNMAPPED_BYTES = 256 << 10;
+
   private static final Disk DISK = LocalDisk.INSTANCE;
 
   private final ReplicaRegistry replicas;
@@ -56,7 +62,7 @@ public final class ReplicaFileSnapshotStore {
   private final PerKeyTaskQueue<Long> taskQueue = new PerKeyTaskQueue<>();
 
   /**
-   * A point-in-time copy of a replica's files. Each file is memory-mapped when it is first read.
+   * A point-in-time copy of a replica's files. A large file is memory-mapped when it is first read.
    */
   private record Frozen(
       ShardSnapshotFiles files, long sinceNanos, Map<String, MemorySegment> mapped) {}
@@ -130,8 +136,8 @@ public final class ReplicaFileSnapshotStore {
   }
 
   /**
-   * Returns a memory-mapped chunk of a transfer's file, or an empty buffer if the transfer's files
-   * have been released. Blocks on disk IO.
+   * Returns a chunk of a transfer's file, or an empty buffer if the transfer's files have been
+   * released. Blocks on disk IO.
    */
   public ByteBuffer read(long transfer, Chunk chunk) {
     var kept = frozen.get(transfer);
@@ -142,6 +148,13 @@ public final class ReplicaFileSnapshotStore {
     long length = files.lengths().getOrDefault(chunk.file(), 0L);
     if (chunk.offsetBytes() < 0 || chunk.offsetBytes() + chunk.lengthBytes() > length) {
       throw new IllegalArgumentException("there is no " + chunk);
+    }
+    if (length <= MAX_UNMAPPED_BYTES) {
+      var content = ByteBuffer.allocate(chunk.lengthBytes());
+      try (var file = DISK.open(files.folder().resolve(chunk.file()))) {
+        file.read(content.duplicate(), chunk.offsetBytes());
+      }
+      return content;
     }
     var content =
         kept.mapped()

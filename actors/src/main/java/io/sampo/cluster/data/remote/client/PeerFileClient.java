@@ -3,7 +3,7 @@ package io.sampo.cluster.data.remote.client;
 import io.sampo.cluster.data.remote.codec.FileChunkRequest;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.storage.engine.ShardSnapshotReceiver.Chunk;
+import io.sampo.storage.engine.ImageSource.Chunk;
 import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.files.FileTransferProgress;
 import io.sampo.transfer.files.ReplicaFileClient;

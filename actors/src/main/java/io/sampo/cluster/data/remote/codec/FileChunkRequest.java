@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.remote.codec;
 
-import io.sampo.storage.engine.ShardSnapshotReceiver.Chunk;
+import io.sampo.storage.engine.ImageSource.Chunk;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

@@ -7,21 +7,22 @@ import io.sampo.cluster.operations.snapshot.restore.ExtractedShardsDirectory;
 import io.sampo.cluster.operations.snapshot.store.SnapshotStore;
 import io.sampo.cluster.operations.snapshot.store.TemporaryFiles;
 import io.sampo.shard.actor.SystemClockScheduler;
+import io.sampo.storage.engine.ImageSource;
+import io.sampo.storage.engine.ShardImage;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileSystemSpaceProbe;
-import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.snapshot.BadSnapshotException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
@@ -43,7 +44,7 @@ record BackupStaging(
         .resolve(SnapshotHeader.folder(shard.place(), shard.id()));
   }
 
-  /** Downloads and validates a shard, unless it is here already. */
+  /** Downloads what is missing of a shard, and validates it. */
   DamagedFiles stage(StoredShard shard, boolean retain) {
     var folder = folder(shard);
     var manifestFile = folder.resolve(ShardSnapshotFileEntry.MANIFEST);
@@ -58,14 +59,18 @@ record BackupStaging(
     try (var reserved = memory.open(MemoryBudget.Use.REQUEST)) {
       var extracted = new ExtractedShardsDirectory(temporary.of(operation), reserved);
       var manifest = BackupDescriptor.CollectionBackup.bytes(shard.manifest());
-      var damaged =
-          download(shard, extracted.read(() -> ShardSnapshotFileEntry.of(manifest)), folder);
-      if (damaged.isEmpty()) {
-        DISK.replace(manifestFile, manifest);
-        extracted.validate(shard.place(), shard.id(), shard.vectors());
+      try (var image = extracted.read(() -> ShardImage.open(folder, manifest))) {
+        requireSpace(folder, image.missingBytes());
+        if (!image.fetchFrom(source(shard))) {
+          return new DamagedFiles(
+              image.missing().stream().map(ShardSnapshotFileEntry::key).toList());
+        }
+        image.writeManifest();
       }
-      return new DamagedFiles(damaged);
+      extracted.validate(shard.place(), shard.id(), shard.vectors());
+      return new DamagedFiles(List.of());
     } catch (BadSnapshotException e) {
+      DISK.delete(manifestFile);
       throw BackupRepository.broken(shard.backup(), e);
     } finally {
       if (!retain) {
@@ -78,70 +83,47 @@ record BackupStaging(
     DISK.delete(temporary.of(operation));
   }
 
-  /** Returns the keys of the files whose checksums do not match. */
-  private List<String> download(
-      StoredShard shard, List<ShardSnapshotFileEntry> files, Path folder) {
-    DISK.createFolder(folder);
+  private void requireSpace(Path folder, long bytes) {
     var space = FileSystemSpaceProbe.of(folder);
-    long size = files.stream().mapToLong(file -> file.extent().lengthBytes()).sum();
-    if (size > space.usableBytes() - space.totalBytes() / RESERVED_SHARE) {
+    if (bytes > space.usableBytes() - space.totalBytes() / RESERVED_SHARE) {
       throw new RejectedException(
           new Rejection.InsufficientStorage("the backup does not fit on peer " + peers.self()));
     }
+  }
+
+  /** Reads from this peer's store if that has the backup, and otherwise through a peer. */
+  private ImageSource source(StoredShard shard) {
     boolean sharesStore = repository.find(shard.backup()).isPresent();
-    var damaged = new ArrayList<String>();
-    for (var file : files) {
-      var to = folder.resolve(file.path());
-      if (!DISK.exists(to.resolveSibling(""))) {
-        DISK.createFolder(to.resolveSibling(""));
-      }
-      try (var out = ImmutableFileOperations.write(to)) {
-        if (sharesStore) {
-          copyFromStore(shard, file, out);
-        } else {
-          copyFromPeer(shard, file, out);
-        }
-      } catch (IOException e) {
-        throw StorageException.of(to, e);
-      }
-      if (!file.isAt(to)) {
-        damaged.add(file.key());
-      }
-    }
-    return damaged;
+    return ImageSource.ofStreams(
+        rest -> {
+          var key = rest.file().key();
+          if (sharesStore) {
+            var name = BackupRepository.dataFile(shard.pool(), key);
+            return rest.offsetBytes() == 0
+                ? repository.store().read(name)
+                : open(name, rest.offsetBytes(), rest.lengthBytes());
+          }
+          var request =
+              new BackupRequest.ReadChunk(
+                  shard.pool(), UUID.fromString(key), rest.offsetBytes(), CHUNK_BYTES);
+          return new ByteArrayInputStream(peers.ask(shard.source(), request).join());
+        });
   }
 
-  private void copyFromStore(StoredShard shard, ShardSnapshotFileEntry file, OutputStream out)
-      throws IOException {
-    try (var in = repository.store().read(BackupRepository.dataFile(shard.pool(), file.key()))) {
-      in.transferTo(out);
-    }
-  }
-
-  private void copyFromPeer(StoredShard shard, ShardSnapshotFileEntry file, OutputStream out)
-      throws IOException {
-    for (long at = 0; at < file.extent().lengthBytes(); at += CHUNK_BYTES) {
-      out.write(
-          peers
-              .ask(
-                  shard.source(),
-                  new BackupRequest.ReadChunk(
-                      shard.pool(), UUID.fromString(file.key()), at, CHUNK_BYTES))
-              .join());
-    }
+  /** Opens as much of a range as the stored file has. */
+  private InputStream open(String name, long offsetBytes, long maxBytes) {
+    long size = repository.store().find(name).map(SnapshotStore.StoredFile::sizeBytes).orElse(0L);
+    long length = Math.clamp(size - offsetBytes, 0, maxBytes);
+    return length == 0
+        ? InputStream.nullInputStream()
+        : repository.store().read(name, offsetBytes, length);
   }
 
   /** Reads a chunk for another peer. It is shorter than requested at the end of the file. */
   byte[] read(BackupRequest.ReadChunk chunk) {
     var name = BackupRepository.dataFile(chunk.pool(), chunk.key().toString());
-    long size = repository.store().find(name).map(SnapshotStore.StoredFile::sizeBytes).orElse(0L);
-    int length =
-        Math.clamp(size - chunk.offsetBytes(), 0, Math.min(chunk.lengthBytes(), CHUNK_BYTES));
-    if (length == 0) {
-      return new byte[0];
-    }
-    try (var in = repository.store().read(name, chunk.offsetBytes(), length)) {
-      return in.readNBytes(length);
+    try (var in = open(name, chunk.offsetBytes(), Math.min(chunk.lengthBytes(), CHUNK_BYTES))) {
+      return in.readAllBytes();
     } catch (IOException e) {
       throw StorageException.of(Path.of(name), e);
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.data.collection.routing.SilentPeerException;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.Scheduler;
-import io.sampo.storage.engine.ShardSnapshotReceiver.Chunk;
+import io.sampo.storage.engine.ImageSource.Chunk;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -78,7 +78,7 @@ class PatientFileClientTest {
   @Test
   void aDownloadWaitsBecauseOtherReplicasHaveOtherFiles() {
     alive.add(OTHER);
-    var chunk = Chunk.of("file", 0, 1).iterator().next();
+    var chunk = new Chunk("file", 0, 1);
     var read = client.read(HOLDER, 1, chunk, ByteBuffer.allocate(1), LIMIT);
 
     alive.add(HOLDER);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.data.collection.routing.PointsMovedException;
-import io.sampo.storage.engine.ShardSnapshotReceiver.Chunk;
+import io.sampo.storage.engine.ImageSource.Chunk;
 import io.sampo.transfer.files.FileTransferProgress;
 import io.sampo.transfer.model.StepResult;
 import java.util.HexFormat;

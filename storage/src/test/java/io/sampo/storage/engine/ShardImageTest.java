@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.storage.digest.Digest;
-import io.sampo.storage.engine.ShardSnapshotReceiver.Chunk;
+import io.sampo.storage.engine.ImageSource.Chunk;
+import io.sampo.storage.engine.ImageSource.Remainder;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.Payload;
@@ -16,22 +17,24 @@ import io.sampo.storage.model.UpdateOperation.DeletePoints;
 import io.sampo.storage.model.UpdateOperation.Upsert;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
-import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardSnapshotFiles;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ShardSnapshotReceiverTest {
+class ShardImageTest {
   private static final int POINTS = 40;
   private static final byte[] KEPT = "kept".getBytes(StandardCharsets.UTF_8);
 
@@ -77,34 +80,33 @@ class ShardSnapshotReceiverTest {
     return rig.engine().view().readSync(new ShardReadRequest.ComputeDigest(), EngineHarness.LATE);
   }
 
-  private ShardSnapshotReceiver incoming() {
-    return ShardSnapshotReceiver.open(
-        target.folder().resolve("incoming"),
-        LocalDisk.INSTANCE.read(frozen.folder().resolve(Manifest.NAME)),
-        target.folder());
+  private ShardImage incoming() {
+    var image =
+        ShardImage.open(
+            target.folder().resolve("incoming"), LocalDisk.INSTANCE.read(frozen.manifest()));
+    image.fetchFrom(target.folder());
+    return image;
   }
 
-  private byte[] read(Chunk chunk) {
-    var all = LocalDisk.INSTANCE.read(frozen.folder().resolve(chunk.file()));
+  private byte[] read(Remainder rest) {
+    var all = LocalDisk.INSTANCE.read(frozen.folder().resolve(rest.file().path()));
     return Arrays.copyOfRange(
-        all, (int) chunk.offsetBytes(), (int) chunk.offsetBytes() + chunk.lengthBytes());
+        all, (int) rest.offsetBytes(), (int) rest.file().extent().lengthBytes());
   }
 
-  /** Fetches all missing chunks. */
+  private static ImageSource source(Function<Remainder, byte[]> content) {
+    return ImageSource.ofStreams(rest -> new ByteArrayInputStream(content.apply(rest)));
+  }
+
+  /** Fetches all missing files, and returns their paths. */
   private List<String> receive() {
-    var asked = new ArrayList<String>();
     try (var incoming = incoming()) {
-      incoming
-          .chunks()
-          .forEachRemaining(
-              chunk -> {
-                asked.add(chunk.file());
-                incoming.add(chunk, ByteBuffer.wrap(read(chunk)));
-              });
-      assertThat(incoming.receivedBytes()).isEqualTo(incoming.totalBytes());
+      var asked = incoming.missing().stream().map(ShardSnapshotFileEntry::path).toList();
+      assertThat(incoming.fetchFrom(source(this::read))).isTrue();
+      assertThat(incoming.missingBytes()).isZero();
       incoming.finish();
+      return asked;
     }
-    return asked;
   }
 
   private void adopt() {
@@ -145,15 +147,11 @@ class ShardSnapshotReceiverTest {
   @Test
   void whatHasComeIsNotAskedForAgain() {
     try (var first = incoming()) {
-      var chunks = first.chunks();
-      for (int i = 0; i < 5; i++) {
-        var chunk = chunks.next();
-        first.add(chunk, ByteBuffer.wrap(read(chunk)));
-      }
+      first.fetchFrom((all, sink) -> source(this::read).read(all.subList(0, 5), sink));
     }
     try (var second = incoming()) {
-      assertThat(second.receivedBytes()).isPositive();
-      assertThatThrownBy(second::finish).hasMessageContaining("not all has come");
+      assertThat(second.missingBytes()).isLessThan(second.totalBytes());
+      assertThatThrownBy(second::writeManifest).hasMessageContaining("files are missing");
     }
     int all = frozen.lengths().size() - 1;
     assertThat(receive()).hasSizeLessThanOrEqualTo(all - 5);
@@ -179,17 +177,93 @@ class ShardSnapshotReceiverTest {
   void damageOnTheWayIsFoundAndChangesNothing() {
     target.apply(upsert(1000, 1));
     try (var incoming = incoming()) {
-      var chunk = incoming.chunks().next();
-      var content = read(chunk);
+      var file = incoming.missing().getFirst();
+      var content = read(new Remainder(file, 0));
       content[0]++;
-      assertThatThrownBy(() -> incoming.add(chunk, ByteBuffer.wrap(content)))
+      var chunk = new Chunk(file.path(), 0, content.length);
+      assertThatThrownBy(
+              () -> incoming.fetchFrom((_, sink) -> sink.accept(chunk, ByteBuffer.wrap(content))))
           .isInstanceOf(StorageException.class)
           .hasMessageContaining("checksum");
-      assertThat(incoming.chunks().next()).isEqualTo(chunk);
+      assertThat(incoming.missing()).contains(file);
     }
     assertThat(target.all()).hasSize(1);
     receive();
     adopt();
     assertThat(sum(target)).isEqualTo(sum(source));
+  }
+
+  @Test
+  void aStreamThatEndsEarlyIsOpenedAgainWhereItEnded() {
+    try (var image = incoming()) {
+      var sevenBytes =
+          source(rest -> Arrays.copyOf(read(rest), (int) Math.min(7, rest.lengthBytes())));
+
+      assertThat(image.fetchFrom(sevenBytes)).isTrue();
+      image.finish();
+    }
+    adopt();
+    assertThat(sum(target)).isEqualTo(sum(source));
+  }
+
+  @Test
+  void onlyTheDamagedAndTheTruncatedStreamStayMissing() {
+    try (var image = incoming()) {
+      var damaged = image.missing().get(0);
+      var truncated = image.missing().get(1);
+
+      image.fetchFrom(
+          source(
+              rest -> {
+                var content = read(rest);
+                if (rest.file().equals(damaged)) {
+                  content[0]++;
+                }
+                return rest.file().equals(truncated)
+                    ? Arrays.copyOf(content, content.length - 1)
+                    : content;
+              }));
+
+      assertThat(image.missing()).containsExactly(damaged, truncated);
+      assertThat(image.fetchFrom(source(this::read))).isTrue();
+      image.finish();
+    }
+  }
+
+  @Test
+  void aDirectorySharesItsImmutableFilesAndCopiesTheOthers() throws IOException {
+    var manifest = LocalDisk.INSTANCE.read(frozen.manifest());
+    var copy = folder.resolve("copy");
+
+    try (var image = ShardImage.open(copy, manifest)) {
+      image.fetchFrom(frozen.folder());
+      image.finish();
+    }
+
+    var files =
+        ShardSnapshotFileEntry.of(manifest).stream()
+            .filter(file -> file.extent().lengthBytes() > 0)
+            .toList();
+    assertThat(files).extracting(ShardSnapshotFileEntry::settled).contains(true, false);
+    for (var file : files) {
+      assertThat(Files.isSameFile(copy.resolve(file.path()), frozen.folder().resolve(file.path())))
+          .as(file.path())
+          .isEqualTo(file.settled());
+    }
+  }
+
+  @Test
+  void aDamagedFileOfADirectoryIsNotTaken() {
+    try (var image =
+        ShardImage.open(folder.resolve("copy"), LocalDisk.INSTANCE.read(frozen.manifest()))) {
+      var file = image.missing().getFirst();
+      var content = read(new Remainder(file, 0));
+      content[0]++;
+      LocalDisk.INSTANCE.replace(frozen.folder().resolve(file.path()), content);
+
+      image.fetchFrom(frozen.folder());
+
+      assertThat(image.missing()).containsExactly(file);
+    }
   }
 }
