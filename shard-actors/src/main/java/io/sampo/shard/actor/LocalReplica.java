@@ -87,6 +87,7 @@ final class LocalReplica implements ReplicaHandle {
   record Dependencies(
       Consumer<ReplicaId> onOpened,
       Consumer<ReplicaId> onLacking,
+      Runnable onUsed,
       Predicate<ReplicaId> readable,
       Function<ReplicaId, Optional<ExpiryCutoff>> expiry,
       Scheduler scheduler,
@@ -239,6 +240,7 @@ final class LocalReplica implements ReplicaHandle {
 
   @Override
   public Optional<LocalShardReader> view() {
+    dependencies.onUsed().run();
     return !closed && confirmed && state.servesReads() && dependencies.readable().test(id)
         ? Optional.of(hideExpired(readEngine.view()))
         : Optional.empty();
@@ -276,6 +278,7 @@ final class LocalReplica implements ReplicaHandle {
 
   @Override
   public ReplicatedWriteFutures submit(ReplicaWriteRequest draft, boolean await, WriteTerms terms) {
+    dependencies.onUsed().run();
     var update = PendingUpdate.of(draft, await, terms);
     boolean isCopy = draft instanceof ReplicaWriteRequest.Copied;
     if (isCopy && backlog().isExhausted()) {
@@ -338,6 +341,11 @@ final class LocalReplica implements ReplicaHandle {
   @Override
   public ShardStats stats() {
     return engine.stats();
+  }
+
+  @Override
+  public long searchedBytes() {
+    return engine.searchedBytes();
   }
 
   @Override

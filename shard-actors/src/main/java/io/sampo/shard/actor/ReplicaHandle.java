@@ -118,6 +118,11 @@ public interface ReplicaHandle {
    */
   ShardStats stats();
 
+  /** Returns the bytes of the vectors that searches have scored. Cheap. */
+  default long searchedBytes() {
+    return 0;
+  }
+
   /** Returns the last WAL event's sequence number; 0 if there is none or before the replay. */
   long lastOperation();
 

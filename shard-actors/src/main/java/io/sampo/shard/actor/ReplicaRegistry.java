@@ -16,6 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -33,6 +34,7 @@ public final class ReplicaRegistry {
   private final Map<ReplicaId, Long> incarnations = new ConcurrentHashMap<>();
 
   private volatile Map<ReplicaId, Long> minIncarnations = Map.of();
+  private final LongAdder activity = new LongAdder();
   private final Scheduler scheduler;
   private final WriteBackpressure backlog;
   private volatile Predicate<ReplicaId> readable = _ -> true;
@@ -54,6 +56,11 @@ public final class ReplicaRegistry {
 
   public WriteBackpressure backlog() {
     return backlog;
+  }
+
+  /** Returns a number that grows with each read and write of any local replica. */
+  public long activity() {
+    return activity.sum();
   }
 
   /** Returns the local replica, even one that is damaged and rejects all requests. */
@@ -177,6 +184,7 @@ public final class ReplicaRegistry {
                 new LocalReplica.Dependencies(
                     this::opened,
                     this::reportMissedWrite,
+                    activity::increment,
                     this::isReadable,
                     this::expiryOf,
                     scheduler,

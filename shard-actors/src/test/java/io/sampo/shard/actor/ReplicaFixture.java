@@ -52,6 +52,7 @@ final class ReplicaFixture {
           new LocalReplica.Dependencies(
               _ -> {},
               lacking::add,
+              () -> {},
               _ -> true,
               _ -> Optional.empty(),
               SystemClockScheduler.INSTANCE,

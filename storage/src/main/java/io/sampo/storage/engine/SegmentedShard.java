@@ -577,6 +577,11 @@ public final class SegmentedShard implements ShardEngine {
   }
 
   @Override
+  public long searchedBytes() {
+    return writer.usage().usage().vectorBytesCompared();
+  }
+
+  @Override
   public void configure(CollectionConfig config) {
     writing.lock();
     try {

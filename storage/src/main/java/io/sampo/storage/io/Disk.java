@@ -60,6 +60,12 @@ public interface Disk {
   /** Deletes a file or a directory tree, if it exists. */
   void delete(Path path);
 
+  /**
+   * Unmaps the files in the subdirectories of a closed shard's directory. Later reads of their
+   * memory throw {@link IllegalStateException}.
+   */
+  default void unmap(Path shard) {}
+
   /** Returns the sorted names in a directory. */
   List<String> list(Path folder);
 }

@@ -24,6 +24,8 @@ public final class LocalDisk implements Disk {
 
   private static final int ZEROS = (int) HugePageAllocator.SIZE;
 
+  private static final FileMappings MAPPINGS = new FileMappings();
+
   private LocalDisk() {}
 
   @Override
@@ -160,6 +162,11 @@ public final class LocalDisk implements Disk {
   }
 
   @Override
+  public void unmap(Path shard) {
+    MAPPINGS.unmap(shard);
+  }
+
+  @Override
   public List<String> list(Path folder) {
     return PortableFileNames.children(folder).stream()
         .map(PortableFileNames::name)
@@ -228,7 +235,7 @@ public final class LocalDisk implements Disk {
     @Override
     public MemorySegment map(long offsetBytes, long lengthBytes) {
       try {
-        return channel.map(FileChannel.MapMode.READ_ONLY, offsetBytes, lengthBytes, Arena.ofAuto());
+        return MAPPINGS.map(path, channel, offsetBytes, lengthBytes);
       } catch (IOException e) {
         throw StorageException.of(path, e);
       }

@@ -4,6 +4,7 @@ import io.sampo.storage.system.LibcFunction;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.lang.invoke.VarHandle;
 import java.util.stream.IntStream;
 
 /** Page-level operations on parts of mapped files. Thread-safe. */
@@ -15,6 +16,7 @@ public final class MappedFilePrefetcher {
           : 4096;
 
   private static final int SAMPLES = 16;
+  private static final VarHandle BYTE = ValueLayout.JAVA_BYTE.varHandle();
 
   private MappedFilePrefetcher() {}
 
@@ -31,14 +33,25 @@ public final class MappedFilePrefetcher {
     MemorySyscalls.advise(aligned(file, part), MemorySyscalls.WILL_NEED);
   }
 
+  /** Reads a page-aligned range into the page cache and the page table. Blocks. */
+  public static void load(MemorySegment part) {
+    if (!LibcFunction.IS_LINUX || !MemorySyscalls.advise(part, MemorySyscalls.POPULATE_READ)) {
+      MemorySyscalls.advise(part, MemorySyscalls.WILL_NEED);
+      for (long at = 0; at < part.byteSize(); at += PAGE_BYTES) {
+        var _ = (byte) BYTE.getVolatile(part, at); // a plain read would be optimized away
+      }
+    }
+  }
+
   /**
    * Returns true if all sampled pages of a non-empty range are in the page cache. Causes no disk
    * I/O.
    */
   public static boolean areCached(MemorySegment part) {
-    return !part.isMapped()
-        || IntStream.range(0, SAMPLES)
-            .allMatch(
-                i -> part.asSlice(part.byteSize() * (2L * i + 1) / (2 * SAMPLES), 1).isLoaded());
+    return IntStream.range(0, SAMPLES)
+        .allMatch(
+            i ->
+                PageCacheResidency.isResident(
+                    part.asSlice(part.byteSize() * (2L * i + 1) / (2 * SAMPLES), 1)));
   }
 }

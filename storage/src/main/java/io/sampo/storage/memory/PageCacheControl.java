@@ -47,7 +47,7 @@ public final class PageCacheControl {
       if (part.byteSize() >= HugePageAllocator.SIZE) {
         HugePageAllocator.fetch(part);
       }
-      part.load();
+      MappedFilePrefetcher.load(part);
     }
   }
 

@@ -26,6 +26,16 @@ public final class PageCacheResidency {
 
   private PageCacheResidency() {}
 
+  /** Returns false if the OS reports that the first page of the range is not in memory. */
+  static boolean isResident(MemorySegment mapped) {
+    long page = mapped.address() - mapped.address() % PAGE_BYTES;
+    try (var arena = Arena.ofConfined()) {
+      var flags = arena.allocate(1);
+      return !MINCORE.succeeds(MemorySegment.ofAddress(page), PAGE_BYTES, flags)
+          || (flags.get(ValueLayout.JAVA_BYTE, 0) & 1) != 0;
+    }
+  }
+
   /** Returns the bytes of the mapping that are in memory, or 0 if the OS does not report them. */
   public static long residentBytes(MemorySegment mapped) {
     long start = mapped.address();

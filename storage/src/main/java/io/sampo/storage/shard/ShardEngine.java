@@ -72,6 +72,11 @@ public interface ShardEngine extends AutoCloseable {
    */
   ShardStats stats();
 
+  /** Returns the bytes of the vectors that searches have scored. Cheap and thread-safe. */
+  default long searchedBytes() {
+    return stats().usage().vectorBytesCompared();
+  }
+
   /** Returns the payload indexes that failed to load, with the reasons. Cheap and thread-safe. */
   default Map<JsonPath, String> failedIndexes() {
     return Map.of();

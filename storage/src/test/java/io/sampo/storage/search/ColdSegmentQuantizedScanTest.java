@@ -64,7 +64,7 @@ class ColdSegmentQuantizedScanTest {
 
   private static void evictGraph(RecallHarness rig) {
     var file = Objects.requireNonNull(rig.segment().segment().vectors(0).graph()).file().whole();
-    file.load(); // only mapped pages can be paged out
+    MappedFilePrefetcher.load(file); // only mapped pages can be paged out
     if (!LibcFunction.IS_LINUX
         || !MADVISE.succeeds(file, file.byteSize(), MADV_PAGEOUT)
         || MappedFilePrefetcher.areCached(file)) {

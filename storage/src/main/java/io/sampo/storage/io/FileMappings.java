@@ -1,0 +1,113 @@
+package io.sampo.storage.io;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.ref.Cleaner;
+import java.lang.ref.WeakReference;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The read-only memory mappings of shard files. A mapping ends when its shard is {@linkplain #unmap
+ * unmapped}, or when the garbage collector finds that no slice of it is in use. An access to an
+ * unmapped file throws {@link IllegalStateException} and never crashes the JVM. Thread-safe.
+ *
+ * <p>An automatic arena cannot be closed, and a shared one is never collected. So one shared arena
+ * owns the mapping, readers get it in the scope of a second one, and a cleaner closes the first
+ * when the second is closed or unreachable.
+ */
+final class FileMappings {
+  private static final Cleaner CLEANER =
+      Cleaner.create(Thread.ofPlatform().daemon().name("sampo-unmap").factory());
+
+  /** Closing an arena briefly stops each thread, so the small files of a directory share arenas. */
+  private static final long MAX_SHARED_BYTES = 1L << 20;
+
+  /** Bounds the unused mappings that a used one keeps alive. */
+  private static final int MAX_GROUP_SIZE = 16;
+
+  /** The groups below each shard directory, oldest first. Guarded by {@code this}. */
+  private final Map<Path, List<WeakReference<Group>>> groups = new HashMap<>();
+
+  /** Identifies the mappings that may end together. Those of growing files end last. */
+  private record Key(Path folder, boolean isGrowing) {}
+
+  /** Mappings that end together. Each of their slices refers to the group through its scope. */
+  private static final class Group {
+    final Arena owner = Arena.ofShared();
+    final Arena readers = Arena.ofShared();
+    final @Nullable Key key;
+    Runnable release = () -> {};
+    int size;
+
+    Group(@Nullable Key key) {
+      this.key = key;
+    }
+  }
+
+  /** Maps a range of a file in a subdirectory of its shard's directory. */
+  @SuppressWarnings("restricted") // the size stays the same, and the mapping outlives the new scope
+  MemorySegment map(Path file, FileChannel channel, long offsetBytes, long lengthBytes)
+      throws IOException {
+    var folder = file.resolveSibling("");
+    boolean isGrowing = offsetBytes == 0 && lengthBytes > channel.size();
+    var group =
+        join(
+            folder.resolveSibling(""),
+            isGrowing || lengthBytes <= MAX_SHARED_BYTES ? new Key(folder, isGrowing) : null);
+    return channel
+        .map(FileChannel.MapMode.READ_ONLY, offsetBytes, lengthBytes, group.owner)
+        .reinterpret(group.readers, _ -> group.release.run());
+  }
+
+  private synchronized Group join(Path shard, @Nullable Key key) {
+    var known = groups.computeIfAbsent(shard, _ -> new ArrayList<>());
+    for (var reference : known.reversed()) {
+      var group = reference.get();
+      if (key != null && group != null && key.equals(group.key) && group.size < MAX_GROUP_SIZE) {
+        group.size++;
+        return group;
+      }
+    }
+    var group = new Group(key);
+    var reference = new WeakReference<>(group);
+    var owner = group.owner;
+    group.size = 1;
+    group.release = CLEANER.register(group, () -> release(shard, reference, owner))::clean;
+    known.add(reference);
+    return group;
+  }
+
+  private void release(Path shard, WeakReference<Group> group, Arena owner) {
+    synchronized (this) {
+      groups.computeIfPresent(
+          shard, (_, known) -> known.remove(group) && known.isEmpty() ? null : known);
+    }
+    owner.close();
+  }
+
+  /** Ends all mappings of a shard's files. */
+  void unmap(Path shard) {
+    List<WeakReference<Group>> known;
+    synchronized (this) {
+      known = Objects.requireNonNullElse(groups.remove(shard), List.of());
+    }
+    for (var reference : known) {
+      var group = reference.get();
+      if (group != null) {
+        try {
+          group.readers.close();
+        } catch (IllegalStateException _) {
+          // A system call is using the memory, so the garbage collector must unmap it.
+        }
+      }
+    }
+  }
+}
